@@ -11,8 +11,8 @@ import { loadModule } from './load-module.ts';
 
 const INSTALLED = Symbol.for('@aeron/agent');
 /**
- * Key of a global function that installs event logging. The programs below call that function with their settings after
- * reading their properties files.
+ * The key of a global function that installs event logging. Each program in `PROGRAMS_WITH_PROPERTIES` first reads its
+ * properties files, and then calls that function with its settings.
  */
 const TAKE_SETTINGS = Symbol.for('@aeron/agent/settings');
 const PROGRAMS_WITH_PROPERTIES: ReadonlySet<string> = new Set(['aeronmd', 'aeron-archive']);

@@ -5,7 +5,7 @@ import { ControlFile } from './control-file.ts';
 import { type ControlAnswer, type ControlRequest, parseAnswer } from './control-messages.ts';
 
 const POLL_INTERVAL_MS = 10;
-/** A request that stays half-written for this long belongs to a client that has died. */
+/** If a request stays half-written for this long, the client that was writing it is assumed to have died. */
 const ABANDONED_MS = 1000;
 
 export interface ControlCall {

@@ -123,7 +123,8 @@ class CborInput {
   /**
    * Reads the value of a field.
    *
-   * @param kind the field's kind in the event table. It decides which kind a null value gets.
+   * @param kind the field's kind in the event table. A null value does not show its kind in the record, so it gets its
+   * kind from this parameter.
    */
   value(kind: string | undefined): LogValue {
     this.#head();

@@ -116,7 +116,8 @@ export class EventLog {
     const id = ++this.#lastId;
     const { scheduler } = this.#platform;
     return new Promise((resolve, reject) => {
-      // The reader thread does not keep the process alive, so this timer does while a caller waits for the reply.
+      // This timer also keeps the process alive while a caller waits for the reply. The reader thread would not keep it
+      // alive.
       const timer = scheduler.after(
         ANSWER_TIMEOUT_MS,
         () => {

@@ -33,7 +33,8 @@ export function install(sources: AgentSources, { platform, warn, readerModule, l
   const thread = platform.threads.spawn('event-log-reader', readerModule, data);
   thread.onError((error) => warn(`event reader failed: ${error.message}`));
   const log = new EventLog(memory, { platform, thread, warn });
-  // This call must come after the listeners are added, because adding a listener keeps the process alive again.
+  // Let the process end even while the reader thread runs. Adding a listener would undo this call, so it comes after
+  // the listeners are added.
   thread.holdProcess(false);
   return log;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Formats messages between clients and driver, with the field labels that Aeron uses. A truncated message is printed as
- * `...`. Tokens are never shown, and are not in the records either.
+ * `...`. The token of a termination request is a secret, so it is neither recorded nor shown.
  *
  * @source aeron-driver/DriverAdminCommandBinaryRenderer
  */

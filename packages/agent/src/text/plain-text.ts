@@ -35,7 +35,7 @@ export function bits(value: number): string {
   return (value & 0xff).toString(2).padStart(8, '0');
 }
 
-/** Formats an address as releases up to 1.52 do: IPv6 as eight groups without padding. */
+/** Formats an address as Java Aeron up to 1.52 does. An IPv6 address has eight groups without leading zeros. */
 export function classicAddress(bytes: Uint8Array | null): string {
   if (bytes === null) {
     return 'unknown-address';
@@ -44,8 +44,8 @@ export function classicAddress(bytes: Uint8Array | null): string {
 }
 
 /**
- * Formats an address as releases from 1.53 on do: IPv6 as groups of four digits, the longest run of two or more zeros
- * as `::`.
+ * Formats an address as Java Aeron does from 1.53 on. An IPv6 address has groups of four digits, and the longest run of
+ * two or more zero groups is written as `::`.
  */
 export function modernAddress(bytes: Uint8Array): string {
   return bytes.length === 16 ? `[${formatIpAddress(bytes, 4)}]` : ipv4(bytes);

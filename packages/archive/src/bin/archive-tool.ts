@@ -31,8 +31,8 @@ const settings = settingsTable({
 });
 
 /**
- * Reads the answers from standard input. All questions share this reader, because several answers may arrive at once,
- * and closing a reader would lose the answers that it has buffered.
+ * Reads the user's answers from standard input. All questions share this one reader. Several answers may arrive at
+ * once, so a separate reader for each question would lose its buffered answers when it is closed.
  */
 let terminal: Interface | undefined;
 let answers: AsyncIterator<string> | undefined;

@@ -3,8 +3,9 @@
  * The frame checksums of protected recordings (ADR 103). A frame checksum covers header, payload and epoch. It is
  * stored in the field of the session id, which is free because every replay overwrites it.
  *
- * Each start or extension of a recording has a new epoch. A truncated frame may reappear with an old copy of its file.
- * Its old epoch then distinguishes it from the frame that was later recorded at the same position.
+ * Each start or extension of a recording has a new epoch. A frame that a truncation has removed may reappear with an
+ * old copy of its file. Its old epoch then distinguishes it from the frame that was later recorded at the same
+ * position.
  *
  * Java Aeron has a different checksum, which covers only the payload: see payload-checksums.ts.
  */

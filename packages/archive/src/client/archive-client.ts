@@ -285,8 +285,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /**
-   * The messages of a recording, across its resumptions. The consumer's position is stored under its name, and only one
-   * loop at a time can have that name.
+   * Reads the messages of a recording, and continues when the recording is extended. The consumer's position is stored
+   * under its name, and only one loop at a time can use that name.
    *
    *     for await (const message of archive.consume(recordingId, { name: 'billing' })) …
    */
@@ -322,7 +322,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   /** @internal Called by the event loop. */
   poll(): number {
     const workCount = this.#link.poll() + this.#recorded.poll();
-    this.#runner.checkConditions(); // needed here too, because a loop over messages also calls `poll`
+    this.#runner.checkConditions(); // the runner is not the only caller of `poll`, so check its waits here too
     return workCount;
   }
 

@@ -17,10 +17,10 @@ export type ArchiveThread = 'conductor' | 'recorder' | 'replayer';
 type ThreadConfig = SettingsConfig<typeof threadSettings>;
 
 /**
- * The backoff for a dedicated thread, with more yields than Java Aeron's 20. A yield in such a thread is not a system
- * call, so 20 yields would be over in about 5 µs. A single page fault of a publisher takes longer than that. The thread
- * would then park, and even the shortest park delays the message by 50 µs. 100 yields take about as long as 20 do in
- * Java Aeron.
+ * The backoff for a dedicated thread. It yields 100 times before it parks, where Java Aeron yields 20 times. A yield in
+ * such a thread is not a system call, so 20 yields would be over in about 5 µs, which is shorter than a single page
+ * fault of a publisher. The thread would then park too early, and even the shortest park delays the next message by 50
+ * µs. 100 yields take about as long as 20 do in Java Aeron.
  */
 const OWN_THREAD_BACKOFF = { ...DEFAULT_BACKOFF, maxYields: 100 };
 

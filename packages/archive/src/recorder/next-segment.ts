@@ -14,8 +14,8 @@ const STEP_LENGTH = 1024 * 1024;
  */
 const STEPS_PER_CALL = 8;
 /**
- * A step that takes longer than this counts as slow. A disk reserves a step in microseconds. A file system in memory
- * needs as long as for writing the bytes, and gets slower with each step (ADR 43).
+ * A step that takes longer than this counts as slow. On a disk, reserving one step takes microseconds. On a file system
+ * in memory, it takes as long as writing the bytes, and each step is slower than the one before (ADR 43).
  */
 const STEP_MAX_NS = 150_000;
 /**

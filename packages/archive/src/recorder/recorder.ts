@@ -39,8 +39,8 @@ const WATCH_INTERVAL_NS = 100_000_000;
 /** The interval for the same checks while nothing is written. */
 const QUIET_WATCH_INTERVAL_NS = 500_000_000;
 /**
- * While frames keep coming, one duty cycle goes on writing for this long. The other work of a cycle takes half as long
- * as a short write, so doing it after every write would delay each write.
+ * While frames keep coming, one duty cycle goes on writing for this long. The rest of a duty cycle takes half as long
+ * as a short write, so ending the cycle after every write would noticeably delay the next write.
  */
 const BUSY_CYCLE_NS = 500_000;
 /**
@@ -182,7 +182,8 @@ export class Recorder implements Agent {
       sync.onStarted(command, this.#dependencies.clock.nanoTime());
     } catch (error) {
       if (sync.durablePosition < joinPosition) {
-        this.#failSync(sync, error); // the error may come from a sync, because clearing the tail syncs the file
+        // Clearing the tail syncs the file, so the error may be a failed sync. Treat it as one.
+        this.#failSync(sync, error);
       }
       const failure = failureOf(error);
       this.#warnIfFull(failure);
@@ -391,7 +392,8 @@ export class Recorder implements Agent {
 
   /**
    * Warns at once if a recording has failed for lack of space, because the disk may have filled up since the last
-   * check. The next check is postponed, because it could otherwise withdraw the warning before the warning is sent.
+   * check. It also postpones the next check, which could otherwise report free space again before the warning has been
+   * sent.
    */
   #warnIfFull(failure: ArchiveFailure | undefined): void {
     if (failure?.code === 'STORAGE_SPACE') {
@@ -411,8 +413,9 @@ export class Recorder implements Agent {
     const thresholdBytes = config.lowStorageSpaceThreshold;
     this.#attempt(() => {
       const usableBytes = files.usableSpace(config.archiveDirectoryName);
-      // `isShort` turns false whenever a recording begins a segment, even if no space was freed. So the disk counts as
-      // low until its free space has grown.
+      // Remember the free space at which a recording lacked room. The disk counts as low until it has more free space
+      // than that. `isShort` alone is not enough, because it turns false whenever a recording begins a segment, even if
+      // no space was freed.
       const shortBytes = Math.max(this.#shortUsableBytes, isShort ? usableBytes : 0);
       const isLow = hasWriteFailed || usableBytes <= Math.max(thresholdBytes, shortBytes);
       this.#shortUsableBytes = isLow ? shortBytes : 0;

@@ -53,8 +53,8 @@ import type { OpenSegment, RecordingSync } from './recording-sync.ts';
  */
 const END_CHECK_INTERVAL_NS = 50_000;
 /**
- * How long after a write the recorder checks whether the image is still there. No earlier check is needed, because each
- * write shows that too.
+ * How long after a write the recorder checks whether the image is still there. Each write already detects a missing
+ * image, so no earlier check is needed.
  */
 const IMAGE_CHECK_DELAY_NS = 20_000_000;
 /** A recording that waits for its syncs holds back the publisher when it is this many bytes ahead of them. */
@@ -315,7 +315,7 @@ class SegmentWriter implements OpenSegment {
     if (this.file.linkCount() > 0) {
       return undefined;
     }
-    // another file may have been created under the segment's name
+    // Remove any other file that was created under the segment's name after the deletion.
     this.#dependencies.store.remove(this.#recording.recordingId, this.basePosition);
     const file = this.#create(this.basePosition);
     try {

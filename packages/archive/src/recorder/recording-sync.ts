@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Group commit: forces one recording to disk in the background, while the recorder goes on writing. One sync covers
- * all that was written to a segment before it. At sync level 1 or 2 the next sync follows at once. At level 0 it waits
- * for the interval, a request or the end of the recording.
+ * Group commit: forces one recording to disk in the background, while the recorder goes on writing. One sync covers all
+ * that was written to a segment before it. At sync level 1 or 2 the next sync follows at once. At level 0 it waits for
+ * the interval, a request or the end of the recording.
  *
- * A protected recording writes each synced position to its commit file before any client learns it. That confirmation
- * is synced a little later, so a commit waits for one sync (ADR 133).
+ * A protected recording writes each synced position to its commit file before any client learns that position. This
+ * entry is called a confirmation. The confirmation itself is synced a little later, so a commit waits for only one sync
+ * instead of two (ADR 133).
  *
  * ```
  *   storedPosition   ≤   durablePosition   ≤   syncedPosition   ≤   writtenPosition
@@ -177,8 +178,8 @@ export class RecordingSync {
   }
 
   /**
-   * Blocks until all written data is durable. It does not wait for a running sync, whose failure would go unnoticed, so
-   * it writes all unsynced data again.
+   * Blocks until all written data is durable. It writes all unsynced data again before it syncs. That is needed because
+   * it does not wait for a running background sync, which may fail unnoticed and drop the data.
    */
   finishNow(): void {
     this.#dependencies.store.rewrite(this.recording, this.durablePosition, this.writtenPosition);

@@ -15,7 +15,10 @@ import type { StartReplayCommand } from './replayer-commands.ts';
 
 /** The search reads this many bytes at a time. Every data frame is shorter, so one read finds its header. */
 const READ_LENGTH = 64 * 1024;
-/** The search gives up after this many bytes, because other replays have to wait for it. Only padding is longer. */
+/**
+ * The search gives up after this many bytes, because other replays have to wait for it. Only a padding frame can be
+ * longer than this.
+ */
 const MAX_SEARCH_LENGTH = 16 * READ_LENGTH;
 
 type Recording = Pick<StartReplayCommand, 'startPosition' | 'termBufferLength' | 'initialTermId' | 'streamId'>;

@@ -158,7 +158,8 @@ export class ReplaySession {
 
   #open(): number {
     this.#refreshReadLimit();
-    // The recorder creates a segment with its first frame, so there may be none at the end of an active recording.
+    // A replay that begins at the end of an active recording needs no segment file yet. That file may not exist,
+    // because the recorder creates it only with its first frame.
     const awaitsData = this.#limitCounter !== undefined && this.#position >= this.#readLimit;
     if (!awaitsData && !this.#reader.open(this.#position)) {
       return this.#awaitUntilDeadline('recording segment file not created');
@@ -221,7 +222,7 @@ export class ReplaySession {
       return 1;
     }
     if (alignFrame(frameLength) > length) {
-      return this.#refreshReadLimit() ? 1 : 0; // a bounded replay whose bound is inside the frame
+      return this.#refreshReadLimit() ? 1 : 0; // the bound of the replay lies inside this frame, so wait until it moves
     }
     return this.#sendBlock(frameLength, length);
   }
@@ -267,7 +268,8 @@ export class ReplaySession {
     }
     const limit = Math.min(offset + this.#replayLimit - position, end);
     const blockEnd = rewriteFrames(this.#publication, offset, frameLength, intactEnd, limit);
-    termBuffer.setMemory(blockEnd, end - blockEnd, 0); // the last frame may have been read only in part
+    // clear the rest of the read, such as a frame that was read only in part
+    termBuffer.setMemory(blockEnd, end - blockEnd, 0);
     if (blockEnd === offset) {
       return this.#fail(
         `${intactEnd === offset ? 'damaged frame' : 'no frame of this recording'} at position=${position}`,
@@ -324,7 +326,8 @@ export class ReplaySession {
       return false;
     }
     const before = this.#readLimit;
-    // Check this before reading the value. If the counter is closed, the value is then sure to be its last.
+    // Check whether the counter is open before reading its value. If it is closed, the value that is read next is then
+    // sure to be its last.
     const isOpen = counter.isOurs;
     this.#readLimit = Math.max(before, counter.get() ?? before);
     if (!isOpen) {

@@ -44,8 +44,8 @@ export function openStorage(
     deleteRecordings(files, archiveDirectoryName);
   }
   const isOwnVersion = hasOwnVersion(files, config);
-  // If there are segments but no commit files, nothing can restore the catalog. The start then fails with the read
-  // error.
+  // Replace unreadable files only if no catalog entry is lost by that. If there are segments but no commit files,
+  // nothing could restore the catalog, so the start fails with the read error instead.
   if (isOwnVersion) {
     replaceUnreadableFiles(files, archiveDirectoryName, notice);
   }
@@ -85,7 +85,10 @@ export function openStorage(
   }
 }
 
-/** Whether the directory has the version of our files, whatever its mark file and the header of its catalog say. */
+/**
+ * Whether the files in the directory are known to have our version, even if the mark file or the catalog header says
+ * otherwise. That is so if there are commit files, or if all recordings are protected and there are no segments yet.
+ */
 export function hasOwnVersion(files: Files, { archiveDirectoryName, protectRecordings }: ArchiveConfig): boolean {
   const hasNoData = protectRecordings && new SegmentStore(files, archiveDirectoryName).list().size === 0;
   return hasNoData || listCommitFiles(files, archiveDirectoryName).length > 0;

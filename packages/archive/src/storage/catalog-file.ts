@@ -65,8 +65,8 @@ export class CatalogFile {
     this.#config = config;
     this.#path = `${config.archiveDirectoryName}/${CATALOG_FILE_NAME}`;
     if (files.kind(this.#path) === 'none') {
-      // Sync the parent directories before creating the file. Once the file exists, later starts skip this step, so a
-      // failed sync would never be repeated.
+      // Sync the parent directories before creating the file. Later starts skip this step once the file exists, so in
+      // the other order a failed sync would never be repeated.
       syncNamesAbove(files, config.archiveDirectoryName);
     }
     this.#file = files.open(this.#path, 'open-or-create');
@@ -213,7 +213,8 @@ export class CatalogFile {
   }
 
   /**
-   * The length of a file that has room for `length` bytes: the current one, grown by half as often as needed.
+   * Computes a file length that has room for `length` bytes. It starts from the current length, and grows it by half as
+   * often as needed.
    *
    * @throws AeronError INSUFFICIENT_CAPACITY if the longest file has no room.
    */

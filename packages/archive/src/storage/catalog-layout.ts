@@ -190,8 +190,8 @@ function findGaps(content: AtomicBuffer, start: number, entries: readonly Catalo
 }
 
 /**
- * Leaves out the entries whose id is damaged, which shows because ids must increase. If an id is too high, only that
- * entry is left out, and not all the entries after it.
+ * Leaves out the entries whose id is damaged. Ids increase from entry to entry, so an id that breaks this order is
+ * damaged. If an id is too high, only that entry is left out, and not all the entries after it.
  */
 function inOrderOfIds(entries: readonly CatalogEntry[]): CatalogEntry[] {
   let lastId = -1;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The list of all recordings, in a file that Java Aeron reads and writes as well. Each change reaches the file
- * before the method returns. If the file system fails, the method throws and nothing has changed. The one exception is
- * `stop`. Starts and stops never wait for the disk: see `pollDurable`.
+ * The list of all recordings, in a file that Java Aeron reads and writes as well. Each change is written to the file
+ * before the method returns. If the file system fails, the method throws and nothing has changed. Only `stop` takes
+ * effect even then. The start or stop of a recording does not wait for a sync: see `pollDurable`.
  *
  * Used by the archive's conductor, or by a tool while no archive runs.
  *
@@ -284,8 +284,9 @@ export class Catalog {
     const commitRecord = this.commitRecords.get(recordingId);
     const mark = { durablePosition, boot, generation: commitRecord?.generation ?? 0 };
     if (!isActive && commitRecord !== undefined && durablePosition > commitRecord.durablePosition) {
-      // After the stop, the recorder no longer writes this position to the commit file, so it is written here.
-      // Otherwise a power failure could forget it, and recovery would cut off damaged frames as never synced.
+      // Write the position to the commit file too, because the recorder no longer does so after the stop. Otherwise a
+      // power failure could lose the position. Recovery would then take damaged frames for unsynced ones, and cut them
+      // off.
       this.#write(entry, descriptor, 'later', commitRecord, mark);
     } else {
       const apply = (content: AtomicBuffer): void => writeRecoveryMark(content, entry, mark);

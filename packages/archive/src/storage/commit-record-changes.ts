@@ -18,8 +18,8 @@ export function beginEpoch(
   const record = commitRecordOf(catalog, descriptor);
   const spans = joinSpans(record.spans, position, [spanOf(position, record.generation + 1)]);
   if (record.generation === 0 && position > descriptor.startPosition) {
-    // Only the commit file shows that the older frames have no checksums, so it must reach the disk before the catalog
-    // does.
+    // The recording already has frames without checksums, and only the commit file says so. The commit file must
+    // therefore reach the disk before the catalog marks the recording as protected.
     catalog.commitRecords.store({ ...record, spans, generation: 1 });
   }
   catalog.putProtected({ ...record, spans }, 'later');

@@ -62,7 +62,8 @@ export class CommitRecords {
         this.#append(record);
       }
     } catch {
-      // A full disk must not prevent a purge. `pollDurable` and `restoreFile` try again, and report the error.
+      // Ignore the error, so that a full disk does not prevent a purge. `pollDurable` and `restoreFile` try the write
+      // again, and report the error.
     }
   }
 

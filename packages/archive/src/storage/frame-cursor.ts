@@ -117,7 +117,7 @@ export class FrameCursor {
       );
       this.#knowsHoles = hole !== undefined;
       this.#bufferPosition = this.position;
-      this.#bufferLength = 0; // the read may fail
+      this.#bufferLength = 0; // empty the buffer first, in case the read throws
       this.#bufferLength = this.#reader.read(this.position, this.buffer.bytes, 0, readLength);
     }
     this.offset = this.position - this.#bufferPosition;

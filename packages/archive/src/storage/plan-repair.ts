@@ -91,8 +91,8 @@ export function planPlainRepair(info: PlainInfo): PlainPlan {
   const { descriptor, mark, mayHaveMissingBlocks, lastSegmentPosition } = info;
   const end = decideEnd(info);
   const { stopPosition } = end;
-  // Only check this if the machine may have gone down. After a mere kill, the search covers the whole last segment
-  // file, so it may also cut at damage in data that was synced.
+  // Assert that synced data is kept, but only if the machine may have gone down. After a mere kill, the search covers
+  // the whole last segment file. It may then find damage in synced data, and cutting there is intended.
   if (mark !== undefined && mayHaveMissingBlocks) {
     assertKeeps(info, end, mark.durablePosition);
   }
@@ -148,8 +148,8 @@ function assertKeeps(info: CommonInfo, { row, stopPosition }: End, durablePositi
 
 function planSync({ descriptor, mark, boot }: PlainInfo, stopPosition: number) {
   if (mark === undefined || ![boot, UNKNOWN_BOOT, FAILED_SYNC_BOOT].includes(mark.boot)) {
-    // Nothing needs a rewrite. If the mark is from an earlier boot, the data was read back from the disk, so it is
-    // durable.
+    // Nothing needs a rewrite, because there is no mark or the mark is from an earlier boot. In the second case the
+    // data was read back from the disk, so it is durable.
     return { rewritePosition: undefined, isDurable: mark !== undefined };
   }
   const from = Math.max(descriptor.startPosition, mark.durablePosition);

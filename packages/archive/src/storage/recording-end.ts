@@ -104,9 +104,9 @@ export function inspectProtected(store: SegmentStore, record: CommitRecord, rest
   const mayBeTorn = wasActive ? lastConfirmed?.problem === undefined : restart.mayHaveMissingBlocks;
   const isTailTorn = mayBeTorn && tail.problem !== undefined && isTorn(store, record, tail);
   const endPosition = wasActive || isTailTorn ? tail.position : descriptor.stopPosition;
-  // A frame that lies after the end and has a known epoch is normally left over from a truncation, and is ignored. But
-  // if the overruled copy of the entry reaches past this end, that copy may be the newer one. Then a frame of any epoch
-  // may have been confirmed.
+  // Look for a frame after the end of the recording. Normally only a frame with an unknown, later epoch counts, because
+  // a frame with a known epoch is left over from a truncation. The exception is that the overruled copy of the entry
+  // reaches past this end. That copy may be the newer one, so a frame of any epoch may have been confirmed.
   const otherStop = restart.overruled?.stopPosition ?? endPosition;
   const minEpoch = otherStop === NULL_POSITION || otherStop > endPosition ? 1 : generation + 1;
   const hasLaterFrame = hasEpoch(store, record, endPosition, minEpoch, generation + LATER_EPOCHS);

@@ -4,13 +4,14 @@
  * Java Aeron leaves unused:
  *
  * ```
- * 12      16                 24       28           32
- * | check | durable position | boot   | generation |
+ *   12      16                 24       28           32
+ *   | check | durable position | boot   | generation |
  * ```
  *
- * The check also covers the ids of the request that extended the recording last. It does not match if Java Aeron has
- * extended the recording since, or if a power failure has left only one half of an entry. Then nothing is known to be
- * on the disk. For a protected recording, which has a generation, the check covers the whole entry.
+ * The check is a checksum of the mark, and of the ids of the request that extended the recording last. It does not
+ * match if Java Aeron has extended the recording since, or if a power failure has left only one half of an entry. After
+ * a mismatch, no data of the recording is known to be on the disk. For a protected recording, which has a generation,
+ * the check covers the whole entry.
  */
 import { RECORDING_DESCRIPTOR_CONTROL_SESSION_ID_OFFSET } from '@aeron/codecs/archive';
 import { AtomicBuffer } from '@aeron/core/internal';

@@ -168,7 +168,8 @@ class Recovery {
     const plan = planProtectedRepair(details);
     const { stopPosition, damage } = plan;
     this.#checkCut(descriptor, { position: damage?.position ?? stopPosition, damage: damage?.reason });
-    // `damage` names only the first flaw. The unsynced tail may have another one, such as a missing file.
+    // Find where the intact part of the unsynced tail ends. `damage` does not tell, because it names only the first
+    // flaw, and the tail may have another one, such as a missing file.
     const intactEnd =
       damage === undefined
         ? stopPosition
@@ -193,8 +194,9 @@ class Recovery {
       this.#catalog.putProtected(stopped, 'always');
       return;
     }
-    // If the end is unknown, epochs may have been forgotten. Skip ahead, so that no epoch is used twice. The damage is
-    // stored first, because the next start might not find it again once the recording is marked as stopped.
+    // If the end is unknown, the recording may have used later epochs than its files list. So the generation skips
+    // ahead, and no epoch is used twice. The damage is stored before the stop, because the next start might not find
+    // the damage again in a stopped recording.
     const generation = record.generation + (damage.end === 'unknown' ? LATER_EPOCHS : 0);
     const damaged = { ...stopped, generation, damage: joinDamage(record.damage, damage) };
     this.#catalog.commitRecords.store({ ...damaged, generation: generation + 1 });
@@ -216,8 +218,8 @@ class Recovery {
 
   /**
    * Removes the data after the end of a recording, so that neither this archive nor Java's ever reads it as frames. If
-   * the recording had already stopped, whole segments after its end are only renamed. The catalog may be an old copy,
-   * and then those segments are still needed.
+   * the recording had already stopped, whole segments after its end are renamed instead of deleted. The stop position
+   * may come from an old copy of the catalog, and those segments would then still be needed.
    *
    * @returns whether there was any such data.
    */

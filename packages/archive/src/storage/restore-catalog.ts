@@ -17,8 +17,8 @@ import type { SegmentStore } from './segment-store.ts';
 import { isShortage, READ_ATTEMPTS, termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.ts';
 
 /**
- * The fields that change when a recording is extended. If only one of them differs, the cause may be a flipped bit
- * instead.
+ * The fields that change when a recording is extended. A difference in only one of them does not prove an extension,
+ * because a flipped bit could cause it too.
  */
 const EXTENSION_FIELDS = ['controlSessionId', 'correlationId', 'sessionId', 'stopTimestamp'] as const;
 const CHANNEL_FIELDS = ['strippedChannel', 'originalChannel'] as const;
@@ -83,9 +83,9 @@ function hasSameOrigin(entry: RecordingDescriptor, other: RecordingDescriptor): 
 }
 
 /**
- * Returns the copy of the entry that loses, if the catalog and the commit file describe different extensions. The
- * losing copy may still be the newer one: ids and generations begin anew in an empty directory, so a file from before
- * the loss of a disk can have the higher generation.
+ * If the catalog and the commit file describe different extensions, the copy of the entry with the higher generation
+ * wins. This function returns the other copy, because it may still be the newer one. Ids and generations begin anew in
+ * an empty directory, so a file from before the loss of a disk can have the higher generation.
  */
 function overruledCopy(
   catalog: Catalog,
@@ -153,8 +153,8 @@ function recordFromCatalog(
   old: CommitRecord | undefined,
 ): CommitRecord {
   const same = isSameExtension(descriptor, old) ? old : undefined;
-  // Keep the epochs unchanged if possible. Then the stored confirmation still counts if this start of the archive is
-  // interrupted.
+  // Keep the epochs unchanged if possible, because the stored confirmation counts only while its epoch matches the last
+  // span. It is needed again if this start of the archive is interrupted.
   const hasAllEpochs = same !== undefined && descriptor.startPosition >= same.descriptor.startPosition;
   const spans = hasAllEpochs
     ? same.spans

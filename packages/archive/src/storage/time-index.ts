@@ -7,9 +7,9 @@
  * | format header (32 bytes) | ms since 1970 (8 bytes) | position (8 bytes) | next entry …
  * ```
  *
- * An entry says that everything before its position was recorded before its time. Missing entries do no harm: a search
- * then finds an earlier position. So the file is never synced, and recordings of other archives, which have no such
- * file, can be searched, too.
+ * An entry says that everything before its position was recorded before its time. If entries are missing, a search just
+ * finds an earlier position. The file therefore needs no syncs. For the same reason, a search also works for recordings
+ * of other archives, which have no such file.
  */
 import {
   AtomicBuffer,

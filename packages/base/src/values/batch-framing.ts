@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Finds where the calls of a batch begin, and what their names are, without decoding the MessagePack messages of typed
- * services. The leader needs this for admission, and it is all that the consensus module knows of the format. The rest
- * is in `envelope.ts` of `@aeron/services`. The bytes come from clients, so they can be anything.
+ * Finds where each call of a batch begins, and what its name is, without decoding the MessagePack messages of typed
+ * services. The leader needs this for admission. The consensus module knows nothing else about the format, which
+ * `envelope.ts` of `@aeron/services` defines. The bytes come from clients, so they can be anything.
  */
 import { fnv1a } from './replicated-hashes.ts';
 
@@ -95,8 +95,10 @@ export function putBatchHeader(bytes: Uint8Array, count: number): number {
 }
 
 /**
- * @returns the kind of the call at this offset, which is the key under which a service reports what such calls cost;
- * undefined if the call runs no handler, such as a read of events.
+ * Computes the kind of the call at this offset. A kind is a number for the call's name, under which a service reports
+ * what such calls cost.
+ *
+ * @returns the kind; undefined if the call runs no handler, such as a read of events.
  */
 export function callKind(bytes: Uint8Array, offset: number, end: number): number | undefined {
   const typeOffset = offset + arrayHeaderLength(bytes[offset]);

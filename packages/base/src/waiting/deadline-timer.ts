@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One timer for the deadlines of many calls. A call that ends in time costs one comparison. */
+/**
+ * One timer for the deadlines of many calls. The timer is reset only for an earlier deadline, so a call that ends in
+ * time usually costs just one comparison.
+ */
 import { type NanoClock, NS_PER_MS, type Scheduler } from './time.ts';
 
 /** Node's timers overflow beyond this. */

@@ -37,9 +37,9 @@ interface PendingCallsOwner<Call> {
 export class PendingCalls<Call extends PendingCall> {
   readonly #owner: PendingCallsOwner<Call>;
   /**
-   * Maps each key to an index in `#slots`. The Map does not hold the calls themselves, because they would all move to
-   * V8's old generation: V8 replaces a Map's internal table after many removals, and each old table keeps its values
-   * and the next table alive until a full collection.
+   * Maps each key to an index in `#slots`. If the Map held the calls themselves, they would live long enough to move to
+   * V8's old generation. The reason is that V8 replaces a Map's internal table after many removals, and each old table
+   * keeps its values and the next table alive until a full collection.
    */
   readonly #slotByKey = new Map<unknown, number>();
   readonly #slots: (Call | undefined)[] = [];

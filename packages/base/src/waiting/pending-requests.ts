@@ -13,9 +13,9 @@ import { type NanoClock, NS_PER_MS } from './time.ts';
 /** A request fails once the service has closed this many sessions instead of answering it. */
 const CLOSE_LIMIT = 3;
 /**
- * If a query has waited this long on a connected leader that then ends, the query may have blocked the service, and is
- * not repeated. The value lies between two times: the stream to a dead leader stays connected for 5 s, and a leader
- * with a blocked service lives for 10 s or more.
+ * A query is not sent to the next leader if it has waited this long while the last leader was still connected. Such a
+ * query may have blocked the service. The value is above the 5 s for which the stream to a dead leader stays connected,
+ * and below the 10 s or more for which a leader with a blocked service lives on.
  */
 const SUSPECT_AFTER_NS = 7e9;
 
@@ -196,8 +196,8 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
 
   /**
    * Queues the repeatable requests for sending again, in front of later requests. A query that may have blocked the
-   * last leader's service fails instead, to protect the next leader. Other requests need no such check: one that has
-   * blocked the service is already in the log, so the next leader runs it anyway.
+   * last leader's service fails instead, so that it can't block the next leader too. Failing a command would protect
+   * nobody: a command that has blocked the service is already in the log, so the next leader runs it anyway.
    */
   repeat(): void {
     for (const request of this.#calls.all()) {
@@ -230,8 +230,8 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
   }
 
   /**
-   * Fails all requests except those with `outlivesIncarnation`, because their callers assumed the state of the old
-   * incarnation.
+   * Fails the pending requests, because their callers assumed the state of the old incarnation. Requests with
+   * `outlivesIncarnation` are kept.
    */
   onIncarnationChanged(error: Error): void {
     for (const request of this.#calls.all().filter(({ outlivesIncarnation }) => !outlivesIncarnation)) {

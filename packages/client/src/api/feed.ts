@@ -175,7 +175,9 @@ export interface FeedImage {
 interface FeedSession {
   readonly image: FeedImage;
   isSynchronised: boolean;
-  /** All updates after this position are held until a snapshot arrives, and are passed on after that. */
+  /**
+   * The subscriber needs all updates after this position. They are held until a snapshot arrives, and then passed on.
+   */
   startPosition: number;
   readonly held: Message[];
   heldLength: number;

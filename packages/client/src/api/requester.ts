@@ -147,8 +147,8 @@ export class Requester {
   }
 
   /**
-   * Sends a request that could not be published at once. Until it is sent, `offerAsync` handles the timeout and the
-   * signal, because that call can tell why it has timed out.
+   * Sends a request that could not be published at once. Until the request is sent, its timeout and its signal are left
+   * to `offerAsync`, because the timeout error of that call says why the offer has failed.
    */
   async #sendLater(message: AwaitableMessage, request: PendingRequest): Promise<void> {
     const { key, timeoutMs, signal } = request;

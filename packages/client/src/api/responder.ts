@@ -101,7 +101,7 @@ export class Responder {
     const created: { responder?: Responder } = {};
     const subscription = await aeron.addSubscription(channels.requestChannel, channels.requestStreamId, {
       ...options,
-      // Client calls are not allowed inside this handler, so the publication is closed after it.
+      // Client calls are not allowed inside this handler, so the publication is closed afterwards, in a microtask.
       unavailableImageHandler: (image) => queueMicrotask(() => created.responder?.closePublication(image)),
     });
     created.responder = new Responder(aeron, conductor, channels, subscription, handler, options);

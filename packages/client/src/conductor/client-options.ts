@@ -67,9 +67,15 @@ export interface ClientDependencies {
    * `useConductorAgentInvoker`.
    */
   readonly driverAgentInvoker?: Pick<AgentInvoker, 'invoke'>;
-  /** How the conductor idles. By default it sleeps for `idleSleepDurationNs`. */
+  /**
+   * How the conductor idles. By default it sleeps until the driver has an event or a deadline is due. If the driver
+   * can't wake its clients, the default is to sleep for `idleSleepDurationNs`.
+   */
   readonly idleStrategy?: IdleStrategy;
-  /** How the conductor idles while it waits for the driver. By default it backs off to 1 ms. */
+  /**
+   * How the conductor idles while it waits for an answer of the driver. By default it sleeps until the answer arrives.
+   * If the driver can't wake its clients, the default is to back off to one poll per millisecond.
+   */
   readonly awaitingIdleStrategy?: IdleStrategy;
   /** Whether the open client keeps the process alive. By default only pending promises do. */
   readonly keepProcessAlive?: boolean;

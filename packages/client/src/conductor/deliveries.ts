@@ -27,7 +27,8 @@ export class Deliveries {
   readonly #conductor: ConductorDependencies;
   readonly #isDriverGone: () => boolean;
   /**
-   * The publications that closing waits for. Publications of polled code are left out, because such code has its own
+   * The publications whose delivery closing waits for. A publication that was added without a promise, as by
+   * `asyncAddPublication`, is left out by default. Such publications belong to protocols that have their own
    * acknowledgements.
    */
   readonly #included = new Set<Publication>();
@@ -87,10 +88,11 @@ export class Deliveries {
   }
 
   /**
-   * Waits until pending calls of `offerAsync` have published their messages, before a close would reject them.
+   * Waits until pending calls of `offerAsync` have published their messages. Call it before closing, because closing
+   * rejects those calls.
    *
-   * @param publication the publication that closes. It is left out when the whole client closes. Then all publications
-   * are awaited, and this wait shares one time limit with the deliveries.
+   * @param publication the publication that closes. Leave it out when the whole client closes. The method then waits
+   * for all publications, and shares one time limit with the wait for their delivery.
    * @returns undefined if there is nothing to wait for.
    */
   awaitOffers(publication?: Publication): Promise<void> | undefined {

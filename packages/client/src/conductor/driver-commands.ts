@@ -56,7 +56,8 @@ export interface PendingCommand {
 interface Waiter {
   readonly deadlineNs: number;
   /**
-   * How long the command may go on waiting after each answer to an earlier command; 0 if the caller has set a timeout.
+   * Extends the deadline while the driver is busy with earlier commands: after each answer to one of those, this
+   * command may wait this much longer. It is 0 if the caller has set a timeout.
    */
   readonly patienceNs: number;
   resolve(result: unknown): void;

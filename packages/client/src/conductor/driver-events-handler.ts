@@ -100,7 +100,7 @@ export class DriverEventsHandler implements EventHandlers {
     this.#conductor.commands.take(correlationId)?.waiter?.resolve(correlationId);
   }
 
-  /** The driver sends this event to all clients, so the counter may belong to another client. */
+  /** A counter was added. The driver sends this event to all clients, so the counter may belong to another client. */
   ON_COUNTER_READY({ correlationId, counterId }: EventFlyweights['ON_COUNTER_READY']): void {
     const { commands, counters, callbacks } = this.#conductor;
     const command = commands.take(correlationId, 'ON_COUNTER_READY');
@@ -110,7 +110,7 @@ export class DriverEventsHandler implements EventHandlers {
     callbacks.onCounter('available', counters, correlationId, counterId);
   }
 
-  /** The driver sends this event to all clients, so the counter may belong to another client. */
+  /** A counter was freed. The driver sends this event to all clients, so the counter may belong to another client. */
   ON_UNAVAILABLE_COUNTER({ correlationId, counterId }: EventFlyweights['ON_UNAVAILABLE_COUNTER']): void {
     const { counters, callbacks } = this.#conductor;
     callbacks.onCounter('unavailable', counters, correlationId, counterId);
@@ -123,7 +123,7 @@ export class DriverEventsHandler implements EventHandlers {
     }
   }
 
-  /** The driver sends this event to all clients, so it may concern another client. */
+  /** The driver has timed out a client. It sends this event to all clients, so the event may concern another client. */
   ON_CLIENT_TIMEOUT({ clientId }: EventFlyweights['ON_CLIENT_TIMEOUT']): void {
     if (clientId === this.#conductor.proxy.clientId) {
       this.#conductor.terminate(

@@ -77,8 +77,9 @@ export class Liveness {
   }
 
   /**
-   * The next time at which `keepAlive` must be called. Until the client has a heartbeat counter, a keep-alive is always
-   * due, so the interval is counted from the conductor's last call instead.
+   * The next time at which `keepAlive` must be called: one interval after the last heartbeat. A client without a
+   * heartbeat counter can't write a heartbeat, and would always be overdue. Its interval is therefore counted from the
+   * conductor's last call.
    */
   get nextKeepAliveNs(): number {
     const lastNs = this.#heartbeat === undefined ? this.#lastServiceNs : this.#lastKeepAliveNs;
@@ -107,8 +108,8 @@ export class Liveness {
   }
 
   /**
-   * Looks for the heartbeat counter if the client has none yet. Called after messages of the driver, so that the driver
-   * learns at once in which thread the client runs.
+   * Looks for the heartbeat counter if the client has none yet. The client writes its thread id into that counter's
+   * key. This method is called after each message of the driver, so that the driver learns the thread id at once.
    */
   findHeartbeat(): void {
     if (this.#heartbeat === undefined) {
@@ -117,8 +118,9 @@ export class Liveness {
   }
 
   /**
-   * Whether the client runs in the driver's process. Such a client can't time out: the driver keeps it as long as its
-   * thread exists, and has nothing to remove before the client's first resource.
+   * Whether the client runs in the driver's process. Such a client can't time out. The driver knows the client's thread
+   * from the client's first resource on, and keeps the client as long as that thread exists. Before the first resource,
+   * the driver has nothing to remove.
    */
   #isInDriverProcess(): boolean {
     const { pid, pidNamespace, threadId } = this.#config.platform.host;

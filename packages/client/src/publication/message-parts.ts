@@ -5,7 +5,7 @@ import { AeronError, AtomicBuffer } from '@aeron/core';
 import { DirectBufferVector } from './direct-buffer-vector.ts';
 import { MAX_UTF8_BYTES_PER_UNIT } from './message-text.ts';
 
-/** @throws AeronError INVALID_ARGUMENT for an unsupported part. */
+/** Converts each part into a `DirectBufferVector`. @throws AeronError INVALID_ARGUMENT for an unsupported part. */
 export function vectorsOf(parts: MessageParts): readonly DirectBufferVector[] {
   for (let i = 0; i < parts.length; i++) {
     if (!(parts[i] instanceof DirectBufferVector)) {
@@ -27,7 +27,7 @@ export function isValidMessage(message: unknown, maxLength: number): boolean {
   return (bytes instanceof Uint8Array || bytes instanceof DataView) && bytes.byteLength <= maxLength;
 }
 
-/** @throws AeronError INVALID_ARGUMENT for an unsupported part. */
+/** Converts a part into a `DirectBufferVector`. @throws AeronError INVALID_ARGUMENT for an unsupported part. */
 export function vectorOf(part: DirectBufferVector | MessageBytes): DirectBufferVector {
   if (part instanceof DirectBufferVector) {
     return part;

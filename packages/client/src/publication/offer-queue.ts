@@ -284,8 +284,8 @@ function isInParts(message: AwaitableMessage): message is MessageParts {
 }
 
 /**
- * The aligned frame length of an entry's message. One frame is enough, because only the first message of a batch can be
- * fragmented.
+ * The aligned frame length of an entry's message. It assumes that the message has a single frame. That holds, because
+ * only the first message of a batch can be fragmented, and that message's length is never needed.
  */
 function frameLengthOf(entry: Entry | undefined): number {
   return alignFrame((entry?.vector?.length ?? 0) + DATA_HEADER_BLOCK_LENGTH);

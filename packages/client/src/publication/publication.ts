@@ -317,9 +317,9 @@ export abstract class Publication {
     if (((log.metadataWords[LOG_METADATA_WAIT_QUEUES_OFFSET >> 2] as number) & WAIT_QUEUE_FLAGS) !== 0) {
       this.signalled(result);
     }
-    // This is `positionBehind`, inlined by hand. V8 allocates a number above 2^31 on the heap when a call returns it,
-    // unless the call is inlined. This method is small enough to be inlined. The `| 0` above tells the compiler that
-    // both results are integers, so that it allocates neither.
+    // This is `positionBehind`, inlined by hand, because V8 allocates a number above 2^31 on the heap when a call
+    // returns it. `offer` itself is small enough for V8 to inline, so its result is not allocated. The `| 0` above
+    // tells the compiler that `result` is always an integer, which needs no allocation either.
     return result < 0 ? result : ((log.endTermId - log.initialTermId) | 0) * log.termLength + log.endOffset;
   }
 

@@ -54,8 +54,9 @@ export interface AuthorisationRule {
 
 /**
  * Decides by a list of rules. Rules for the principal take precedence over rules for everybody. Then the narrowest rule
- * wins: a rule for a type before one for an action, and that before one for a whole protocol. If two rules cover
- * exactly the same requests, the last one wins, except that among rules for a type, an allowing rule wins.
+ * wins: a rule for a type comes first, then a rule for an action, then a rule for a whole protocol. If two rules cover
+ * exactly the same requests, the last one wins. The exception is two such rules for a type: there the allowing rule
+ * wins.
  *
  *     new SimpleAuthorisationService([
  *       { protocolId: 101, isAllowed: true },

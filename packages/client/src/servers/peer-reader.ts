@@ -22,7 +22,9 @@ import type { Header } from '../subscription/header.ts';
 import type { Image } from '../subscription/image.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 
-/** A peer rests, which means that polls skip it for a moment, only if it has more images than this. */
+/**
+ * Polls may skip an idle peer for a moment, which is called a rest. Only a peer with more images than this gets a rest.
+ */
 const FEW_IMAGES = 16;
 /**
  * How long an idle peer is skipped, for each of its images. It is about 25 times the cost of polling an empty image.
@@ -151,7 +153,7 @@ export class PeerReader {
   }
 
   /**
-   * Reads the images of one peer in turn. As with the peers, the image that was read first comes last in the next poll.
+   * Reads the images of one peer in turn. The first image that delivers something comes last in the peer's next turn.
    */
   #pollPeer(peer: Peer, fragmentLimit: number): number {
     const { images } = peer;
@@ -240,7 +242,7 @@ class PeerAssembler {
   readonly #quotas: PeerQuotas;
   readonly #onError: ErrorHandler;
   readonly #builders = new Map<Image, BufferBuilder>();
-  /** By identity: the one image that may complete its message beyond the limit. */
+  /** For each identity, the one image that may exceed the identity's memory limit in order to complete its message. */
   readonly #overdrawn = new Map<string, Image>();
   /** The images that have lost a message. No later message of these images may be delivered. */
   readonly #broken = new Set<Image>();

@@ -122,8 +122,8 @@ export class SessionRunner {
   }
 
   /**
-   * Stops polling. The pending conditions are checked one last time, and their probes must throw then, so that their
-   * waits end.
+   * Stops polling. The pending waits call their probes one last time. Each probe must throw then, or its wait never
+   * ends.
    */
   stop(): void {
     this.#isStopped = true;

@@ -67,8 +67,8 @@ export interface ImageParameters {
 const SPY_PREFIX = 'aeron-spy:';
 const NO_COUNTERS = AtomicBuffer.allocate(0);
 
-// The fields that polls read have initial values, which tell V8 their types and so save type checks. AtomicBuffer does
-// the same.
+// The fields that polls read have initial values, which tell V8 their types and so save type checks. The fields of
+// AtomicBuffer have initial values for the same reason.
 export abstract class ImageState {
   readonly subscription: ImageSubscription;
   readonly sessionId: number;

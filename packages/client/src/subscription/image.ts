@@ -60,8 +60,8 @@ export class Image extends ImageState {
   #termBeginLow = 0;
   #termBeginHigh = 0;
   /**
-   * The id of the current term. A frame with another term id is not read. It means that the publisher has left this
-   * untethered subscriber behind, and has reused the memory.
+   * The id of the current term. A frame with another term id is not read. Such a frame appears if the publisher has
+   * left this untethered subscriber behind, and has reused the memory.
    */
   #termId = 0;
   /**

@@ -135,8 +135,9 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   }
 
   /**
-   * Serves `next` at the start of an iteration, and after its end. It goes through the client's shared `turns`: a loop
-   * over many short iterations would never use up the time budget of any one iterator, and would block the event loop.
+   * Serves `next` at the start of an iteration, and after its end. These calls count against the client's shared time
+   * budget, `turns`. Otherwise a loop over many short iterations would block the event loop, because no single iterator
+   * would use up its own budget.
    */
   #nextAtEdge(): Promise<IteratorResult<Message, undefined>> {
     if (!this.#hasStarted) {

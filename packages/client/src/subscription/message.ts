@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A message as an iteration yields it: the payload, and the values of its frame header. They stay valid after the
- * iteration has moved on, except for a payload that is a view.
+ * A message as an iteration yields it: the payload, and the values of its frame header. The header values stay valid
+ * after the iteration has moved on. The payload stays valid only if it is a copy, not a view of the log.
  *
  * Creating a Buffer takes longer than reading a short message. So a message only notes where its payload is, until
  * `data` is used.
@@ -175,8 +175,9 @@ function copyOf(buffer: AtomicBuffer, offset: number, length: number): Buffer {
 // of its own.
 
 /**
- * The length of a shared block. It is the most that Node allocates from its buffer pool. Memory from that buffer pool
- * can't be transferred to another thread, so one message can't take the block away from the other messages in it.
+ * The length of a block that several messages share. It is the most that Node allocates from its buffer pool. Pooled
+ * memory can't be transferred to another thread, so transferring one message can't detach the block from the other
+ * messages.
  */
 const BLOCK_LENGTH = 4088;
 const MAX_SHARED_LENGTH = 512;

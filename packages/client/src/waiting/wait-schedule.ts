@@ -39,8 +39,8 @@ export class WaitSchedule {
   readonly #sleeper = new Sleeper();
   readonly #watches = new WatchSet(this.#sleeper);
   /**
-   * One function for each watch of the agent that runs the client. It moves the watch to the right job after a source's
-   * `agentJob` has changed.
+   * The agent that runs the client has its own watch on each wait queue. This set has one function for each such watch,
+   * which moves the watch to the right job after a source's `agentJob` has changed.
    */
   readonly #agentRoutes = new Set<(changed: WakeSource) => void>();
   readonly #timer: DeadlineTimer;
@@ -198,8 +198,8 @@ export class WaitSchedule {
   }
 
   /**
-   * The time of the next pass if nothing signals. It includes the sweep only if there is a wake pipe. Without one, all
-   * waiters poll, so no wake-up can be lost.
+   * The time of the next pass if nothing signals. The sweep, which finds lost wake-ups, counts only if there is a wake
+   * pipe. Without a wake pipe, all waiters poll, so no wake-up can be lost.
    */
   get #nextDeadlineNs(): number {
     const { nextDeadlineNs, nextSweepNs } = this.schedule;

@@ -77,8 +77,9 @@ export class Waiter {
   #state: 'due' | 'sleeping' | 'polling' = 'due';
   #keepAlive: boolean;
   /**
-   * The value of `keepAlive` at the start of this turn. It still counts during the turn, because a caller that has just
-   * got its answer often calls again at once.
+   * The value of `keepAlive` at the start of this turn. If it was true, the loop spins and keeps the process alive for
+   * the rest of the turn, even after `keepAlive` is cleared. The reason is that a caller that has just got its answer
+   * often calls again at once.
    */
   #wasKeptAlive = false;
   #idleRounds = 0;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Copies from one member until something fails. Recording ids mean something only in one archive, so a round never
- * changes its source.
+ * One round of a backup, which copies from one member until something fails. A round never changes to another member,
+ * because a recording id is valid only in one member's archive.
  *
  *     query ─▶ snapshots ─▶ start the log (once) ─▶ terms ─▶ follow the log ─▶ query …
  */
@@ -106,8 +106,8 @@ export class BackupRound {
 
   *#query(endpoints: readonly string[]): Task<BackupSource> {
     const { config, counters, emit, enter, platform } = this.#dependencies;
-    // Set the next deadline before the query, and not after it. If a tool sets the deadline during the query, its value
-    // then stays, and causes another query.
+    // A tool can request a query by setting this deadline. So the next deadline is set before the query: setting it
+    // afterwards would overwrite a request that a tool has made meanwhile.
     counters.queryDeadline.set(Math.floor(platform.clock.epochMs() + config.intervalNs / NS_PER_MS));
     enter('BACKUP_QUERY');
     const source = yield* findSource(this.#dependencies, endpoints);

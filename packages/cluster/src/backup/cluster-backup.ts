@@ -223,7 +223,8 @@ function writeHeader({ config }: BackupPlan, markFile: MarkFile, archiveStreamId
   });
 }
 
-// The agent of a backup: one round after the other, with a cool-down in between.
+// The agent of a backup. It copies from one member until that fails, which is called a round. After a cool-down, it
+// begins the next round.
 //
 // @source aeron-cluster/ClusterBackupAgent
 
@@ -274,8 +275,8 @@ class BackupAgent implements Agent {
   }
 
   /**
-   * The members' endpoints in the order for the next round. Each round begins with a different member, so that a member
-   * that answers but can't deliver does not block the backup.
+   * The members' endpoints, in the order in which the next attempt to copy tries them. Each attempt begins with a
+   * different member, so that a member that answers but can't deliver does not block the backup.
    */
   #nextEndpoints(): string[] {
     const endpoints = this.#dependencies.config.clusterConsensusEndpoints;

@@ -23,7 +23,10 @@ export interface BackupSource {
   readonly member: ClusterMember;
   readonly response: BackupResponseFields;
   readonly configuration: MemberConfiguration;
-  /** The origin that the member has reported. It is undefined for a Java member, which sends no origin. */
+  /**
+   * The incarnation id, disk id and services directory that the member has reported. It is undefined for a Java member,
+   * which does not report them.
+   */
   readonly origin: BackupOriginFields | undefined;
 }
 
@@ -139,7 +142,7 @@ export interface BackupQuery {
   readonly timeoutNs: number;
   /** The query stores here each configuration that arrives before the answer, by the member id of its sender. */
   readonly configurations: Map<number, MemberConfiguration>;
-  /** The query stores here the origin that arrives before the answer. */
+  /** The query stores here the member's BackupOrigin message, which arrives before the answer. */
   readonly origins: BackupOriginFields[];
   readonly credentialsSupplier?: CredentialsSupplier | undefined;
   /**

@@ -65,7 +65,8 @@ const SEND_ATTEMPTS = 3;
 /** The interval at which a session without a leader sends a keep-alive to all members. */
 export const CALL_INTERVAL_NS = 250e6;
 /**
- * If the session that sends the keep-alives to all members is not polled for this long, a sibling session takes over.
+ * While there is no leader, one session sends keep-alives to all members on behalf of all sessions of its Aeron client.
+ * If that session is not polled for this long, another session takes over.
  */
 const CALLER_TIMEOUT_NS = 2e9;
 const DEFAULT_LEADER_HEARTBEAT_TIMEOUT_NS = 10e9;
@@ -371,8 +372,9 @@ export class AeronCluster {
         this.#deadlineNs = this.config.platform.clock.nanoTime() + this.config.settings.messageTimeoutNs;
       }
     } else if (from === 'AWAIT_NEW_LEADER') {
-      // A new leader contacts its clients one after the other, so the deadline moves on each time it reaches a sibling
-      // session. A client that gave up before its turn would cost the leader a second set of streams.
+      // A new leader contacts its clients one after the other. So the deadline is extended whenever the leader reaches
+      // another session of this Aeron client. If this session gave up before its turn and connected again, the leader
+      // would have to open its streams twice.
       this.#deadlineNs = Math.max(this.#deadlineNs, this.#siblings.contactedNs + this.#newLeaderTimeoutNs);
       this.#callAllMembers();
     }
@@ -526,8 +528,8 @@ export class AeronCluster {
 
   /**
    * Sends a keep-alive to all members while the session has no leader. The leader may be alive, and only cut off from
-   * its clients. It transfers leadership when it learns that clients reach the followers. The keep-alive names no term,
-   * so it has no other effect.
+   * its clients. Such a leader transfers leadership when it learns that clients reach its followers. The keep-alive
+   * names no term, so it has no other effect.
    */
   #callAllMembers(): void {
     const nowNs = this.config.platform.clock.nanoTime();
@@ -541,8 +543,9 @@ export class AeronCluster {
   }
 
   /**
-   * Returns whether this session may send the keep-alives to all members. One session does so on behalf of all its
-   * siblings, because hundreds of sessions would fill the media driver with their publications.
+   * Returns whether this session may send the keep-alives to all members. One session does so on behalf of all sessions
+   * that its Aeron client has with this cluster, because hundreds of sessions would fill the media driver with their
+   * publications.
    */
   #tryBeCaller(nowNs: number): boolean {
     const other = this.#siblings.caller ?? this;

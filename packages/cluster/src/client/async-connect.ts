@@ -198,8 +198,9 @@ export class AsyncConnect {
       const known = this.#known;
       if (event.code === 'REDIRECT') {
         const mayFollow = known.onRedirect(member.ingress.endpoint, event.detail);
-        // A standby of another incarnation redirects a reading client only because the incarnations differ. Such a
-        // redirect does not show that the member is a voter, so the client tries again.
+        // A client that wants a standby takes a redirect as proof that the member is a voter (see `isFromVoter`). But
+        // even a standby redirects a request that names another incarnation. Such a redirect proves nothing, so the
+        // client asks again.
         if (!mayFollow || (namedIncarnation && known.isForeign(event.detail))) {
           yield* this.#pause(mayFollow ? 0 : STRANGER_PAUSE_NS);
           continue;
@@ -208,7 +209,8 @@ export class AsyncConnect {
         // The member belongs to the client's incarnation, because any other member would have answered with a redirect.
         known.onOwnMemberHeard(member.ingress.endpoint);
       }
-      // A Java leader does not support the read-only sessions of standbys, and opens an ordinary session instead.
+      // Only a voter redirects, or opens an ordinary session. A Java leader opens one even for a client that asks for a
+      // standby's read-only session, because Java Aeron does not know such sessions.
       const isFromVoter = event.code === 'REDIRECT' || (event.code === 'OK' && !isReaderId(event.clusterSessionId));
       if (isFromVoter && this.#config.settings.readsStandby) {
         const text = 'the member is no standby, or its service has no onStandbyQuery';

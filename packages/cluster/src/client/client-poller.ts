@@ -112,8 +112,8 @@ export class ClientPoller {
       keyOf,
       onError: config.errorHandler,
       offer: (message, isQuery) => this.link.offer(message, isQuery),
-      // A query that may have blocked a leader is not repeated. A query to a standby can't block a leader, so it is
-      // exempt from that rule.
+      // A query that may have blocked a leader is not sent again, and this time helps to recognise such a query. A
+      // query to a standby never runs on a leader, so it is always sent again.
       leaderSeenNs: () => (config.settings.readsStandby ? Number.NEGATIVE_INFINITY : this.link.leaderSeenNs),
       obstacle: () => this.#obstacle(),
       maxLength: () => this.link.maxMessageLength,

@@ -87,8 +87,9 @@ function egressChannel(given: string | undefined, ingress: ChannelUri, targets: 
 }
 
 /**
- * Returns advice for the error text of a client that gets no answer. A loopback egress address causes only advice, and
- * is not rejected at the start, because a member's host name may resolve to this machine.
+ * Returns advice for the error text of a client that gets no answer. One possible cause is a loopback egress address
+ * together with remote members. That combination is not rejected at the start, because a member's host name may resolve
+ * to this machine.
  */
 export function egressAdvice({ egress, endpoints, replyEndpoints }: ClusterChannels): string {
   if (replyEndpoints.size > 0) {

@@ -47,9 +47,9 @@ export class IngressMembers {
   #leader: Candidate | undefined;
   #redirectEndNs = Number.POSITIVE_INFINITY;
   /**
-   * The leader's address from a redirect, if it is not among the configured addresses. If the cluster runs behind
-   * published ports, this address leads nowhere or to another cluster. So the client first asks the configured members,
-   * one of which may be the leader under another address.
+   * The leader's address from a redirect, if it is not among the configured addresses. If the cluster runs behind port
+   * forwarding, as in containers, this address leads nowhere or to another cluster. So the client first asks the
+   * configured members, one of which may be the leader under another address.
    */
   #announced: { readonly endpoint: string; readonly untilNs: number } | undefined;
   /** The members that were asked since the client last followed a redirect. */

@@ -8,8 +8,9 @@ import type { ClusterClientConfig } from './cluster-client-options.ts';
 import { parseEndpoints } from './ingress-endpoints.ts';
 
 /**
- * The client changes to another incarnation when only members of other incarnations have answered for this long. A live
- * cluster answers again within this time, even after a power failure, when its members wait 10 s for their mark files.
+ * The client changes to another incarnation when only members of other incarnations have answered for this long. If its
+ * own incarnation still exists, it answers again within this time. That holds even after a power failure, when the
+ * members wait 10 s for their mark files.
  */
 const SILENCE_BEFORE_CHANGE_NS = 20e9;
 /**

@@ -210,7 +210,10 @@ function logChannelProblem({ logChannel }: Settings): string | undefined {
     : `the log channel must not set an initial position: ${found}: logChannel=${logChannel}`;
 }
 
-/** A starting member must wait long enough for the others to replace a silent leader before it campaigns. */
+/**
+ * Checks that the startup canvass timeout is at least twice the heartbeat timeout. A member that has just started must
+ * not campaign before the others have had time to replace a silent leader.
+ */
 function canvassProblem(settings: Settings): string | undefined {
   const { startupCanvassTimeoutNs, leaderHeartbeatTimeoutNs } = electionTimeouts(settings);
   return Math.floor(startupCanvassTimeoutNs / leaderHeartbeatTimeoutNs) >= 2

@@ -61,8 +61,8 @@ export function policyDifference(own: MemberPolicy, found: MemberPolicy): string
 }
 
 /**
- * Tells which rows of the policy restrict the access of clients. A member remembers these guards, so that it can't be
- * restarted without one of them by accident.
+ * Tells whether the policy has an authenticator, and whether it has an authorisation service that restricts clients. A
+ * member stores both answers, so that it can't be restarted without one of these guards by accident.
  */
 export function guardsOf({
   authenticator,

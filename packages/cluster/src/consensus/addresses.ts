@@ -43,8 +43,9 @@ export function memberLike(members: readonly ListedMember[], { consensusEndpoint
  * Returns `base`, updated with the addresses that are newer in `other`. If two addresses have the same move count, a
  * tie-break makes all members choose the same address.
  *
- * A requested move is part of a change of the members, and must vanish if that change is undone. So if the two
- * configurations come from different changes, only the address of `ownerId` is taken from `other`.
+ * A member moves either by starting at a new address, or because an operator asks the leader to move it. The second
+ * kind is part of a change of the members, and must vanish if that change is undone. So if the two configurations come
+ * from different changes, only the address of `ownerId` is taken from `other`.
  *
  * @param ownerId the member that has stored `other`.
  */

@@ -4,11 +4,11 @@ import type { ConsensusSettings } from './member-setup.ts';
 
 export const MOST_BALLOT_DOUBLINGS = 3;
 const MOST_PAUSE_DOUBLINGS = 16;
-/** A leader that has failed stays the last choice for this many heartbeat timeouts. */
+/** After a leader has failed, it stays the last choice for leadership for this many heartbeat timeouts. */
 const DEGRADED_TIMEOUTS = 6;
 /**
- * If that member is chosen as leader anyway, it does not transfer leadership because of its slow disk for this many
- * heartbeat timeouts.
+ * Leadership may be transferred back to a member that has just failed as leader. For this many heartbeat timeouts, that
+ * member then keeps leading even if its disk is slow.
  */
 const LAST_RESORT_TIMEOUTS = 60;
 

@@ -50,8 +50,9 @@ export function chooseConfiguration(own: Hearer, heard: Heard): Choice {
   if (entry !== undefined && own.isAt(entry.endpoints)) {
     return { action, configuration };
   }
-  // The configuration removes or moves this member. The member ignores an uncommitted change, because the next leader
-  // may undo it. A move within the member's own change has already happened, and so takes effect at once.
+  // The configuration removes or moves this member. If that comes with a new change of the members that is not
+  // committed yet, the member ignores it, because the next leader may undo the change. A move without a new change
+  // can't be undone, and so takes effect at once.
   if (action === 'adopt' && !heard.isCommitted) {
     return { action: 'keep', configuration: own.configuration };
   }
@@ -66,14 +67,15 @@ function compareChanges(own: Hearer, { configuration: heard, isCommitted }: Hear
   if (isFinal && heard.nextMemberId < configuration.nextMemberId) {
     return 'keep';
   }
-  // A sole voter makes every change itself, so a later change shows that its disk has reverted to an older state. It
-  // also elects itself alone, so the terms that it has led since then are not the cluster's terms, whatever their
-  // numbers.
+  // A sole voter makes every change of the members itself. If it hears of a later change, it has forgotten that change,
+  // so its disk has reverted to an older state. Its own term ids prove nothing here, however high they are, because it
+  // has elected itself alone since then.
   if (isFinal && isLater && votersOf(configuration, memberId).otherIds.length === 0) {
     return 'fork';
   }
-  // A commit in a term makes that term's configuration final. A committed change from before that term can be unknown
-  // to this member only if its disk has reverted to an older state.
+  // This member has committed an entry in a later term than the sender's change, so its own configuration is final, and
+  // it normally keeps it. But if the sender's change is newer and committed, this member must once have known it. Its
+  // disk has then reverted to an older state.
   if (isFinal && heard.changeTermId < committedTermId) {
     return isLater && isCommitted ? 'fork' : 'keep';
   }

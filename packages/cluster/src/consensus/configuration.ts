@@ -30,8 +30,9 @@ export interface Configuration<Entry extends ConfiguredMember = ConfiguredMember
   /** The latest term whose leader is known to have had these members. */
   readonly termId: number;
   /**
-   * The term whose end introduced this set of members, or -1 for the initial members. Configurations with the same
-   * `changeTermId` have the same member ids and roles.
+   * Identifies the change that introduced this set of members. A change ends a leadership term, and this is the id of
+   * that term, or -1 for the initial members. Configurations with the same `changeTermId` have the same member ids and
+   * roles.
    */
   readonly changeTermId: number;
   /** The id for the next new member. All lower ids have been used. */

@@ -183,7 +183,8 @@ export class ConsensusRules implements ConsensusView {
   get isConfigurationCommitted(): boolean {
     const { configuration, electionState, log } = this.#member;
     const { lastBasePosition, lastTermId } = log.terms;
-    // A change of the members carries the id of the term that it ends, but only the next term commits it.
+    // A change of the members ends a term, and carries that term's id. The change is committed only when an entry of a
+    // later term is committed.
     const hasTerm = configuration.termId === lastTermId && configuration.changeTermId < lastTermId;
     return electionState === 'CLOSED' && hasTerm && log.quorumPosition > lastBasePosition;
   }

@@ -38,7 +38,8 @@ export function diskLevelOf(usableBytes: number, reserveBytes: number, previous:
 }
 
 /**
- * The worst disk level within the majority of voters that have the most free space.
+ * The disk level of the cluster. Of the voters with the most free space, it takes just enough for a majority, and
+ * returns the worst level among them.
  *
  * @param disks the disks of the voters that record the log now. A voter that is down or far behind is left out, because
  * its free space does not help to commit anything.

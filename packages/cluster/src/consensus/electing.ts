@@ -83,8 +83,8 @@ export const CANDIDATE_BALLOT: StateRules = {
 
 export const FOLLOWER_BALLOT: StateRules = {
   ...comparing,
-  // The member ends its pause, because the last leader may have caused its failures, and the next leader needs its
-  // voters to follow.
+  // A member that pauses after failures does not follow any leader. Voting ends that pause, because the next leader
+  // needs its voters to follow, and the failures may have been the last leader's fault.
   enter: (member) => member.backoff.endPause(),
   tick: (member) => {
     if (member.hasBeenInStateFor(member.backoff.ballotTimeoutMs)) {
@@ -297,17 +297,17 @@ function meetLeader(member: Member, message: NewLeadershipTerm): void {
 }
 
 /**
- * The earliest term in which the member may follow a leader. Its vote for itself is binding only while it may still win
- * that ballot.
+ * The earliest term in which the member may follow a leader. After a vote, a member must not follow the leader of an
+ * earlier term. Its vote for itself counts only while it may still win that ballot.
  */
 function earliestTerm({ electionState, log, votes }: Member): number {
   return Math.max(log.terms.lastTermId, electionState === 'CANDIDATE_BALLOT' ? votes.termId : votes.promisedTermId);
 }
 
 /**
- * Rejects a leader that the member has promised not to follow. The member can rejoin only in a later term, so it must
- * cause an election. It tells members of this implementation its term by sending a refused vote. A Java leader reacts
- * only to a candidate, so in that case the member campaigns.
+ * Rejects a leader that the member has promised not to follow. The member can follow again only in a later term, so it
+ * must cause an election. If the leader runs this implementation, the member sends a refused vote with its own term,
+ * which makes the leader step down. A Java leader reacts only to a candidate, so in that case the member campaigns.
  */
 function rejectLeader(member: Member, leaderMemberId: number): void {
   const { log, memberId, peers, settings } = member;

@@ -96,8 +96,8 @@ export const FOLLOWER_CATCHUP: StateRules = {
     onRecorded(member, recordedPosition, APPEND_POSITION_CATCHUP);
     addLiveLog(member);
   },
-  // The follower also ends the catch-up by itself. Under load, its reported position never reaches the leader's
-  // position, so the leader sends no StopCatchup.
+  // Normally the leader ends the catch-up with StopCatchup, once the follower reports the leader's position. Under
+  // load, the follower's reports always lag behind that position. So the follower also ends the catch-up by itself.
   localStatus: (member, { receivesLiveLog }) => {
     if (receivesLiveLog && isNearLeader(member)) {
       finishCatchup(member);
@@ -203,8 +203,8 @@ function addLiveLog(member: Member): void {
 }
 
 /**
- * Ends the catch-up once the log has reached the merge position. At that position, a member that had lost its data has
- * recovered every entry that it helped to commit.
+ * Ends the catch-up once the log has reached the merge position, which was the leader's position when the live log was
+ * added. From there on, even a member that had lost its data has every entry that it once helped to commit.
  */
 function finishCatchup(member: Member): void {
   const { mergePosition } = member.asFollower;

@@ -40,7 +40,8 @@ export function watchLeadership(member: Member, { hasHeardClient, publishedPosit
   if (weakness === undefined) {
     leader.transferAtMs = undefined;
   } else if (leader.transferAtMs === undefined) {
-    // Disks often fill up together, so the followers get time to report low space.
+    // The leader waits before it transfers leadership. Disks often fill up together, so the followers need time to
+    // report whether their space is low too.
     leader.transferAtMs = nowMs + settings.electionTimeoutMs;
   } else if (nowMs >= leader.transferAtMs) {
     leader.transferAtMs = nowMs + 2 * transferTimeoutMs(member);
@@ -58,7 +59,8 @@ function weaknessOf({ asLeader, backoff, detector, diskLevel, nowMs, peers }: Me
   if (diskLevel !== DISK_OK) {
     return 'its disk is nearly full';
   }
-  // Java Aeron does not sync by default, so its speed says nothing about the disks.
+  // Disks are not compared in a cluster with Java members. Java Aeron does not sync by default, so it would seem faster
+  // on any disk.
   if (asLeader.diskRace.isLost && !peers.hasJava && !backoff.isLastResort(nowMs)) {
     return `its disk is much slower than those of the others: recordMs=${Math.round(asLeader.diskRace.ownMs)}`;
   }
@@ -158,9 +160,9 @@ function stallReason(member: Member): string {
 }
 
 /**
- * Whether the leader is still taking a snapshot that a quorum of followers has finished. A leader appends nothing
- * during a snapshot, so a stalled disk does not show up as uncommitted entries. Only the followers show how long the
- * snapshot should take. Java members don't report when they have finished.
+ * Whether the leader is still taking a snapshot that a quorum of followers has finished. This is the only sign of a
+ * stalled disk during a snapshot: the leader appends nothing then, so there are no uncommitted entries to notice. Java
+ * followers do not count, because they don't report when they have finished.
  */
 function lagsInSnapshot({ asLeader, electionState, log, module, peers, voters }: Member): boolean {
   const isAllCommitted =

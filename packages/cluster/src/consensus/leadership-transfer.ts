@@ -57,8 +57,9 @@ export function transfereeId({ nowMs, announcedTransfer }: Member): number {
 }
 
 /**
- * Whether the member must wait for the transferee before it campaigns itself. The former leader waits longest, because
- * the other members may have to wait for a silent member before they can campaign.
+ * Whether the member must wait for the transferee before it campaigns itself. The former leader waits one leader
+ * timeout longer than the others, so that it does not win again. The others may need that time to wait for a silent
+ * member before they campaign.
  */
 export function defersToTransferee(member: Member): boolean {
   const { detector, memberId, nowMs, announcedTransfer } = member;
@@ -163,8 +164,8 @@ function configurationHeard(member: Member, { configuration }: ConfigurationHear
     }
     return;
   }
-  // A follower to which the change was announced does not start an election yet, but first reads its term to the end.
-  // It can do so, because the leader that has made the change stays a member.
+  // A follower that the leader has told about this change does not start an election yet, but first reads its term to
+  // the end. The log keeps arriving, because a leader never removes itself with a change.
   const { leadershipTermId } = announcedTransfer?.message ?? {};
   const isExpected =
     role.name === 'FOLLOWER' &&

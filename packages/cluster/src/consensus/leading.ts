@@ -54,8 +54,8 @@ export const LEADING: StateRules = {
   ...leading,
   tick: (member) => {
     const { leaderHeartbeatIntervalMs, leaderHeartbeatTimeoutMs } = member.settings;
-    // The leader's timeout is longer than the followers' timeout. They can replace the leader without its help, so it
-    // needs to step down only if they still hear it.
+    // The leader waits longer for silent followers than they wait for a silent leader. Followers that don't hear it
+    // replace it anyway. Stepping down matters only if they still hear the leader, but the leader does not hear them.
     const timeoutMs = Math.min(leaderHeartbeatTimeoutMs, 2 * member.detector.timeoutMs);
     if (checkQuorum(member, timeoutMs) && member.isSendDue(leaderHeartbeatIntervalMs)) {
       sendCommitPosition(member);

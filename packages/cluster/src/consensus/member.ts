@@ -166,7 +166,8 @@ export class Member {
     this.#lastProgressMs = this.#nowMs;
     this.#lastSentMs = Number.NEGATIVE_INFINITY;
     this.#isFirstCanvass &&= from !== 'CANVASS';
-    // A catch-up shows that the cluster is already running. So if this member leads next, it must keep the sessions.
+    // A leader closes old sessions only after a restart of the whole cluster. A catch-up shows that the cluster was
+    // already running, so this member keeps the sessions if it leads next.
     this.#isStartup &&= to !== 'FOLLOWER_CATCHUP';
     this.effects.push({ type: 'electionStateChanged', from, to, reason });
   }
@@ -311,7 +312,10 @@ export class Votes {
   #promisedTermId: number;
   #latestTermId: number;
 
-  /** After a start, the last vote counts as a binding promise, because the disk does not say which member got it. */
+  /**
+   * After a start, the last vote counts as a binding promise. A vote for the member itself might not be binding, but
+   * the disk does not say which member got the vote.
+   */
   constructor(termId: number, effects: Effect[]) {
     this.#effects = effects;
     this.#termId = termId;

@@ -16,7 +16,10 @@ export const APPEND_POSITION_CATCHUP = 1;
  */
 export const APPEND_POSITION_NOT_JOINED = 2;
 
-/** Flag of an AppendPosition: the member waits for its own services, so the leader is not the cause of its stall. */
+/**
+ * Flag of an AppendPosition: the member's position does not advance because it waits for its own services. The leader
+ * is not the cause.
+ */
 export const APPEND_POSITION_BUSY = 4;
 
 /** Flag of an AppendPosition: the member is low on disk space, or has lately failed as the leader. */

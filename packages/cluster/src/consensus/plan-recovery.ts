@@ -134,15 +134,16 @@ const ROWS = {
   LOG_SHORT: ({ log: { stopPosition } = EMPTY_LOG, commitPosition }) =>
     stopPosition < commitPosition &&
     lacks('LOST', `the log has lost committed entries: stopPosition=${stopPosition} expected=${commitPosition}`),
-  // This row ignores a stored vote, which proves nothing: the vote may be all that is left of a member that has
-  // confirmed entries.
+  // The disk counts as empty even if it has a stored vote. A vote does not prove that the log was always empty: it may
+  // be all that is left of a member that once confirmed entries.
   EMPTY: ({ entries, repairCause }) =>
     repairCause === undefined &&
     entries.every(({ type }) => type === 'STANDBY_SNAPSHOT') &&
     lacks('EMPTY', 'the directory is empty'),
   LOG_DAMAGED: ({ logDamage }) =>
     logDamage !== undefined && lacks(logDamage.isEndKnown ? 'DAMAGED' : 'LOST', logDamage.reason),
-  // This happens when older files of the archive have brought back entries that the member had cut off. See ADR 160.
+  // A stored term can be missing from the log if the archive's files have reverted to an older state. That brings back
+  // entries that the member had cut off. See ADR 160.
   TERM_MISSING: ({ terms }) => {
     const { stored } = terms.find(({ logged }) => logged === undefined) ?? {};
     const details = `leadershipTermId=${stored?.leadershipTermId} position=${stored?.termBaseLogPosition}`;
@@ -165,8 +166,8 @@ const ROWS = {
   },
   REQUESTED: ({ repairCause }) => repairCause && { repairCause },
   IMPORTED: ({ isImported }) => isImported && { isUnproven: true },
-  // An older snapshot is only a last resort, because the services may be unable to load it, or to apply the log after
-  // it.
+  // If the newest snapshot is lost, the member prefers to copy another member's. Its own older snapshot is only a last
+  // resort, because the services may be unable to load it, or to apply the log after it.
   SNAPSHOT_LOST: ({ base, lostSnapshotPosition = -1, unusable: [newest] }) =>
     (newest !== undefined || (base?.logPosition ?? 0) < lostSnapshotPosition) &&
     lacks('OUTDATED', newest?.reason ?? `the newest snapshots are damaged: logPosition=${lostSnapshotPosition}`),

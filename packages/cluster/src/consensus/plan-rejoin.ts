@@ -147,14 +147,18 @@ export function mayDiscardEarly(
   return isOvertaken || holders.length >= quorumSize(memberIds.length);
 }
 
-/** Whether a member may begin a repair that is not urgent: the others have a quorum, or all of them are present. */
+/**
+ * Whether a member may begin a repair that is not urgent. It may if the other members that have answered, and are not
+ * rejoining themselves, form a quorum or are all the other members.
+ */
 export function canLeaveForRepair(memberCount: number, disks: readonly Pick<PeerDisk, 'isRejoining'>[]): boolean {
   return disks.filter(({ isRejoining }) => !isRejoining).length >= Math.min(quorumSize(memberCount), memberCount - 1);
 }
 
 /**
- * Whether it is this member's turn to leave for a repair. Members take turns, because two members that asked at the
- * same time would both leave. After each turn there is a pause in which the answers can arrive.
+ * Whether it is this member's turn to leave for a repair. A member leaves only if enough others answer that they are
+ * intact. Two members that asked at the same time would count on each other and both leave, so members take turns.
+ * After each turn there is a pause in which the answers can arrive.
  */
 export function isTurnToLeave(memberIndex: number, memberCount: number, clusterTimeMs: number): boolean {
   return Math.floor(clusterTimeMs / TURN_MS) % (2 * memberCount) === 2 * memberIndex;
@@ -210,9 +214,9 @@ function hasIntactCopy(
 }
 
 /**
- * Whether the answers are sure to include the latest term in which this member may have voted. The member first waits
- * until every ballot in which it may have voted has ended. It also needs so many intact members as witnesses that every
- * quorum it was part of contains one of them.
+ * Whether the answers are sure to include the latest term in which this member may have voted. Two conditions must
+ * hold. The member must have waited until every ballot in which it may have voted has ended. And so many intact members
+ * must have answered that every quorum with this member also contains one of them.
  */
 function knowsLatestTerm(settings: Settings, { disks, hasJavaMember, waitedMs }: ProbeResult): boolean {
   const { electionTimeoutMs, leaderHeartbeatTimeoutMs, memberIds } = settings;

@@ -237,8 +237,9 @@ type Row = (info: StartInfo) => StartPlan | false | undefined;
 const WAIT = { action: 'wait' } as const;
 
 const OWN_INCARNATION_ROWS = {
-  // A sole voter listens for other members before it serves, because its disk may have reverted to an older state. Any
-  // other member needs votes, and so hears the others anyway.
+  // A sole voter listens for other members before it serves. Its disk may have reverted to an older state, from before
+  // those members were added. A member that is not the sole voter need not listen, because it hears the others when it
+  // asks for votes.
   ALONE: (info) => !info.hasListened && isAlone(info) && WAIT,
   OWN_INCARNATION: ({ incarnationId = NO_INCARNATION, missingData }) =>
     incarnationId !== NO_INCARNATION && { action: missingData === undefined ? 'goOn' : 'repair', incarnationId },
@@ -269,8 +270,8 @@ const NEW_INCARNATION_ROWS = {
     const runs = info.disks.filter((disk) => disk.incarnationId === incarnationId).length >= quorumOf(info);
     return incarnationId !== undefined && runs && { action: info.isRejoinEnabled ? 'repair' : 'join', incarnationId };
   },
-  // If a quorum of ready disks is not part of the incarnation that was found, that incarnation can't continue without
-  // them. It must then come from an earlier restore of the same backup.
+  // Other members have begun an incarnation from the same backup. If a quorum of the disks that are now ready took no
+  // part in that, the incarnation comes from an earlier restore, and the member refuses to start. Otherwise it waits.
   EARLIER_RESTORE: (info) => {
     const [begun] = begunFromSource(info);
     const left = readyDiskIds(info).filter((diskId) => begun !== undefined && !counts(begun, diskId));
@@ -282,8 +283,8 @@ const NEW_INCARNATION_ROWS = {
     const { askingIds, configuration, disks, hasWaited, memberId, origin, randomId } = info;
     const { ids } = votersOf(configuration, memberId);
     const initialDiskIds = readyDiskIds(info);
-    // A voter that has just asked for our disk, and is now silent, may be storing an incarnation id. We must not choose
-    // a second.
+    // A voter that has just asked for this member's disk, and is now silent, may be busy storing an incarnation id that
+    // it has chosen. It still counts when the lowest id is determined, so that no second incarnation id is chosen.
     const silentIds = askingIds.filter((id) => !disks.some((disk) => disk.memberId === id));
     const restoredIds = disks.filter((disk) => disk.sourceId === origin?.sourceId).map((disk) => disk.memberId);
     const isFirst = [...silentIds, ...restoredIds].every((id) => id > memberId);
@@ -294,8 +295,8 @@ const NEW_INCARNATION_ROWS = {
 } satisfies Record<string, Row>;
 
 const NO_INCARNATION_ROWS = {
-  // The remaining members may lack calls that the cluster has already answered. So the member waits, because only an
-  // operator's command may give those calls up, and that command begins a new incarnation.
+  // A majority has lost its disks, so the remaining members may lack calls that the cluster has already answered. Only
+  // an operator may give up those calls, with a command that begins a new incarnation. The member waits until then.
   MAJORITY_LOST: (info) => hasLostMajority(info) && WAIT,
   OTHERS_HAVE_INCARNATION: (info) =>
     info.disks.some(({ incarnationId }) => incarnationId !== NO_INCARNATION) &&
@@ -358,8 +359,8 @@ function hasLostMajority(info: StartInfo): boolean {
   ) {
     return false;
   }
-  // The initial members store their computed incarnation id at different times. So this member may just be an initial
-  // member that has not stored the id yet, which it checks by computing the id again.
+  // An empty disk without an incarnation id is not always a lost disk. At a bootstrap, the initial members store the id
+  // at different times, and this member may just be late. It checks that by computing the id again from the disk ids.
   const beforeBootstrap = {
     disks: disks.map((disk) => ({ ...disk, incarnationId: NO_INCARNATION })),
     hasJavaMember,

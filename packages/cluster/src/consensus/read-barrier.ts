@@ -65,8 +65,9 @@ export class ReadRules<Query extends Read> {
   }
 
   /**
-   * Counts an acknowledgement on the leader, or answers a heartbeat on a follower. The follower may answer, because it
-   * has not helped to elect a later leader. The invariant "a follower keeps the promise of its vote" guarantees that.
+   * Counts an acknowledgement on the leader, or answers a heartbeat on a follower. An answer promises that the follower
+   * has not helped to elect a later leader. That is true of any member that still follows the sender, because of the
+   * invariant "a follower keeps the promise of its vote".
    */
   onMessage({ type, leadershipTermId, round, memberId }: ReadMessage): void {
     const view = this.#view;
@@ -142,7 +143,9 @@ export class ReadRules<Query extends Read> {
 
 /** Counts the acknowledged heartbeats of one term. */
 export class ReadBarrier {
-  /** Last round that each follower has acknowledged. */
+  /**
+   * For each follower, the number of the last heartbeat that it has acknowledged. A round is one numbered heartbeat.
+   */
   readonly #acknowledged: Map<number, number>;
   #sentRound = 0;
   #confirmedRound = 0;
@@ -151,7 +154,7 @@ export class ReadBarrier {
     this.#acknowledged = new Map(followerIds.map((memberId) => [memberId, 0]));
   }
 
-  /** The round that a read must wait for if it arrives now. */
+  /** The number of the heartbeat that a read must wait for if it arrives now. */
   get nextRound(): number {
     return this.#sentRound + 1;
   }
@@ -172,7 +175,9 @@ export class ReadBarrier {
     return this.#sentRound;
   }
 
-  /** Counts a follower's acknowledgement. It ignores unknown members, and rounds that were never sent. */
+  /**
+   * Counts a follower's acknowledgement. It ignores unknown members, and numbers of heartbeats that were never sent.
+   */
   onAcknowledged(memberId: number, round: number): void {
     const last = this.#acknowledged.get(memberId);
     if (last !== undefined && round > last && round <= this.#sentRound) {

@@ -150,7 +150,7 @@ const MIN_LATE_COUNT = 3;
 export class DiskRace {
   /** The time that the leader's disk took for the last entry that was timed. */
   ownMs = 0;
-  /** Whether most entries of the last period were late. */
+  /** Whether the leader's disk was much slower than the others for most entries of the last period. */
   isLost = false;
   #entry: { readonly position: number; readonly appendedMs: number; othersMs?: number } | undefined;
   #endPosition = Number.POSITIVE_INFINITY;

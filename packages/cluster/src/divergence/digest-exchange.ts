@@ -34,7 +34,10 @@ interface ServiceDigests {
 }
 
 export class DigestExchange {
-  /** Whether this member is rebuilding its state. Its digests tell the other members about that. */
+  /**
+   * Whether this member's state has diverged, and no majority has confirmed its rebuilt state yet. Its digests carry
+   * this flag to the other members.
+   */
   isRebuilding = false;
   /** It is set to true whenever this member has a new digest. */
   hasUnsentDigest = false;

@@ -7,7 +7,10 @@
 import { ConfigurationError, type Files } from '@aeron/core/internal';
 import { guardsOf, type MemberPolicy, POLICY_ROWS } from '../config/member-policy.ts';
 
-/** @throws ConfigurationError if the member has lost a guard since its last start. */
+/**
+ * Checks the marker files against the policy, and creates the missing ones.
+ * @throws ConfigurationError if the member has lost its authenticator or authorisation service since its last start.
+ */
 export function keepAccessGuards(files: Files, directory: string, policy: MemberPolicy): void {
   const guards = guardsOf(policy);
   for (const name of Object.keys(guards) as (keyof typeof guards)[]) {

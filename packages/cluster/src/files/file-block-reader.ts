@@ -8,7 +8,10 @@ import { differ, FILE_BLOCK_HEADER_BYTES, type FileBlockHeader, FileWindow } fro
 /** The most that an archive sends for one request. */
 const READ_LENGTH = 512 * 1024;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
-/** The step name that a task yields when it uses the local disk. Such a task is not waiting for anything. */
+/**
+ * The step name that a task yields when it uses the local disk. Unlike other step names, it does not mean that the task
+ * is waiting for something.
+ */
 export const DISK_STEP = 'USE_DISK';
 
 /** A range of whole blocks, with the file's checksums at both ends of the range, where they are known. */

@@ -161,8 +161,8 @@ export class MemberFiles {
   }
 
   /**
-   * Syncs the commit position in the background. The two copies of the record take turns, so that little is lost if one
-   * copy is damaged.
+   * Syncs the commit position in the background. The position goes to the two copies of the record in turn, so if one
+   * copy is damaged, the other still has a recent position.
    */
   syncCommit(): void {
     try {
@@ -330,7 +330,8 @@ export class MemberFiles {
     if (isLost) {
       // keeps the damaged file for a person to inspect
       replaceFile(this.#files, `${this.#pathOf(RECORDING_LOG_NAME)}.damaged`, recordingLog);
-      // The loss is recorded first, because the next write overwrites the evidence for it.
+      // The record is written first, because it notes that data was lost. The next write replaces the damaged files,
+      // which are the only other evidence of that loss.
       this.#write(record, [worse]);
     }
     this.#write(record, [RECORDING_LOG_NAME, NODE_STATE_FILE_NAME, worse, best]);

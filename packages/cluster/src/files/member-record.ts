@@ -119,7 +119,10 @@ const CHECK_OFFSET = 20;
 const JSON_LENGTH_OFFSET = 24;
 const LOG_LENGTH_OFFSET = 28;
 const HEADER_LENGTH = 32;
-/** The file grows in steps, so that a member with a full disk can usually still vote. */
+/**
+ * The file grows in steps of this length. Most changes then fit into the existing file, so a member with a full disk
+ * can usually still vote.
+ */
 const LENGTH_STEP = 4096;
 
 let checksum: ReturnType<typeof createChecksum> | undefined;
@@ -179,8 +182,8 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
   if (change === 'damaged' && recordingLog.length > known.recordingLog.length) {
     return lose(record, `${RECORDING_LOG_NAME} is damaged, and may have had entries that the record lacks`);
   }
-  // A crash tears only one file. So if only one copy is intact and the other files contradict it too, no crash explains
-  // that, and the copy may be outdated.
+  // A crash tears at most one file. If one copy is damaged, and another file also contradicts the intact copy, then
+  // more than a crash has happened. The intact copy may then be outdated.
   const agrees = change !== 'damaged' && vote?.candidateTermId === record.vote.candidateTermId;
   return agrees || intact.length > 1
     ? record
@@ -317,8 +320,8 @@ function importLog(recordingLog: Uint8Array) {
 
 /**
  * Imports a recording.log that was seeded from a snapshot. Log positions begin at 0 again, so this is a new
- * incarnation. The member id is cleared, because all members now have the same files, and one member may use a copy of
- * another's.
+ * incarnation. The member id is cleared, so that a member may use a copy of another member's directory. That is safe,
+ * because all members have the same data after seeding.
  */
 function importSeed(known: MemberRecord, recordingLog: Uint8Array): Partial<MemberRecord> {
   const seedIds = (plausibleEntries(recordingLog) ?? []).filter(isSeed).map(({ recordingId }) => recordingId);

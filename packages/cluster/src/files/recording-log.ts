@@ -206,8 +206,8 @@ export class RecordingLog {
   }
 
   #append(entry: RecordingLogEntry): void {
-    // The new entry overwrites any partial entry that a full disk has left at the end of the file. If padding followed
-    // such a remnant, it would be read as a term.
+    // A full disk may have left a partial entry at the end of the file, and the new entry overwrites it. If the new
+    // entry came after it, the gap would be filled with zeros, and the partial entry would be read as a term.
     const offset = this.#stored.reduce(
       (end, stored) => Math.max(end, stored.offset + entryLength(stored.entry)),
       Math.max(0, alignEntry(this.#file.length() - (RECORDING_LOG_ENTRY_BLOCK_LENGTH - 1))),
@@ -281,7 +281,8 @@ export function readAll(file: EntryFile): StoredEntry[] {
   const length = file.read(0, content.bytes, 0, fileLength);
   const found: StoredEntry[] = [];
   let offset = 0;
-  // Other implementations write no padding after the last entry, and treat a shorter remainder as an incomplete entry.
+  // The last entry may lack its padding, because other implementations write none there. Like them, this loop ignores a
+  // remainder that is shorter than an entry.
   while (length - offset >= RECORDING_LOG_ENTRY_BLOCK_LENGTH) {
     const entry = readEntry(content, offset, file.path);
     if (entry === undefined) {

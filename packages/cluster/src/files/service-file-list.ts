@@ -38,8 +38,8 @@ const GIVEN_UP_LINE = /^(\d{1,15})-(\d{1,15})$/;
 /** The version of the list and of the files that it names. */
 const VERSION_LINE = `version=${FORMATS.serviceFile.version}`;
 /**
- * A new entry of the list begins at this length, so that each entry fits into one message even with the shortest term
- * length.
+ * A snapshot stores the list of files in several entries. A new entry begins when the last one has reached this length,
+ * so that each entry fits into one message even with the shortest term length.
  */
 const ENTRY_LENGTH = 4000;
 const DAMAGE_TEXT = 'a file of a service is damaged';
@@ -171,8 +171,8 @@ export function foundText({ damaged, problem }: FoundDamage): string {
 }
 
 /**
- * Finds the listed files that are incomplete in a directory. The list must come from a snapshot that was already
- * accepted for this directory, because only files that are unverified or too short are read.
+ * Finds the listed files that are incomplete in a directory. Only files that are unverified or too short are read, and
+ * the others are assumed to match. So the list must come from a snapshot that was already accepted for this directory.
  */
 export function* findIncompleteFiles(
   files: Files,

@@ -47,7 +47,8 @@ export type NodePart = (typeof NODE_PARTS)[number];
 const IN_ONE_THREAD = {
   'aeron.threading.mode': 'INVOKER',
   'aeron.archive.threading.mode': 'INVOKER',
-  // An idle member sleeps for long periods, because each time it wakes up, its heartbeat also wakes its peers.
+  // An idle driver may delay its heartbeats by this long, so that it sends several in one wake-up. That matters,
+  // because each heartbeat also wakes a peer.
   'aeron.driver.dormant.park.period': '50ms',
 } as const;
 

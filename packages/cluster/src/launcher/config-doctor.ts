@@ -318,8 +318,9 @@ function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, 
     stream(config.controlChannel) +
     partCount * stream(config.archiveControlChannel);
   const needed = cncFileLength(driver) + stream(config.logChannel) + 2 * control;
-  // After an election the old log lingers, the member replays its own, and the leader replays to each follower.
-  // Snapshots are read back.
+  // The peak adds the streams that exist only for a while. After an election, these are the old log, which lingers, the
+  // member's replay of its own log, and the leader's replay to each follower. Snapshots add streams to write them and
+  // to read them back.
   const peak = needed + (2 + peerCount) * stream(config.logChannel) + 2 * partCount * stream(config.snapshotChannel);
   const lengths = { free: freeBytes, needed, peak, perClient: 2 * stream(config.ingressChannel) };
   const sizes = Object.entries(lengths).map(([name, length]) => `${name}=${Math.ceil(length / MIB)}m`);

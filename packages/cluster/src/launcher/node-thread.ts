@@ -25,8 +25,8 @@ export async function startNodeThread(
   beforeModuleStart: () => Promise<void>,
 ): Promise<RunningNode> {
   const module = threadModule('node-thread', '../bin', import.meta.url);
-  // A driver whose thread script is missing can fall back to the event loop. A member can't, because application code
-  // would delay its heartbeats and votes.
+  // A missing thread script is an error. A driver alone could run on the event loop instead, but a member can't,
+  // because application code would delay its heartbeats and votes.
   if (!isModulePresent(module)) {
     throw new ConfigurationError(
       `a bundle lacks the script of the member's thread: url=${module}; mark @aeron/* as external (Next.js: serverExternalPackages)`,

@@ -151,8 +151,9 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
     resources.storedMembership ?? (await joinCluster(given, { aeron, consensusSubscription, markFile, onError }));
   if (resources.storedMembership === undefined) {
     const { incarnationId, repairCause, latestTermId, memberId } = memberFiles.record;
-    // The member id in the record is ignored in two cases. A lost record proves nothing, and the repair replaces all of
-    // it. An unused record has promised nothing.
+    // The record's member id must match the id from the cluster, except in two cases. A record that is marked as lost
+    // proves nothing, and the repair replaces all of it. A record without an incarnation or a term was never used, so
+    // the member has promised nothing.
     const isOwned = repairCause?.kind !== 'LOST' && (incarnationId !== undefined || latestTermId >= 0);
     const refusal = ownerRefusal(isOwned ? memberId : undefined, storedMembership.memberId);
     if (refusal !== undefined) {

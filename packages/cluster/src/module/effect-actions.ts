@@ -256,9 +256,9 @@ export class EffectActions {
   /**
    * Reports that this member has refused to truncate entries that it knows to be committed.
    *
-   * Without syncs, a majority can really lose committed entries. So a member that does not sync forgets its commit
-   * position and removes the later snapshots, which lets it follow the leader after a restart. Until that restart, its
-   * log still has the entries that those snapshots covered.
+   * If the archives do not sync, a majority can really lose committed entries, and the leader's log must then win. So a
+   * member that does not sync forgets its commit position, and removes its snapshots beyond the common position. After
+   * a restart it can follow the leader. Until then, its log still has the disputed entries.
    */
   #onTruncationRefused({ commonPosition, reason }: TruncationRefused): void {
     const { memberFiles, onError, recordingLog, syncLevel } = this.#dependencies;

@@ -46,8 +46,8 @@ export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs
   const points = backup.points.filter(({ id }) => id === (chosenId ?? id));
   const rangeOf = ({ log, ...point }: RestorePoint): readonly [number, number] =>
     position === undefined ? [point.startTimeMs, point.timeMs] : [log.startPosition, log.stopPosition];
-  // Points that cover the target without an extension are preferred, and among them the oldest. So later backup runs do
-  // not change the choice.
+  // The oldest point whose own log covers the target is preferred, so that later backup runs do not change the choice.
+  // Points whose log was extended up to the next point come second.
   const candidates = [...points, ...points.map((point) => backup.extended(point))];
   const covering = candidates.filter((point) => rangeOf(point)[0] <= wanted && wanted <= rangeOf(point)[1]);
   const textOf = position === undefined ? timeText : String;

@@ -92,8 +92,8 @@ function* copyFile(
 }
 
 /**
- * Whether the known copy could be the beginning of the file. The checksums of the blocks make the final decision, but
- * they can't do so across a range that was given up.
+ * Whether the known copy could be the beginning of the file. This checks only the lengths and the ranges that were
+ * given up. The checksums of the blocks make the final decision later, but they can't check across such a range.
  */
 function mayBeginWith(file: ListedFile, known: ListedFile): boolean {
   const isStillGivenUp = known.givenUp.every((old) =>

@@ -44,7 +44,8 @@ export function* importMirror(mirror: Mirror, target: RestoreTarget): Task<void>
     const advice = 'If its archive is elsewhere, name it with --archive-dir';
     throw new AeronError('FILE_ACCESS', `the log of the backup is not here: path=${archiveDirectory}. ${advice}`);
   }
-  // The copy of the log may have ended before the newest snapshots.
+  // Only snapshots up to the end of the mirror's log are used. The mirror may have stopped copying the log before it
+  // reached the newest snapshots.
   let limit = Math.min(target.position ?? Number.POSITIVE_INFINITY, endOf(stored));
   for (;;) {
     const set = latestSnapshots(

@@ -72,8 +72,8 @@ export class MemberSources {
     this.#archive = archive;
     const serviceId = lists.findIndex(({ length }) => length > 0);
     const file = lists[serviceId]?.at(-1);
-    // The member notices neither local reads nor the check of the old parts. So the backup reads one byte from it now
-    // and then, to postpone its retention.
+    // The member postpones its retention only while it sees reads of its files. It sees nothing while the backup reads
+    // from the local disk or checks its old parts. So the backup reads one byte from the member now and then.
     this.#hold = () =>
       file &&
       archive.request('ReadFileRequest', {

@@ -82,7 +82,8 @@ export class SnapshotAndLogReader {
 
   #readSnapshot(snapshot: StoredSnapshot, index: number): ListedFile[] {
     const { label, entries } = readStoredSnapshot(snapshot.recording, ownerAt(index));
-    // A snapshot at position 0 comes from an earlier log, so its label may name any position.
+    // The position in the label is not checked for a snapshot at position 0. Such a snapshot comes from an earlier log,
+    // so its label may name any position.
     if (snapshot.serviceId !== index - 1 || (snapshot.logPosition > 0 && label.logPosition !== snapshot.logPosition)) {
       const details = `serviceId=${snapshot.serviceId} logPosition=${label.logPosition} expected=${snapshot.logPosition}`;
       throw new AeronError('SNAPSHOT_UNUSABLE', `a snapshot does not belong to its set: ${details}`);

@@ -39,8 +39,8 @@ const SILENCE_LIMIT_NS = 3e9;
 /** The most ids of replaced points that a manifest keeps. That covers more than an hour of a backup in follow mode. */
 const MAX_REPLACED_COUNT = 2000;
 /**
- * After this many failures in the log between two points, the next attempt leaves that log out. The member may have
- * damage there, and no point needs it.
+ * After this many failed attempts to copy the log between two points, the next attempt leaves that log out. The
+ * member's log may be damaged there, and neither point needs that log for its restore.
  */
 const MAX_FAILED_BRIDGE_COUNT = 2;
 
@@ -242,8 +242,8 @@ export class PointTaker {
     this.#writer = new RecordingWriter(backup.parts, position);
     this.#writer.parts = [...(this.#previous?.log.parts ?? [])];
     this.#writer.cuts.add(this.#snapshotPosition);
-    // If damaged log is copied again, cutting it at the same positions gives the same parts, which repairs the older
-    // points.
+    // The log is cut at the same positions as in the newest point. If a damaged range is copied again, that gives the
+    // same parts as before, which repairs the older points.
     for (const { endPosition } of backup.points.findLast(({ incarnation }) => incarnation === this.#incarnation)?.log
       .parts ?? []) {
       this.#writer.cuts.add(endPosition);
@@ -333,7 +333,7 @@ export class PointTaker {
     const log = this.#writer.recording(this.#stream, snapshots[0]?.logPosition ?? 0);
     yield* backup.parts.flush();
     yield* reader.readLog(log);
-    // The members change only between terms, so after an election the configuration may be outdated. A point must never
+    // No point is stored after an election, because the members may have changed between the terms. A point must never
     // list fewer voters than have committed its log.
     if ((reader.terms.at(-1)?.leadershipTermId ?? Number.POSITIVE_INFINITY) > response.lastLeadershipTermId) {
       throw new AeronError('CLUSTER', 'the cluster has had an election meanwhile');

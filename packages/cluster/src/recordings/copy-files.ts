@@ -121,7 +121,8 @@ export class FileCopier {
     }
     const { damaged } = yield* inspectFile(files, directory, file, neededStretches(file, trusted));
     if (damaged.length > 0 && pool.sources.length > 0) {
-      // Without the mark, a crash could leave a file of the right length with holes that only the scrub finds.
+      // The file is marked as unverified before the repair. Otherwise a crash could leave a file of the right length
+      // with holes, which only the scrub would find.
       markFile(files, directory, file.name, 'unverified');
       yield* synced(files.startDirectorySync(directory));
     }

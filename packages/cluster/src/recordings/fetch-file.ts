@@ -238,8 +238,8 @@ class StretchFetch {
   }
 
   /**
-   * Whether a source has different blocks before the position. In a copy from another incarnation, the position may
-   * even lie inside a block.
+   * Whether any source turns out to have blocks of another incarnation before the position. One sign of that is that
+   * the position lies inside a block of the source's copy.
    */
   *#isContradicted(position: number, problems: Map<FileSource, string>): Task<boolean> {
     for (const [source, reader] of this.#readers) {

@@ -11,9 +11,10 @@ import { type Fetched, type FetchedFile, fetchStretch, type SourcePool } from '.
 import type { FileSource } from './file-sources.ts';
 
 /**
- * The most fetched bytes that are held in memory before they are written. Only the end of a stretch shows whether its
- * blocks are from this incarnation, and wrong blocks would look intact once written. Bytes beyond this length are
- * fetched a second time.
+ * The most fetched bytes of a stretch that are held in memory. Bytes beyond this length are fetched a second time.
+ *
+ * Nothing is written until the end of the stretch has shown that its blocks are from this incarnation, because wrong
+ * blocks would look intact once written.
  */
 const HELD_LENGTH = 48 * 1024 ** 2;
 /** A member that can serve without a block waits this long for a source. */
@@ -60,7 +61,9 @@ export function* repairBlocks(pool: SourcePool, target: RepairTarget, damaged: r
 function* repairStretch(pool: SourcePool, target: RepairTarget, stretch: Stretch): Task<RepairResult> {
   const { held, heldEnd, without, ...fetched } = yield* hold(pool, target, stretch);
   if (fetched.isPrefixForeign) {
-    // Either the blocks before the stretch or the sources are of another incarnation. The checksum at the end decides.
+    // The fetched blocks do not continue the local blocks before the stretch, so one of the two is from another
+    // incarnation. The repair begins again further back, and accepts only blocks that lead to the known checksum at the
+    // end.
     const from = neededStretches(target.file).findLast((each) => each.from <= stretch.from)?.from ?? 0;
     const wider = { ...stretch, from, previousChecksum: undefined };
     const repaired = yield* repairStretch(pool, { ...target, needsProof: true }, wider);

@@ -195,7 +195,10 @@ export function* copySnapshots<Snapshot extends { readonly recordingId: number }
   }
 }
 
-/** Deletes the pending copies that recording.log does not name. So store finished copies in recording.log first. */
+/**
+ * Deletes the pending copies that recording.log does not name. Store finished copies in recording.log before you call
+ * it.
+ */
 export function* sweepCopies(archive: ArchiveSession, memberFiles: MemberFiles): Task<void> {
   for (const pending of memberFiles.record.pendingCopies) {
     const found = yield* listRecordings(archive, pending.minRecordingId);

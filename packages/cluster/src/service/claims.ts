@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets a service write a message in place. Back pressure differs between the members, so the service must not notice
- * it.
+ * Lets a service write a message in place. A claim succeeds even under back pressure, which differs between the members
+ * and so must stay hidden from the service.
  */
 import { BufferClaim, type Publication } from '@aeron/client';
 import type { SessionMessageHeaderFlyweight } from '@aeron/codecs/cluster';

@@ -251,7 +251,10 @@ export class SessionEgress {
     }
   }
 
-  /** Closes the session after the queued messages. The module notifies the client on the same stream. */
+  /**
+   * Closes the session once the queued messages are sent. The module sends its close notice on the same stream, and
+   * that notice must not overtake them.
+   */
   close(): void {
     if (this.#waiting.length === 0) {
       this.#postClose();
@@ -432,8 +435,8 @@ export class SessionEgress {
     try {
       return this.#isDone(offerWithHeader(this.#header, publication, message, offset, length));
     } catch (error) {
-      // The client chooses the channel, and so the maximum message length. The error is not thrown to the service,
-      // because it would occur only on the leader.
+      // The message may be too long for the channel that the client has chosen. The error is not thrown to the service,
+      // because it would occur only on the leader, and the members would then diverge.
       this.#giveUp("a message can't be sent to a client", toError(error).message);
       return true;
     }

@@ -178,8 +178,8 @@ export class Cluster {
 
   /**
    * Like `offer`, for a message that differs between the members, such as a secret or the version of their code. All
-   * members must call it for the same entry. The log gets the bytes of one leader, and no client can send such a
-   * message instead.
+   * members must call it for the same entry, but only the leader's message enters the log. A client can't forge such a
+   * message.
    */
   offerOwn(message: MessageBytes | MessageParts): void {
     this.#callbacks.requireEntry('offerOwn');

@@ -62,7 +62,7 @@ export interface StandbyQuery {
   readonly ageMs: number;
   /**
    * Whether the service may postpone the query by returning `wait`. It is false if the client has too many waiting
-   * queries. This call is then the last one for the client's oldest query.
+   * queries. The query is then the client's oldest, and the service gets no further chance to answer it.
    */
   readonly mayWait: boolean;
 }

@@ -31,7 +31,10 @@ const PRICE_WORK_NS = 20 * NS_PER_MS;
 const PRICE_CALL_COUNT = 256;
 /** The price is lowered early once at least this many calls have been far cheaper than the price, on average. */
 const CHEAP_CALL_COUNT = 4;
-/** A lower price is reported as 0. For such cheap calls, the average cost of the session is a good enough estimate. */
+/**
+ * A price below this value is reported as 0. For such cheap calls, the average cost of the session is a good enough
+ * estimate.
+ */
 const MIN_PRICE_NS = 100_000;
 
 interface SessionCost {

@@ -92,8 +92,8 @@ export class DigestBuilder {
   onOutput(kind: OutputKind, id: number | bigint, bytes: Uint8Array, offset: number, length: number): void {
     // The first letter is enough to tell apart the kinds that share a hash.
     const hash = digestOf(digestLong(digestWord(this.#logPosition | 0, kind.charCodeAt(0)), id), bytes, offset, length);
-    // Most outputs are summed, so that their order does not matter. Their order within an entry may follow the order of
-    // a Map, which can change when a snapshot is loaded.
+    // The hashes of most outputs are added up, so that the order of the outputs does not matter. A service may produce
+    // them in the order of a Map, and that order can change when a snapshot is loaded.
     if (kind === 'send' || kind === 'closeSession') {
       this.#answerHash = (this.#answerHash + hash) | 0;
     } else {
@@ -102,7 +102,8 @@ export class DigestBuilder {
   }
 
   /**
-   * Posts a digest at once, so that the members compare a failure. This is possible because a failure ends its entry.
+   * Posts a digest at once, so that the members compare a failure. The digest covers the current entry up to the
+   * failure.
    * @returns false if no digest can be posted now.
    */
   onFailure(): boolean {

@@ -69,9 +69,7 @@ export class FileStore {
   readonly deleted = new Map<string, { readonly logPosition: number; readonly file?: StoredFile }>();
   /** The files in which a write has discovered that the disk has lost data. `OnlineFileRepair` empties this set. */
   readonly unverifiedFiles = new Set<StoredFile>();
-  /**
-   * Whether the service has used files. It stays false for a service without files, which so avoids all their overhead.
-   */
+  /** Whether the service has used files. While it is false, the container skips all work for files. */
   isUsed = false;
   /** Whether files were created since the directory was last synced. */
   hasNewNames = false;

@@ -106,8 +106,8 @@ export class ModuleRequests {
   }
 
   /**
-   * Drops all pending requests, and accepts requests from now on. A module sends no request before the service has
-   * started, so the pending requests must come from a previous module.
+   * Drops all pending requests, and accepts requests from now on. The pending requests must come from an earlier run of
+   * the module, because a module sends no request before the service has started.
    */
   attach(): void {
     while (this.poll() > 0) {

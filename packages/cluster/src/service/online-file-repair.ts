@@ -46,8 +46,8 @@ import type { ServiceTap } from './service-tap.ts';
 const FIRST_ATTEMPT_LIMIT_NS = 5e9;
 const SHORTEST_PAUSE_NS = 1.5e9;
 /**
- * The longest pause between two attempts. Each read postpones the retention of the other members by 5 s. So the pause
- * must be well above 5 s, to let their retention run.
+ * The longest pause between two attempts. Each attempt reads from the other members, which postpones their retention by
+ * 5 s. So the pause must be well above 5 s, to let their retention run.
  */
 const LONGEST_PAUSE_NS = 12e9;
 const NO_RANGES: readonly ByteRange[] = [];
@@ -70,8 +70,8 @@ class UnverifiedFile {
   /** Whether there may be more damage than `damaged` has. */
   needsCheck = true;
   /**
-   * Whether only another member or a backup has met the damage. Their reports must not restart this member, so it does
-   * not yet ask whether its log can rewrite the file.
+   * Whether the damage is known only from the report of another member or a backup. Such a report must not restart this
+   * member. So the member does not yet ask for a rewrite of the file from its log, which needs a restart.
    */
   isOnlyReported = false;
   /** The damaged ranges that scans have found since the last check began. */
@@ -106,7 +106,7 @@ class UnverifiedFile {
 export class OnlineFileRepair implements DamageListener {
   /** The archives of the other members, as the consensus module has listed them. */
   archives: readonly MemberArchive[] = [];
-  /** When the next round begins. */
+  /** When the next round of repair attempts begins. */
   dueNs = Number.POSITIVE_INFINITY;
   readonly #dependencies: OnlineFileRepairDependencies;
   readonly #unverifiedFiles = new Map<string, UnverifiedFile>();
@@ -122,8 +122,8 @@ export class OnlineFileRepair implements DamageListener {
 
   damageAt(name: string, position: number): FileDamage | undefined {
     const unverified = this.#unverifiedFiles.get(name);
-    // Adjacent damaged ranges are merged, because a caller sees them as one stretch, and may give up the whole stretch.
-    // So the answer must be about the whole stretch.
+    // The damaged ranges next to the position are merged into one stretch, and the answer describes that whole stretch.
+    // A caller sees adjacent damage as one stretch too, and may give up all of it.
     const stretch =
       unverified && rangeAt(unverified.scanned.reduce<readonly ByteRange[]>(withRange, unverified.damaged), position);
     if (

@@ -69,8 +69,8 @@ export class ServiceLife {
   *run(): Task<never> {
     const { aeron, config, requests } = this.#dependencies;
     const { countersReader: counters } = aeron;
-    // Wait for the recovery counter first, because only a starting module has one. A commit position counter could
-    // belong to a module that has ended, because it stays until the driver's next tick.
+    // The recovery counter is awaited first, because it exists only while a module starts. A commit position counter
+    // alone could be left over from a module that has ended, since such a counter stays until the driver's next tick.
     const recovery = yield* until('AWAIT_CONSENSUS_MODULE', () => readRecoveryInfo(counters, config.clusterId));
     this.commitPosition = yield* until('AWAIT_CONSENSUS_MODULE', () =>
       findClusterCounter(counters, 'COMMIT_POSITION', config.clusterId),

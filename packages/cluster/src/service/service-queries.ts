@@ -14,9 +14,11 @@ import type { LogEntriesDependencies } from './log-entries.ts';
 export type QueryDependencies = Pick<LogEntriesDependencies, 'service' | 'callbacks' | 'meter' | 'sessions' | 'state'>;
 
 /**
- * Each query carries a log position that the service must reach before it answers. On the leader, each method returns
- * false while the service has to wait. The position is committed, so the service reaches it without another message
- * from the module. Any other member drops the query, and the client repeats it with the next leader.
+ * Handles the queries and validation requests that the consensus module sends.
+ *
+ * Each of them carries a log position that the service must reach first. On the leader, a method returns false until
+ * then. The wait always ends, because the position is already committed. On any other member the query is dropped, and
+ * the client repeats it with the next leader.
  */
 export class ServiceQueries {
   readonly #dependencies: QueryDependencies & Pick<LogEntriesDependencies, 'link'>;

@@ -18,8 +18,8 @@ const READING_LIFE_MS = 5000;
 /** A member that can't ask a quorum accepts a forward step of its own clock once the step has lasted this long. */
 const LASTING_MS = 60_000;
 /**
- * Until `LASTING_MS` has passed, a member accepts only a slow drift: its wall clock may gain this fraction of the
- * elapsed time.
+ * Limits how fast a member that can't ask a quorum follows its own wall clock. The clock may gain this fraction of the
+ * elapsed time. A larger gain is accepted only after `LASTING_MS`.
  */
 const MAX_DRIFT_RATE = 0.01;
 /** A clock is reported as wrong if it is off by this much, for `WRONG_FOR_MS`. */
@@ -88,8 +88,8 @@ export class ClusterClock {
    * Steers cluster time towards the wall time. Call it every few milliseconds.
    *
    * @param wallMs the wall time to follow. It is undefined on a follower, which takes its time only from the leader. A
-   * follower's cluster time runs slightly slower. Otherwise it would accumulate whatever the monotonic clock gains, and
-   * cluster time would jump by that amount when the follower becomes leader.
+   * follower's cluster time runs slightly slow. Otherwise a fast monotonic clock would put it further and further ahead
+   * of the leader's, and cluster time would jump when the follower becomes leader.
    */
   follow(wallMs: number | undefined): void {
     this.advanceTo(Math.floor(wallMs ?? 0) * this.#unitsPerMs);

@@ -16,8 +16,8 @@ export class ClusterTimers {
   /** Keyed by timer id, oldest first. */
   readonly #uncommitted = new Map<bigint, UncommittedExpiry[]>();
   /**
-   * Counts, by timer id, the expiries that the log had before the service scheduled the timer. Only Java services need
-   * this count.
+   * Counts, by timer id, the TimerEvents that the module has read before this member's service scheduled the timer. The
+   * count is needed only for Java services, which don't report their log positions.
    */
   readonly #expiredEarly = new Map<bigint, number>();
 

@@ -33,7 +33,9 @@ export class ReplicatedState {
     }
   }
 
-  /** The log has the last fragment of an entry that this member appended before a roll-back. */
+  /**
+   * Call it when this member, as a former leader, has read only the last fragments of an entry that it appended itself.
+   */
   onRestLogged(logPosition: number): void {
     for (const messages of this.serviceMessages) {
       messages.onRestLogged(logPosition);

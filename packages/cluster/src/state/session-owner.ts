@@ -140,8 +140,8 @@ export function relayedChannel(gatewayId: number, caller: string): string {
 }
 
 /**
- * Returns the identity of a relayed caller, if the caller has a name. It has the role `client`, and shares its turn
- * with the security key of the same name.
+ * Returns the identity of a relayed caller, if the caller has a name. The identity has the role `client`. So admission
+ * treats the caller and a client with a security key of the same name as one caller.
  */
 export function relayedOwnerOf(caller: string): Identity | undefined {
   return caller === '' ? undefined : `client:${caller.replace(/[^\w.@-]/gu, encodeURIComponent)}`;

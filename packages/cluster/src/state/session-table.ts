@@ -176,9 +176,9 @@ export class SessionTable {
   }
 
   /**
-   * Extends the session timeouts by the time for which the module was not active. Only an active leader reads ingress,
-   * so that time does not count as silence. The timeouts are not restarted, because a cluster that takes snapshots
-   * often would then keep dead sessions for ever.
+   * Extends the session timeouts by the time for which the module was not active, because it read no ingress then. The
+   * timeouts are only extended, and not restarted. Otherwise a cluster that takes snapshots often would keep dead
+   * sessions for ever.
    */
   onModuleStateChange(nowMs: number, wasActive: boolean): void {
     for (const session of wasActive ? [] : this.#sessions.values()) {

@@ -126,7 +126,8 @@ export class Pauses {
   /** A duty cycle of this thread has taken too long. */
   readonly onStall = (durationNs: number): void => {
     const nowNs = this.#dependencies.platform.clock.nanoTime();
-    // A module that shares its thread can run several times in one pass, and learns of the same stall each time.
+    // A stall that was just recorded is not recorded again. A module that shares its thread can run several times in
+    // one pass, and learns of the same stall each time.
     if (!this.#isWatching || nowNs - this.stallEndNs < durationNs / 2) {
       return;
     }

@@ -10,7 +10,9 @@ import { askModule, isJavaMember, type LiveNode, nodeCounter, withNode } from '.
 import { type ClusterToolCall, fail, fieldsText } from './tool-call.ts';
 
 const QUERY_TIMEOUT_MS = 5000;
-/** Five of Java Aeron's default heartbeat intervals. */
+/**
+ * A Java member counts as unreachable after this much silence. It is five of Java Aeron's default heartbeat intervals.
+ */
 const JAVA_SILENCE_MS = 1000;
 
 /** The cluster as one member sees it. */
@@ -104,7 +106,7 @@ export async function showMembers(call: ClusterToolCall): Promise<number> {
   return EXIT_SUCCESS;
 }
 
-/** @returns undefined unless the member runs a typed service that has begun. */
+/** @returns undefined unless the member runs a typed service that has published its feature level. */
 function featureLevelOf({ aeron: { countersReader } }: LiveNode): { level: number; isHeld: boolean } | undefined {
   const gaugeOf = (id: number) => [countersReader.getCounterLabel(id), countersReader.getCounterValue(id)] as const;
   const gauges = new Map(readCounters(countersReader, SERVICE_METRIC_TYPE_ID, gaugeOf));

@@ -143,8 +143,8 @@ function newestFileLists({ directory, platform: { files }, settings }: ClusterTo
 }
 
 /**
- * Returns the directory of the services. If the mark file names another cluster directory, that is ignored: this
- * directory is then a copy, and the original must not be changed.
+ * Returns the directory of the services, which the mark file names. The name is ignored if it leads to another member's
+ * cluster directory. The directory of this call is then a copy, and the repair must not change the original.
  */
 async function servicesDirectory(call: ClusterToolCall): Promise<string> {
   const { files } = call.platform;

@@ -64,8 +64,8 @@ class Wreck {
         `the archive does not have the log of this member: path=${this.archiveDirectory}. ${elsewhere}. ${NOTHING_LEFT}`,
       );
     }
-    // Without its commit file, a recording can't be verified. Copying it would give valid checksums to any damaged
-    // data.
+    // A recording without its commit file is refused, because it can't be verified. Copying it would give valid
+    // checksums to any damaged data.
     const unverified = this.oldRecordingIds.filter(
       (id) =>
         this.entries.some((each) => each.isValid && each.recordingId === id) &&
@@ -163,8 +163,8 @@ function* findRemains(wreck: Wreck): Task<Remains> {
 }
 
 /**
- * Finds the newest intact set of snapshots. An older set can't get further, because it needs the same part of the log,
- * and more.
+ * Finds the newest intact set of snapshots. An older set would save no more data, because it needs the same part of the
+ * log, and more.
  */
 function newestIntactStart(wreck: Wreck): Remains {
   const { entries, log } = wreck;

@@ -33,8 +33,8 @@ import { type ClusterToolCall, fail } from './tool-call.ts';
 const MAX_ATTEMPTS = 3;
 const USEFUL_ATTEMPT = 0.25;
 /**
- * With `--follow`, the backup stores the new log once a second. The interval grows with the number of parts since the
- * snapshot, which limits that number.
+ * With `--follow`, the backup stores the new log at most once a second. Each store adds a part, so the interval grows
+ * with the number of parts since the snapshot. That keeps their number low.
  */
 const MIN_STORE_INTERVAL_NS = 1e9;
 const STORE_INTERVAL_PER_PART_NS = 10e6;
@@ -76,7 +76,8 @@ async function planOf(call: ClusterToolCall, endpoints: string): Promise<BackupP
   const { credentials, platform, print, properties, settings, signal } = call;
   let catchupEndpoint = settings.catchupEndpoint ?? properties['aeron.cluster.backup.catchup.endpoint'];
   for (const endpoint of endpoints.split(',').filter((each) => !isLocalEndpoint(each))) {
-    // The name of a member that is down may be unknown. `planBackup` says so if no address is found.
+    // A failed lookup is ignored, because the name of a member that is down may not resolve. `planBackup` reports an
+    // error if no address is found at all.
     catchupEndpoint ??= await findOwnAddress(platform, endpoint, signal).then(
       (host) => host && `${host}:0`,
       () => undefined,

@@ -111,8 +111,9 @@ export async function mapExistingCncFile(
 }
 
 /**
- * Finds the process that has created a CnC file which is not ready yet, and tells whether it is alive. If it has our
- * own process id, its state is unknown: containers reuse process ids, so it can be a predecessor of this process.
+ * Finds the process that has created a CnC file which is not ready yet, and tells whether it is alive. If the file
+ * names our own process id, the state is unknown. Containers reuse process ids, so the creator may be an earlier
+ * process with the same id.
  */
 function findCreator(
   { files, host, mapper }: DriverActivityPlatform,

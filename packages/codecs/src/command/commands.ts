@@ -98,8 +98,8 @@ export interface DriverVersions {
 }
 
 /**
- * The release since which REJECT_IMAGE and REMOVE_DESTINATION_BY_ID have their current ids. Control protocol 1.0.0 came
- * later, so the protocol version alone does not identify all such drivers.
+ * The release since which REJECT_IMAGE and REMOVE_DESTINATION_BY_ID have their current ids. Drivers began to publish a
+ * control protocol version only in a later release. So a driver without that version may still have the current ids.
  */
 const COMMANDS_RENUMBERED: number = composeVersion(1, 47, 0);
 

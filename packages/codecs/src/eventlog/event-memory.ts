@@ -40,7 +40,8 @@ const DIRECTORY_PATH_OFFSET = 16;
 /** Maximum length of a directory path in bytes. */
 const MAX_EVENT_DIRECTORY_LENGTH = DIRECTORY_LENGTH - DIRECTORY_PATH_OFFSET;
 /**
- * The maximum number of drivers per process that requests to switch events can reach. Further drivers still log events.
+ * The most driver directories that one process can register. A further driver still logs events, but does not receive
+ * requests to switch events on or off.
  */
 const MAX_EVENT_DIRECTORIES = 16;
 const RING_OFFSET = DIRECTORIES_OFFSET + MAX_EVENT_DIRECTORIES * DIRECTORY_LENGTH;

@@ -7,9 +7,13 @@
  */
 
 /**
- * The type of a field. `i8`, `i32` and `i64` are encoded alike in CBOR. They differ only in the record length that text
- * lines show in the format of Java Aeron up to 1.52. `frame`, `command` and `sbe` are complete messages: a UDP frame, a
- * message between client and driver, and an SBE message.
+ * The type of a field.
+ *
+ * `i8`, `i32` and `i64` are encoded alike in CBOR. Their size matters only for text lines in the format of Java Aeron
+ * up to 1.52, which show the length of a record.
+ *
+ * `frame`, `command` and `sbe` are complete messages: a UDP frame, a message between client and driver, and an SBE
+ * message.
  */
 export type FieldKind =
   | 'i8'

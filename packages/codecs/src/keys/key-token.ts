@@ -9,7 +9,8 @@ export const KEY_TOKEN_TYPE = 'aeron-key+jwt';
 
 const PRIME = 2n ** 255n - 19n;
 /**
- * The curve points of small order. No handshake succeeds with such a key, but anybody could forge a signature for it.
+ * The public keys that are refused, because they are curve points of small order. No handshake succeeds with such a
+ * key, but anybody could forge the signature of a token for it.
  */
 const WEAK_KEYS = [
   0n,

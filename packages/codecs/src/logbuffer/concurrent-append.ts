@@ -37,10 +37,11 @@ const ACTIVE_TERM_COUNT_WORD = LOG_METADATA_ACTIVE_TERM_COUNT_OFFSET >> 2;
 const TAILS_WORD = LOG_METADATA_TERM_TAIL_COUNTERS_OFFSET >> 2;
 
 /**
- * Finds the offset of the next message, and stores the active term and `tailOffset` in the log's registers.
+ * Finds the offset of the next message, and stores the active term and `tailOffset` in the fields of `log` (its
+ * registers).
  *
- * Plain loads are enough, because the atomic addition decides. A stale value costs an ADMIN_ACTION, or lets a message
- * pass that was within the limit a moment ago.
+ * The loads need not be atomic, because only the later atomic addition claims space. At worst, a stale value costs an
+ * ADMIN_ACTION, or lets a message pass that was within the publisher limit a moment ago.
  *
  * @returns 0, or ADMIN_ACTION while the log changes to the next term.
  */
@@ -67,8 +68,8 @@ export function tailPosition(log: PublicationLog): number {
 }
 
 /**
- * Claims `alignedLength` bytes in the term that `seekTail` has found. On success the registers of the log hold the
- * claim.
+ * Claims `alignedLength` bytes in the term that `seekTail` has found. On success, the fields `termId`, `frameOffset`
+ * and `endOffset` of `log` describe the claim.
  *
  * @returns APPENDED. If the term is full: ADMIN_ACTION or MAX_POSITION_EXCEEDED, after padding it and rotating the log.
  */

@@ -184,7 +184,8 @@ function checkActiveTerm(path: string, metadata: AtomicBuffer): void {
   }
   const termId = tailTermId(metadata, indexByTermCount(termCount));
   const expected = (initialTermId(metadata) + termCount) | 0;
-  // Another client may rotate the log at this moment. Then the term id differs by a multiple of three.
+  // The term id may differ from the expected one by a multiple of three, because another client may be rotating the log
+  // at this moment.
   if (((termId - expected) | 0) % PARTITION_COUNT !== 0) {
     throw corrupt(path, `tail does not match the active term count: termId=${termId} expected=${expected}`);
   }

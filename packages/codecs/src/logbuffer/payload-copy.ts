@@ -13,7 +13,7 @@ import { AeronError, AtomicBuffer } from '@aeron/core/internal';
 /** The types that can hold a message. */
 export type PayloadSource = AtomicBuffer | Uint8Array;
 
-/** From this length on, a whole array is copied by `set`, which has a fixed cost. */
+/** From this length on, a whole array is copied by `set`. For shorter arrays, the fixed cost of `set` is too high. */
 const WHOLE_LENGTH = 32;
 /** Up to this length, bytes are combined into words. Beyond it a block copy is cheaper. */
 const GATHER_LENGTH = 96;

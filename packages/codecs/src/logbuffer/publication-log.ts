@@ -122,8 +122,8 @@ export function positionBehind(log: PublicationLog): number {
 }
 
 /**
- * Restores the registers with the end of a claim, after a reserved value supplier was called. The supplier may have
- * changed them by appending to the same log.
+ * Restores the registers that hold the end of a claim. Call it after a reserved value supplier has run, because the
+ * supplier may have changed them by appending to the same log.
  *
  * @returns APPENDED.
  */

@@ -17,7 +17,7 @@ import { FRAME_ALIGNMENT } from './frame-descriptor.ts';
 import { indexByTermCount } from './position.ts';
 
 const WORD_LENGTH = 8;
-/** A bigint constant, because a number would be converted to a new BigInt for each store. */
+/** Zero as a bigint, because a number would be converted to a new BigInt for each store. */
 const ZERO = 0n;
 
 /** @source aeron-driver/IpcPublication, aeron-driver/NetworkPublication, aeron-driver/PublicationImage */

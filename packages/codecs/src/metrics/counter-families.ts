@@ -71,7 +71,7 @@ export const HEARTBEAT_AGE_FAMILY: CounterFamily = familyOf({
 
 const SYSTEM_FAMILIES: readonly CounterFamily[] = SYSTEM_COUNTERS.map(familyOf);
 
-/** Row of a counter that belongs to a stream, a channel, a client or an archive. */
+/** The table row that describes a type of counter of a stream, a channel, a client or an archive. */
 export type CounterRow = DriverCounterRow | ArchiveCounterRow;
 
 interface NamedFamily {
@@ -87,7 +87,7 @@ const NAMED_FAMILIES: readonly NamedFamily[] = [
   ),
 ].map(([name, row]) => ({ row, family: familyOf({ name, ...row }) }));
 
-/** All counters without a family of their own. Their label describes them. */
+/** The family for all counters that have no family of their own. Each counter's label says what it counts. */
 const OTHER_FAMILY: CounterFamily = familyOf({
   name: 'COUNTER',
   kind: 'gauge',

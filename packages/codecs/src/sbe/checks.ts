@@ -38,7 +38,7 @@ export function checkInteger(
   return value === nullValue ? refuseNull(owner, field, value) : value;
 }
 
-/** Accepts a bigint, or a number that can't have been rounded. */
+/** Accepts a bigint, or a number that is a safe integer. A larger number may have been rounded. */
 export function checkInt64(
   owner: string,
   field: string,
@@ -56,7 +56,7 @@ export function checkInt64(
   return nullValue !== undefined && value >= nullValue && value <= nullValue ? refuseNull(owner, field, value) : value;
 }
 
-/** Accepts a double. NaN passes if the schema states no range, or if it is the null value. */
+/** Accepts a double. NaN passes if the schema states no range, or if NaN is the field's null value. */
 export function checkDouble(
   owner: string,
   field: string,

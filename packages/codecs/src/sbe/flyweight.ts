@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Everything that generated SBE messages share. A message is a window on a buffer. It owns nothing, and it is moved to
- * the next message by wrapping again.
+ * Everything that generated SBE messages share. A message object is a view of a range in a buffer, and holds no data of
+ * its own. To move it to the next message, wrap it again.
  */
 import type { AtomicBuffer } from '@aeron/core/portable';
 import { toHex } from '../base/flyweight.ts';

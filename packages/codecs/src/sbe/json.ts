@@ -16,7 +16,7 @@ import type {
 } from './layout.ts';
 import { getFixedText } from './values.ts';
 
-/** The method of DataView, and the length in bytes. */
+/** For each encoding: the DataView method that reads it, and its length in bytes. */
 const READERS = {
   char: ['getUint8', 1],
   i8: ['getInt8', 1],
@@ -180,7 +180,7 @@ function singleJson({ encoding, as, names = {}, flags }: SbeFieldLayout, wire: n
   return encoding === 'f32' ? shortestFloat(value) : value;
 }
 
-/** A bit that has no name is shown as its number. */
+/** Lists the names of the bits that are set. A bit that has no name is shown as its number. */
 function flagNames(flags: NonNullable<SbeFieldLayout['flags']>, bits: bigint): SbeJsonValue[] {
   const names = new Map(Object.entries(flags).map(([name, mask]) => [BigInt(mask), name]));
   const digits = [...bits.toString(2)].reverse();

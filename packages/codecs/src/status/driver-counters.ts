@@ -10,7 +10,7 @@ import type { CounterKind, CounterUnit } from './counter-kinds.ts';
 /** Layout of the key: see tools/codegen/tables/status. `empty` and `index` belong to the name resolver. */
 export type CounterKeyKind = 'stream' | 'channel' | 'localSocketAddress' | 'heartbeat' | 'empty' | 'index';
 
-/** Owner according to the counter's owner id: a client, or the driver (0 or -1). */
+/** Who owns a counter. The counter's owner id is the id of a client, or 0 or -1 for the driver. */
 export type CounterOwner = 'client' | 'driver';
 
 /** A type of counter of streams, channels or clients. */

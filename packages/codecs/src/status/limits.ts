@@ -8,7 +8,7 @@
 /** The type id of the counters of refusals. Java Aeron has no such counters. */
 export const LIMIT_COUNTER_TYPE_ID = 10_021;
 
-/** The part that enforces a limit, and adds its counter. */
+/** The component that enforces a limit, and adds the limit's counter of refusals. */
 export type LimitOwner = 'driver' | 'archive' | 'module' | 'service';
 
 export interface LimitRow {
@@ -25,7 +25,10 @@ export interface LimitRow {
   readonly doc: string;
 }
 
-/** A fixed number, or the property of a setting. `fallback` describes a default that is computed. */
+/**
+ * The value of a limit: a fixed number, or the property name of a setting. If the setting's default is computed,
+ * `fallback` describes that default.
+ */
 export type LimitValue = number | { readonly setting: string; readonly fallback?: string };
 
 /** See `quotaBoundsOf`. */

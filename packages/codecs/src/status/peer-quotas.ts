@@ -6,15 +6,15 @@
 import { LIMITS, type LimitName, type LimitRow, type LimitValue } from './limits.ts';
 
 /**
- * The identities that are exempt from limits: members and local clients. They could do more harm than wasting memory,
- * so limiting them gains nothing.
+ * The identities that are exempt from limits: members and local clients. They are trusted with actions that could do
+ * far more harm than wasting memory, so limiting them gains nothing.
  */
 const TRUSTED = /^(member|local):/;
 const LOOPBACK = /^address:(127\.0\.0\.1|::1)$/;
 const DEFAULT_FRACTION = 0.9;
 const ORDINARY_TERM_LENGTH = 16 * 1024 * 1024;
 
-/** The values of a row's settings. A fixed number comes from the row itself. */
+/** The configured limits of a row in `LIMITS`. If a value is missing here, the fixed number in the row applies. */
 export interface PeerQuotaBounds {
   readonly each?: number | undefined;
   readonly all?: number | undefined;
@@ -24,8 +24,8 @@ export interface PeerQuotaBounds {
 
 /**
  * Returns the bounds for a resource with a fixed number of places. By default, one identity may take nine tenths of the
- * places, which leaves a tenth for the others. Clients on the loopback interface may take all places, because they all
- * share one address.
+ * places, which leaves a tenth for other identities. Clients on the loopback interface may take all places, because
+ * they share one address and so count as a single identity.
  */
 export function quotaBoundsOf(placeCount: number, each: number | undefined): PeerQuotaBounds {
   return each === undefined ? { each: Math.ceil(placeCount * DEFAULT_FRACTION), exemptsLoopback: true } : { each };

@@ -22,8 +22,8 @@ import { messageLength, putMessage, wrapTestLog } from './test-log.ts';
 export interface LogWorkerData {
   readonly memory: SharedArrayBuffer;
   /**
-   * int32 0: position limit in units of 32 bytes. int32 1: set to stop the thread. int32 2: threads that are ready to
-   * start.
+   * Three int32 words: the position limit in units of 32 bytes, a flag that stops the thread, and the number of threads
+   * that are ready to start.
    */
   readonly control: SharedArrayBuffer;
   readonly producerCount: number;

@@ -54,7 +54,7 @@ export function testParameters(changes: Partial<LogParameters> = {}): LogParamet
   return { ...PARAMETERS, termId: changes.initialTermId ?? PARAMETERS.termId, ...changes };
 }
 
-/** A log in memory from `testLogMemory`, possibly of another thread. */
+/** Wraps memory from `testLogMemory` as a log. The memory may come from another thread. */
 export function wrapTestLog(memory: ArrayBufferLike, termLength: number): LogMemory {
   const terms = Array.from(
     { length: PARTITION_COUNT },

@@ -19,8 +19,8 @@ export interface CycleTime {
 }
 
 /**
- * The writable form of CycleTime. It is a class and not an object literal, because V8 shares the field types of all
- * literals with the same fields.
+ * The writable form of CycleTime. It is a class, because V8 would share the field types of an object literal with all
+ * other literals that have the same fields.
  */
 class MutableTime implements CycleTime {
   ns = 0;

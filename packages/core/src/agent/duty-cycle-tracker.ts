@@ -17,8 +17,8 @@ export interface StallCounters {
 }
 
 /**
- * Duty cycles longer than this are always reported, even below the maximum so far, because somebody may have reset the
- * counter of the maximum.
+ * Normally a duty cycle is reported only if it is the longest so far. A duty cycle above this duration is always
+ * reported, because somebody may have reset the counter of the maximum.
  */
 const LONG_CYCLE_NS = 1_000_000;
 

@@ -49,8 +49,8 @@ export interface JobOptions {
    */
   readonly repeats?: boolean;
   /**
-   * Whether the job's work, such as data on a socket, causes a wake-up only in a thread with the idle strategy `wake`.
-   * In other threads, such a job polls.
+   * Set it if new work for the job, such as data on a socket, causes a wake-up only in threads with the idle strategy
+   * `wake`. In other threads, the job then polls.
    */
   readonly needsWakeUps?: boolean;
   /** Whether the new job rests until it is woken, instead of being due at once; default false. */
@@ -255,7 +255,8 @@ export class Schedule implements JobWork {
   /** The runner sets this after a long park, so that the park is not measured as part of a duty cycle. */
   hasRested = true;
   /**
-   * The number of visits in which only the sweep has found work. Each stands for a wake-up that was lost or forgotten.
+   * The number of times that a job has found work although only the sweep had woken it. Each time, a wake-up was lost
+   * or forgotten.
    */
   sweptWorkCount = 0;
   /**
@@ -365,8 +366,8 @@ export class Schedule implements JobWork {
         if (watches !== undefined && ((watches.sleeper.words[watches.sleeper.stateIndex] as number) & ~ASLEEP) !== 0) {
           watches.sleeper.takeSignals();
         }
-        // The sockets are scanned once per pass. If the first stage has jobs to visit, the scan comes after them, so
-        // that its system call does not delay them.
+        // The sockets are scanned once per pass. If the first stage has jobs to visit, the scan comes after those
+        // visits, so that the scan's system call does not delay the jobs.
         if (watches?.isScanDue === true && stage.length === 0 && !isNested) {
           watches.isScanDue = false;
           watches.scanSockets?.();
@@ -471,7 +472,7 @@ export class Schedule implements JobWork {
     if (watches?.isWoken === true) {
       watches.isScanDue = true;
       if (watches.probe !== undefined && nowNs >= this.#probeNs) {
-        // Uses half the interval, because a timer of the event loop can fire early.
+        // The next probe is allowed after only half the interval, because a timer of the event loop can fire early.
         this.#probeNs = nowNs + watches.probe.intervalNs / 2;
         watches.probe.look();
       }

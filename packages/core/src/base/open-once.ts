@@ -25,7 +25,10 @@ export interface OpenOnce<Value> {
   close(): Promise<void>;
 }
 
-/** The shared state for one name. It is plain data, because every copy of this package in the thread reads it. */
+/**
+ * The shared state for one name. It is plain data and not a class, because the thread may have loaded several copies of
+ * this package, and all of them read it.
+ */
 interface Entry {
   readonly value: Promise<unknown>;
   readonly resources: OpenResource[];

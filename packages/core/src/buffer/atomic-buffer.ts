@@ -393,8 +393,8 @@ export class AtomicBuffer implements Int64Views, CopyViews {
   }
 }
 
-// The test for alignment is written out in each method, because a call costs much until V8 has optimised it. It also
-// rejects offsets that the shift would wrap into range: fractions, and values beyond 31 bits.
+// The test for alignment is written out in each method, because a function call is slow until V8 has optimised it. The
+// test also rejects fractions and values beyond 31 bits, which the shift to an index could turn into a valid index.
 function throwUnaligned(offset: number, alignment: number): never {
   throw new RangeError(`offset is not aligned: offset=${offset} alignment=${alignment}`);
 }

@@ -114,7 +114,8 @@ export class BroadcastReceiver {
     return isValid ? recordLength : 0;
   }
 
-  // A header that was overwritten looks corrupt. Then the message is shown as empty, and `validate` returns false.
+  // Handles a record that looks corrupt. If the transmitter has only overwritten it, the message is shown as empty, and
+  // `validate` returns false. Otherwise this method throws.
   private onInvalidRecord(tail: number): boolean {
     const recordLength = this.length + RECORD_HEADER_LENGTH;
     this.nextRecord = tail;

@@ -2,8 +2,8 @@
 /**
  * A queue of messages from one agent to another agent of the same process, over a SharedArrayBuffer if they run in
  * different threads. There is exactly one producer and one consumer; each has its own instance, or they share one in
- * the same thread. Records have the format of the many-to-one ring, but the tail is moved after a record was written,
- * which commits it, so nothing must be zeroed.
+ * the same thread. Records have the format of the many-to-one ring. Unlike there, the producer commits a record by
+ * moving the tail after writing it, so the consumer need not zero the memory.
  *
  * @hot
  */

@@ -84,7 +84,8 @@ function unblockUnmarked(buffer: AtomicBuffer, headIndex: number, limit: number,
   if (next >= limit && !(hasWrapped && buffer.getInt32Volatile(0) !== 0)) {
     return false; // No record follows the claim yet, so its end is unknown until a producer claims the next record.
   }
-  // The producer may have continued meanwhile and written its length. Then `next` may be inside its message.
+  // Check the range again, backwards. The producer may have been alive and written its length during the scan, and then
+  // `next` may point into its message.
   for (let i = next - RECORD_ALIGNMENT; i >= headIndex; i -= RECORD_ALIGNMENT) {
     if (buffer.getInt32Volatile(i) !== 0) {
       return false;

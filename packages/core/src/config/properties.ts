@@ -30,8 +30,8 @@ export function parseProperties(text: string, source = 'properties'): Record<str
 /**
  * Splits a text of the form `name=value`.
  *
- * @param decode is applied to name and value. Only files have escapes: on a command line a backslash is a part of a
- * Windows path.
+ * @param decode undoes the escapes in name and value. By default nothing is undone, because on a command line a
+ * backslash is part of a Windows path. Only files have escapes.
  * @returns undefined if there is no name or no separator.
  */
 export function splitPair(line: string, decode = (text: string) => text): [name: string, value: string] | undefined {

@@ -12,7 +12,10 @@ export interface SettingInfo {
   readonly environment?: string;
   /** The channel URI parameter that overrides the setting for one channel. */
   readonly uriParameter?: string;
-  /** While the process is debugged, `aeron.debug.timeout` in ns times this factor replaces the value. */
+  /**
+   * While the process is debugged, the setting's value is replaced by `aeron.debug.timeout` in ns, multiplied by this
+   * factor.
+   */
   readonly debugFactor?: number;
   /**
    * Whether a team needs to know this setting for production. `--help` and the settings page show such settings first

@@ -180,8 +180,8 @@ export class CountersManager extends CountersReader {
     return counterId;
   }
 
-  // Returns the id of a failed allocation to the front of the free list, so that it is used next. Readers stop at the
-  // first unused record, so they would miss a counter with a higher id.
+  // Puts the id of a failed allocation at the front of the free list, so that it is used next. Otherwise its record
+  // could stay unused. Readers stop at the first unused record, and would miss all counters with higher ids.
   private giveBack(counterId: number): void {
     const offset = counterMetadataOffset(counterId);
     this.metadataBuffer.setMemory(offset + COUNTER_KEY_OFFSET, MAX_COUNTER_KEY_LENGTH, 0);

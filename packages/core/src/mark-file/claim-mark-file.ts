@@ -131,7 +131,10 @@ interface Claim {
   readonly oldLayout: MarkFileLayout | undefined;
 }
 
-/** Extends the file to its length. @returns whether its error log can be written without running out of disk space. */
+/**
+ * Extends the file to the length in the options.
+ * @returns whether its error log can be written without running out of disk space.
+ */
 function reserve(file: OpenFile, { path, layout, length }: MarkFileOptions): boolean {
   try {
     file.allocate(length);

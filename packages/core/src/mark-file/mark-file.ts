@@ -97,8 +97,8 @@ export class MarkFile {
 }
 
 /**
- * Deletes the mark file after a failed first start. The file has no version, and other implementations would wait for
- * one to appear.
+ * Deletes the mark file after a failed first start. The file has no version yet. If it stayed, other implementations
+ * would wait for a version to appear in it.
  */
 export function deleteUnfinished(files: Files, file: OpenFile): void {
   try {

@@ -102,8 +102,9 @@ export interface OpenFile {
 }
 
 /**
- * A sync that runs in the background. If it fails, data that was written before may be lost, even if the data can still
- * be read and a later sync succeeds. So write the data again, or stop using the file.
+ * A sync that runs in the background. If it fails, data that was written earlier may never reach the disk. That holds
+ * even if the data can still be read, and even if a later sync succeeds. So write the data again, or stop using the
+ * file.
  */
 export interface FileSync {
   readonly state: 'pending' | 'done' | 'failed';
@@ -362,8 +363,8 @@ export interface DatagramSocket {
   reconnect(target: SocketAddress): void;
   /**
    * Selects the interface of a multicast socket again, and joins the group if the socket is not a member on that
-   * interface. Both steps are needed after an interface was deleted and created again. Absent if interfaces never
-   * change.
+   * interface. Both steps are needed after an interface was deleted and created again. The method is absent on a
+   * platform whose interfaces never change.
    *
    * @returns whether the socket had to join.
    * @throws Error with `code` while the interface is missing.
@@ -600,7 +601,7 @@ export interface WakePipes {
   claim(path: string): WakePipe | undefined;
   /** @returns undefined if access is denied, or if the path is no wake pipe. */
   open(path: string): WakePipeWriter | undefined;
-  /** Lets another thread run that waits for this core. */
+  /** Gives this core to another thread that is waiting for it. */
   yieldCore(): void;
   /** Blocks the thread. Timers of the event loop do not end the wait. Undefined if threads can't block. */
   readonly wait: ((wakePipe: WakePipe | undefined, timeoutNs: number) => WaitResult) | undefined;

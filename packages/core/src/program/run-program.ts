@@ -73,8 +73,8 @@ export async function runProgram<T extends SettingsTable>(
   };
   process.stdout.on('error', isServer ? () => undefined : onOutputError);
   if (!isServer) {
-    // A server gets no such handler, so that its log keeps the stack of a crash. Nobody could repeat that crash with
-    // --stack-trace.
+    // The handler prints the stack only with --stack-trace. A server therefore gets no handler: its log must keep the
+    // stack of a crash, because the crash may be impossible to repeat with that option.
     process.on('uncaughtException', (thrown) => process.exit(report(thrown)));
   }
   let interruptedStatus: number | undefined;

@@ -14,9 +14,9 @@ const NOTHING = 0.5;
 const PREDICTABLE = '--predictable';
 
 /**
- * Measures the allocation of `operation`. It is called until it has been compiled and allocates nothing, but at most
- * `calls` times after a warm-up. The repetition is needed because interpreted code boxes numbers. Only an operation
- * that really allocates uses up all the calls.
+ * Measures how much `operation` allocates. Interpreted code boxes numbers, so the operation is called repeatedly until
+ * V8 has compiled it and it allocates nothing. An operation that really allocates is called `calls` times, after a
+ * warm-up.
  *
  * @param enough bytes per call that count as nothing.
  * @returns bytes per call. This is the median of the last batches, so a garbage collection or a recompilation in one

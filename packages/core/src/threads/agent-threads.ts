@@ -31,7 +31,8 @@ export class AgentThreads {
         if (thread.isClosing) {
           return; // `close` rejects with this failure
         }
-        // An agent that has ended itself has passed its error to the handler already.
+        // TERMINATED is not reported again. It means that the agent has ended itself, and has already passed its error
+        // to the handler.
         if (!isAeronError(failure, 'TERMINATED')) {
           onError(failure);
         }
@@ -72,7 +73,8 @@ export class AgentThreads {
     let problem: unknown;
     for (const thread of this.#threads) {
       await thread.close().catch((error: unknown) => {
-        // An agent that has ended itself is closed, and has passed its error to the handler.
+        // TERMINATED is ignored. It means that the agent has already closed itself, and has passed its error to the
+        // handler.
         if (!isAeronError(error, 'TERMINATED')) {
           problem ??= error;
         }

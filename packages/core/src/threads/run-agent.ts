@@ -105,8 +105,8 @@ function start(options: RunAgentOptions, platform: ThreadPlatform, use: ThreadUs
   const needsEventLoop = (): boolean =>
     use === 'guest' || (seesSyncs ? eventLoop.isNeededForNetwork : eventLoop.isNeeded) || agent.needsEventLoop === true;
   const hasUnwatchedSockets = (): boolean => needsEventLoop() && eventLoop.wait !== undefined;
-  // A guest does not spin. Spinning would delay the application in the same thread, and the guest may be waiting for
-  // that application.
+  // Only an agent that owns its thread may spin. A guest's spinning would delay the application in the same thread, and
+  // the guest may be waiting for that application.
   const maySpin = use === 'owner';
   const wake = { agent, watches, backoff, hasUnwatchedSockets, maySpin, countsBytes };
   const idling = isWoken

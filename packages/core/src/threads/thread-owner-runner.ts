@@ -23,8 +23,8 @@ const EVENT_LOOP_SLICE_NS = 200_000;
 /** The shortest timer of an event loop. The thread is parked for shorter idle times. */
 const TIMER_RESOLUTION_NS = 1_000_000;
 /**
- * How much longer than requested Linux may sleep. For a shorter idle time, the runner gives the event loop a turn
- * instead of parking.
+ * Linux may sleep this much longer than requested. For an idle time below this slack, the runner gives the event loop a
+ * turn instead of parking.
  */
 const TIMER_SLACK_NS = 50_000;
 /** The longest time for which the runner repeats long parks without a duty cycle in between. */

@@ -65,8 +65,8 @@ export class WakeIdleStrategy implements IdleStrategy {
         this.#load.onBytes(workCount);
         watches.isArming = !this.#load.isHeavy;
       }
-      // The first poll of a spin comes without a yield, because the work just done may have caused more work, such as a
-      // datagram to this host.
+      // After work, poll once more without yielding the core. The work may have caused more work that is ready now,
+      // such as a datagram to this host.
       if (schedule === undefined || (maySpin && !this.#spin.isSkipping)) {
         return IDLE_CONTINUE;
       }
@@ -103,8 +103,8 @@ export class WakeIdleStrategy implements IdleStrategy {
     }
     if (restNs !== REST_POLLING) {
       const longParkNs = Math.min(restNs, LONGEST_PARK_NS);
-      // A guest can only park with a timer of the event loop. The time is rounded up to whole ms, because a timer that
-      // fires before the deadline would find no work.
+      // An agent that shares its thread with the application can only park with a timer of the event loop. Its time is
+      // rounded up to whole ms, because a timer that fires before the deadline would find no work.
       return maySpin ? longParkNs : Math.ceil(longParkNs / NS_PER_MS) * NS_PER_MS;
     }
     const parkNs = this.#parkNs;

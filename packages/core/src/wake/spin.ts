@@ -15,18 +15,19 @@ const SPIN_NS = 50_000;
 const MAX_SPIN_NS = 300_000;
 const MAX_SKIP_COUNT = 63;
 /**
- * A yield longer than this means that the core was lost to a thread that never sleeps. If this thread had slept
- * instead, a wake-up would have given it the core back at once.
+ * If a yield takes longer than this, the core was lost to a thread that never sleeps. Spinning is then worse than
+ * sleeping, because a sleeping thread gets the core back as soon as it is woken.
  */
 const LOST_CORE_NS = 1_500_000;
 /**
- * After losing the core, the thread stops spinning for this multiple of the lost time. Such losses then take 2 % of the
- * time.
+ * After losing the core, the thread pauses its spinning for this multiple of the lost time. That limits such losses to
+ * 2 % of the time.
  */
 const LOST_CORE_PAUSE_FACTOR = 50;
 /**
- * Spinning only stops once the pauses that are due add up to more than this. So a single run of the compiler or the
- * garbage collector causes no pause.
+ * Each loss of the core adds to the time for which spinning should pause. Spinning really stops only while the
+ * remaining time exceeds this duration. So one short loss, such as to the compiler or the garbage collector, causes no
+ * pause.
  */
 const FORGIVEN_PAUSE_NS = 400_000_000;
 const MAX_PAUSE_NS = 10_000_000_000;

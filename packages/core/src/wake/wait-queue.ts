@@ -5,8 +5,9 @@
  *     sleeper:   arm      ─▶ fence ─▶ poll once more ─▶ sleep
  *     producer:  publish  ─▶ fence ─▶ if armed: disarm, and wake the sleepers
  *
- * A fence costs as much as a short message. So a producer drops it while nobody sleeps, and starts a new epoch. A
- * sleeper that finds a new epoch may have raced with a message without a fence, and polls again a millisecond later.
+ * A fence costs as much as a short message, so a producer leaves it out while nobody sleeps. When the producer stops
+ * using fences, it increments the wait queue's epoch. A sleeper that finds a new epoch may have missed a message that
+ * was published without a fence, so it polls again a millisecond later.
  *
  * Other processes can write anything here. That causes needless or late wake-ups, and nothing else.
  *

@@ -107,8 +107,8 @@ export class WakeFile implements WaitQueueFile {
   }
 
   /**
-   * Tells the driver that this client signals. Call it before each command, because another client that shares the same
-   * entry may have overwritten it.
+   * Tells the driver that this client signals wait queues. Call it before each command, because clients can share an
+   * entry in the file, and another client may have overwritten this client's id.
    */
   declareClient(clientId: number): void {
     this.#words[CLIENTS + (clientId & (CLIENT_COUNT - 1))] = ~clientId;
@@ -178,7 +178,9 @@ export class WakeFile implements WaitQueueFile {
     return true;
   }
 
-  /** The last user releases the file. */
+  /**
+   * Ends one use of this object. The last call closes the wake pipes that were opened for writing, and unmaps the file.
+   */
   close(): void {
     if (--this.#userCount === 0) {
       for (const push of this.#pushes) {

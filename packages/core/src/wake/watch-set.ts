@@ -5,7 +5,7 @@
  */
 import type { Sleeper } from './sleeper.ts';
 
-/** A store is visible to all cores long before this time is over. */
+/** A generous upper bound for the time until a store is visible to all cores. */
 export const STORE_DELAY_NS = 200_000;
 
 /**

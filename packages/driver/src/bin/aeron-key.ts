@@ -248,8 +248,9 @@ function peersFileOf({ peersFile }: Options): string {
 }
 
 /**
- * Changes the peers file in place. A new file would have another owner, and would not reach a container that mounts the
- * old file. The file is locked meanwhile, so that a concurrent edit can't write a revoked key back.
+ * Changes the peers file in place, instead of replacing it. A replacement would have another owner, and would not reach
+ * a container that mounts the old file. The file is locked during the edit, so that a concurrent edit can't write a
+ * revoked key back.
  */
 function editFile(path: string, edit: (text: string) => string): void {
   const file = openToEdit(path);

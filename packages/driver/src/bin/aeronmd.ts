@@ -40,7 +40,8 @@ void runProgram({
       callingThread: 'owner',
       onTerminationRequested: endInOrder,
     });
-    // An error outside of a duty cycle: the state of the driver is unknown, but it can still close cleanly.
+    // After an uncaught exception, the state of the driver is unknown. So the driver is closed as failed, which can
+    // still be done cleanly.
     process.on('uncaughtException', (thrown: unknown) => {
       driver.fail(toError(thrown)).catch(() => undefined); // `closed` rejects, too
     });

@@ -306,9 +306,9 @@ function udpChannelParameters(text: string) {
 
 function ownerKeyName(uri: ChannelUri): { readonly ownerKeyName?: string | undefined } {
   const owner = parseIdentity(uriParameter(uri, 'owner'));
-  // The owner's key name restricts the channel's sockets to that one peer. A replica's response channel is not
-  // restricted, because replicas share its port with the members. That is safe, because a response channel sends only
-  // to where a request came from.
+  // If the owner is a client or a replica, the channel's sockets are restricted to that peer's key. A replica's
+  // response channel is the exception, because replicas share its UDP port with the members. The exception is safe,
+  // because a response channel sends only to the address that a request came from.
   const isPinned = owner?.startsWith('client:') || (owner?.startsWith('replica:') && !uri.hasControlModeResponse);
   return owner !== undefined && isPinned ? { ownerKeyName: keyNameOf(owner) } : {};
 }

@@ -39,8 +39,8 @@ export function* addIpcPublication(request: AddPublicationRequest, dependencies:
   }
   const session = newSession(request, params, IPC_CANONICAL_CHANNEL, dependencies);
   const logId = { logKind: 'publication', registrationId: correlationId } as const;
-  // Only local subscribers can make an IPC log grow, and no remote peer can. So the log's memory reservation does not
-  // limit the publisher.
+  // Unlike for a UDP publication, the log's memory reservation does not limit the publisher. No limit is needed,
+  // because only local subscribers, and no remote peer, can make an IPC log grow.
   const reservation = reservationFor(params, dependencies);
   let publication: IpcPublication | undefined;
   try {

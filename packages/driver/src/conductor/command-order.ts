@@ -117,11 +117,15 @@ export function footprintOf(subject: Subject, earlier: readonly Footprint[], reg
   }
 }
 
-/** Whether a waiting command must still run after its client has closed, because others would notice its effect. */
+/**
+ * Whether a waiting command must still run after its client has closed, because other clients or peers would notice its
+ * effect.
+ */
 export function outlivesClient({ name, clientId, resourceId }: Subject, registries: Registries): boolean {
   const { publicationLinks, subscriptionLinks } = registries;
   const endpoint = endpointOf(resourceId, registries);
-  // Removing a publication can also revoke it, which others would notice.
+  // The removal of a publication must always run, because it can also revoke the publication, which subscribers would
+  // notice.
   if (name === 'REMOVE_PUBLICATION' || endpoint === undefined) {
     return publicationLinks.items.some((link) => link.registrationId === resourceId);
   }
@@ -141,8 +145,8 @@ function ofAddition({ clientId, correlationId, channel }: Subject, side: Side): 
 }
 
 /**
- * The footprint of removing a publication or subscription. It includes all places that the resource holds now, and all
- * places that earlier waiting commands will add to the resource.
+ * The footprint of removing a publication or subscription. Its `places` include all tags, UDP ports and addresses that
+ * the resource holds now, and those that earlier waiting commands will add to the resource.
  */
 function ofRemoval(
   { clientId, resourceId }: Subject,

@@ -168,8 +168,8 @@ export class CommandRunner {
 
   #stepCurrent(command: Command): number {
     const state = this.#step(command);
-    // If other commands are already deferred, the name server is known to be slow, so defer this one at once. Waiting
-    // `NAME_PATIENCE_NS` for each command would add up.
+    // If other commands are already deferred, the name server is known to be slow, so defer this command at once.
+    // Otherwise each command would first wait for `NAME_PATIENCE_NS`, and those waits would add up.
     const isSlow = state === AWAITS_NAME && (this.hasDeferred || this.#ageNs(command) > NAME_PATIENCE_NS);
     if (isSlow) {
       this.#deferred.add({ ...command, ...this.#orderOf(command) });
@@ -203,9 +203,9 @@ export class CommandRunner {
   }
 
   /**
-   * Whether a deferred command must still wait for its predecessors. It also waits while any receive endpoint is
-   * closing: a removal takes effect only when the receiver has closed the sockets, and until then their channel is
-   * refused.
+   * Whether a deferred command must still wait for its predecessors. A command with predecessors also waits while any
+   * receive endpoint is closing. A predecessor may have removed that endpoint, and a new use of its channel is refused
+   * until the receiver has closed the sockets.
    */
   #isHeld({ predecessors }: DeferredCommand): boolean {
     return (

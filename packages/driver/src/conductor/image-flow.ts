@@ -20,7 +20,10 @@ import type { LogUse } from './log-memory.ts';
 import type { LogReservation } from './peer-budgets.ts';
 import { SubscribedFlow } from './subscribed-flow.ts';
 
-/** The least progress that is worth an extra status message. Less progress would not free a memory page. */
+/**
+ * The least progress of the subscribers that is worth an extra status message. Less progress would not free a memory
+ * page.
+ */
 const REPORTED_STEP_LENGTH = 4096;
 /**
  * After this time without packets, a sender counts as silent. It is unlikely to repair a gap soon, so its gaps must not

@@ -32,7 +32,10 @@ export class IpcFlow extends PublisherFlow {
     return this.consumedPosition;
   }
 
-  /** Samples the subscribers and returns the new `consumerPosition`. Used once `update` is no longer called. */
+  /**
+   * Samples the subscribers and returns the new `consumerPosition`. This replaces `update` after the publication has
+   * stopped being active.
+   */
   sampleConsumerPosition(published: number): number {
     this.slowest = published;
     this.fastest = this.consumedPosition;

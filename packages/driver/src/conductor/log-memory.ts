@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets the memory of a log follow its backlog: gives the pages that nobody needs back to the file system. A fast stream
- * keeps its pages, because a page fault costs ten times as much as writing the page. See ADR 177. Conductor only.
+ * Keeps the memory of a log close to the size of its backlog, by giving unneeded pages back to the file system. A fast
+ * stream keeps its pages, because a page fault costs ten times as much as writing the page. See ADR 177. Conductor
+ * only.
  *
  *     given back ┐     not needed     needed          written     reach
  *     ───────────┴──────────────────────┼────────────────┼──────────┼────▶ position
  *
- * The log is a ring. After a whole lap, the oldest pages are those that the writer takes next, so it must be held while
- * they go.
+ * The log is a ring. After a whole lap, the oldest pages are the ones that the writer uses next. The writer must
+ * therefore be stopped while those pages are given back.
  */
 import { type AtomicCounter, type CycleTime, type ErrorHandler, NS_PER_SECOND, toError } from '@aeron/core/internal';
 import type { MappedLog } from '../resources/mapped-log.ts';
@@ -31,8 +32,9 @@ const STEP_LENGTH = 4 * 1024 * 1024;
 const MARGIN_LENGTH = 512 * 1024;
 const MARGINS_PER_TERM = 4;
 /**
- * How far such unclaimed messages could reach during one step. Before pages nearer than this to the writer are given
- * back, the publishers are stopped for `HOLD_NS`.
+ * How far ahead of the writer messages could land during one step, if they have passed the check of the publisher limit
+ * but have not claimed their space yet. Before pages within this distance are given back, the publishers are stopped
+ * for `HOLD_NS`.
  */
 const NEAR_LENGTH = 8 * 1024 * 1024;
 const HOLD_NS = 5_000_000;
@@ -119,7 +121,7 @@ export class LogMemory {
     return Number.isFinite(this.#fields.reservation?.end);
   }
 
-  /** Whether the publishers wait for the next step. */
+  /** Whether the publishers have been stopped until the next call of `step`. */
   get isHolding(): boolean {
     return this.#holdEndNs !== undefined;
   }

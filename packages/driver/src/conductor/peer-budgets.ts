@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the driver spends on peers: images, and the publications that peers have asked for. A sparse log of theirs may
- * be written only as far as its reservation reaches, and memory is booked before a reservation moves. So the network
- * can't fill the file system. See ADR 193. Conductor only.
+ * Limits what the driver spends on peers: images, and the publications that peers have asked for. The sparse log of
+ * such a stream may be written only up to the end of its reservation, and memory is booked before a reservation is
+ * extended. As a result, network traffic can't fill the file system. See ADR 193. Conductor only.
  *
  *     given back ┐         written     reserved
  *     ───────────┴────────────┼─────────────┼────▶ position

@@ -14,7 +14,10 @@ import type { SharedPublicationState } from '../shared/shared-publication-state.
 import { type LogReservation, MIN_WINDOW_LENGTH } from './peer-budgets.ts';
 import { PublisherFlow, type PublisherFlowFields } from './publisher-flow.ts';
 
-/** The most by which a reservation is ahead of the publisher. An idle stream keeps that much booked. */
+/**
+ * The maximum distance by which a memory reservation runs ahead of the publisher. That memory stays booked while the
+ * stream is idle.
+ */
 const MAX_LEAD_LENGTH = 2 * 1024 * 1024;
 
 export interface PublicationFlowFields extends PublisherFlowFields {

@@ -143,7 +143,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   protected abstract readonly hasConsumers: boolean;
   protected abstract onDrainingTick(nowNs: number): void;
   protected abstract isLingerOver(nowNs: number): boolean;
-  /** Ends the stream immediately: calls `linger`. */
+  /** Ends the stream immediately. An implementation must call `linger`. */
   protected abstract end(nowNs: number): void;
   /** Releases what only this kind of publication holds. The log and the counters follow in `close`. */
   protected abstract onDone(): void;
@@ -414,7 +414,8 @@ class BlockedPublisherCheck {
 
   #isPublisherAhead(publisherPosition: number, consumerPosition: number): boolean {
     const { metadata, termLength } = this.#log;
-    // A publisher can die while it rotates the log to the next term. The position does not show that.
+    // A publisher can die while it rotates the log to the next term. The publisher's position does not reveal such an
+    // unfinished rotation, so the term counts are compared too.
     const expectedTermCount = Math.floor(consumerPosition / termLength) | 0;
     return activeTermCount(metadata) !== expectedTermCount || publisherPosition > consumerPosition;
   }

@@ -122,8 +122,9 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
   }
 
   /**
-   * Returns the address that tells on which network the channel listens. A channel without an `endpoint` parameter gets
-   * a UDP port that only its publisher learns, so the publisher's address is used for such a channel.
+   * Returns the address that shows which network can reach the channel. This is normally the `endpoint` parameter. A
+   * channel without that parameter gets a UDP port that only its publisher learns, so the publisher's address is
+   * returned instead.
    */
   protected override listeningAddress(channel: UdpChannel): string | undefined {
     if (channel.hasExplicitEndpoint) {

@@ -54,7 +54,8 @@ export class SendEndpointRecord extends EndpointRecord {
   isNamedBy(spied: UdpChannel): boolean {
     const { canonicalForm, hasExplicitControl, localControl, remoteData, security } = this.channel;
     if (security === 'clients' && spied.security !== 'clients') {
-      // A client may have chosen this endpoint's addresses in order to write into a spy or recording of the members.
+      // An endpoint for clients matches only spies that are also for clients. Otherwise a client could choose its
+      // addresses so that its data ends up in a spy or recording of the members.
       return false;
     }
     const namesChosenPort =

@@ -10,8 +10,8 @@ import type { AtomicBuffer, CycleTime, Job, WaitQueue } from '@aeron/core/intern
 import { type BaseDependencies, ConductorStage } from './base-dependencies.ts';
 
 /**
- * While the driver has at most this many streams, it updates the streams of clients that do not signal in every pass.
- * With more streams, an idle stream is updated only every `IDLE_TURN_NS`.
+ * The streams of clients that do not signal their progress must be polled. With at most this many streams, the driver
+ * polls them in every pass. With more streams, it polls an idle stream only every `IDLE_TURN_NS`.
  */
 export const FEW_STREAMS = 64;
 /** Number of updates without progress after which a stream is idle. */
@@ -56,7 +56,8 @@ export class StreamJob {
     this.window = logWaitQueue(resources.wakeFile, metadata, 'window');
     this.data.isAnnounced = true;
     this.window.isAnnounced = true;
-    // This is safe even if a client does not signal, because such a client makes the conductor poll anyway.
+    // Declare that subscribers signal their progress. Some clients do not, but that is harmless, because the conductor
+    // polls while such a client is connected.
     consumed.isAnnounced = true;
     this.#stream = stream;
     this.#dependencies = dependencies;

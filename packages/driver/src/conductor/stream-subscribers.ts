@@ -217,8 +217,9 @@ export class UntetheredSubscriptions<L extends UntetheredLink, P extends Untethe
   }
 
   /**
-   * Replaces `check` while the stream drains. During that time, no subscription loses its image or gets it back.
-   * Subscriptions that have already lost it will not read the rest, so the stream must not wait for them.
+   * Replaces `check` while the stream drains. During that time, no further subscription loses its image, and none gets
+   * it back. Subscriptions that have already lost their image will not read the rest, so they still time out and stop
+   * holding up the stream.
    */
   checkDraining(nowNs: number): void {
     for (const untethered of [...this.#subscriptions]) {

@@ -98,7 +98,10 @@ export class SubscriptionLink implements ManagedResource {
     this.#sessionId = sessionId;
   }
 
-  /** Whether it reads this session. A response subscription reads none until it is bound. */
+  /**
+   * Whether the subscription reads this session. A response subscription reads no session until `bindSession` has been
+   * called.
+   */
   wantsSession(sessionId: number): boolean {
     return this.#sessionId === undefined ? !this.params.isResponse : this.#sessionId === sessionId;
   }

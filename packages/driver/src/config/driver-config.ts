@@ -199,7 +199,8 @@ function fittedDefaults(totalSpace: number): readonly FittedDefault[] {
   return [
     { key: 'publicationTermBufferLength', value: termLength },
     { key: 'ipcTermBufferLength', value: termLength },
-    // A process that writes to a sparse log dies of SIGBUS when the file system is full.
+    // Sparse logs are avoided, because a process that writes to a sparse log dies of SIGBUS when the file system is
+    // full.
     { key: 'termBufferSparseFile', value: false },
     { key: 'counterValuesBufferLength', value: COUNTER_VALUES_LENGTH },
     { key: 'lowStorageWarningThreshold', value: WARNING_TERM_COUNT * termLength },

@@ -13,7 +13,7 @@ import { CountersReader } from '@aeron/core';
 import { type OpenFile, type Platform, toError } from '@aeron/core/internal';
 
 export interface Health {
-  /** False if a restart may help. */
+  /** False if the process has a problem that a restart may fix. */
   readonly isHealthy: boolean;
   readonly isReady: boolean;
   readonly problem?: string;
@@ -34,8 +34,8 @@ export interface HealthSubject<State extends Health = Health> {
 }
 
 /**
- * Reads health and metrics from the driver's CnC file. It keeps the file mapped, because each new mapping of that size
- * causes a full garbage collection.
+ * Reads health and metrics from the driver's CnC file. It keeps the file mapped, because mapping such a large file
+ * causes a full garbage collection each time.
  */
 export class HealthReader<State extends Health = Health> {
   readonly #platform: Platform;

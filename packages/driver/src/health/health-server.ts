@@ -29,7 +29,10 @@ export const MAX_CONNECTIONS = 256;
 /** The time limit for a whole connection, however slowly the peer sends or reads. */
 const CONNECTION_LIFE_MS = 10_000;
 const MAX_HEAD_LENGTH = 8192;
-/** The most reads for one request, so that a request sent byte by byte costs no more than a request sent at once. */
+/**
+ * The maximum number of socket reads for one request. It bounds the work that a peer can cause by sending its request
+ * byte by byte.
+ */
 const MAX_READ_COUNT = 32;
 /**
  * How many new connections the kernel queues, if `somaxconn` allows it. It is large, because a full queue would drop

@@ -76,8 +76,8 @@ export class MediaDriver implements AsyncDisposable {
     checkKeyFiles(plan.platform.files, plan.config);
     const socketBufferLimits = await probeSocketBuffers(plan.config, { ...plan.platform, warn });
     const suppliers = { ...(await loadSuppliers(plan.config)), ...plan.dependencies.suppliers };
-    // Prepare the directory only after all settings were checked, so that invalid settings neither delete nor create
-    // one.
+    // Prepare the directory only after all settings were checked, so that a launch with invalid settings neither
+    // deletes nor creates a directory.
     const directory = await prepareDirectory(plan.platform, plan.config, { notice: warn, signal });
     const { platform, config } = plan;
     const setup = { platform, config, hooks, socketBufferLimits, suppliers };
@@ -223,7 +223,8 @@ async function startIn(
       cancelOnExit();
       directory.release(hasStarted);
     } catch (error) {
-      // Windows can't delete a file while a client maps it. The driver has still ended, so this is only a warning.
+      // Windows can't delete a file while a client maps it. The driver has ended successfully all the same, so this is
+      // only a warning.
       const details = `aeron.dir=${setup.config.aeronDirectoryName}`;
       setup.hooks.notice('stderr', `WARNING: can't delete: ${details}: ${toError(error).message}`);
     }

@@ -73,9 +73,7 @@ export class DriverNameResolver implements NameResolverAgent {
     return this.#dependencies.hosts.lookup(name, parameter, isReLookup);
   }
 
-  /**
-   * Looks for the name among the other drivers first, then compares it with this driver's name, then tries host names.
-   */
+  /** Resolves a name. It tries the names of other drivers first, then this driver's own name, then host names. */
   resolve(host: string, parameter: NameParameter, isReResolution: boolean): NameResolution {
     const entry = this.#cache.lookup(host, IPV4_ADDRESS_LENGTH) ?? this.#cache.lookup(host, IPV6_ADDRESS_LENGTH);
     if (entry !== undefined) {
@@ -388,7 +386,9 @@ export interface CacheEntry {
   /** 4 or 16 bytes. */
   readonly address: Uint8Array;
   readonly port: number;
-  /** When the named driver last sent its own name. This also holds for a name that other drivers have forwarded. */
+  /**
+   * When the named driver last sent its own name. For a forwarded name, this is still the time of the original sending.
+   */
   readonly timeOfLastActivityNs: number;
 }
 

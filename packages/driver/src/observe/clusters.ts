@@ -4,8 +4,8 @@ import type { ConsumerState, Diagnosis, DriverState, MemberState } from './drive
 import { countText, durationText } from './wording.ts';
 
 /**
- * A consumer without an instance counts as stuck once a message is overdue by this long. A program that merely restarts
- * is back sooner.
+ * A consumer without an instance counts as stuck once a message is overdue by this long. The time is long enough for
+ * the consumer's program to restart.
  */
 const ABANDONED_MS = 10_000;
 /**

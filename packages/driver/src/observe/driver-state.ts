@@ -12,7 +12,7 @@ export interface Reading {
 }
 
 export interface Count extends Reading {
-  /** How much the count has grown since it last stayed unchanged for 30 s. */
+  /** How much the count has grown recently. It goes back to 0 whenever the count stays unchanged for 30 s. */
   readonly recent: number;
 }
 

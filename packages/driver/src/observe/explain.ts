@@ -210,7 +210,8 @@ function* diagnoseFlow(flow: Flow, drivers: readonly DriverState[]): Generator<D
 
 /**
  * Diagnoses a network path that drops long datagrams, from a warning in the error log of the sending or the receiving
- * driver. It applies only while the stream still asks for lost data, because the path may have been repaired since.
+ * driver. The warning counts only while the stream still asks for lost data, because the path may have been repaired
+ * after the warning was logged.
  */
 function longDatagramsDropped({ source, images }: Flow, drivers: readonly DriverState[]): Diagnosis | undefined {
   const isStuck = images.length === 0 ? source.naks.rate > 0 : images.some(({ gapMs }) => gapMs > 0);

@@ -5,7 +5,10 @@
  */
 import { AeronError, AtomicBuffer, type Files, type OpenFile } from '@aeron/core/internal';
 
-/** This many zeros in a row mark the end of a table's used part, which never contains such a run. */
+/**
+ * This many zeros in a row mark the end of a table's used part. The used part itself never contains that many zeros in
+ * a row.
+ */
 const PROBE_LENGTH = 1024;
 const FIRST_GUESS = 8 * PROBE_LENGTH;
 

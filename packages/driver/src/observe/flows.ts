@@ -57,9 +57,9 @@ export function flowsOf(drivers: readonly DriverState[]): Flow[] {
 }
 
 /**
- * Returns two keys for matching an image with its publication. The exact key includes the endpoint, because session ids
- * that users choose, unlike random ones, can repeat. The loose key omits the endpoint, because the two sides can spell
- * it differently.
+ * Returns two keys for matching an image with its publication. The exact key includes the endpoint, because two streams
+ * can have the same session id if users have chosen it. The loose key omits the endpoint, because the two sides can
+ * spell the endpoint differently.
  */
 function namesOf({ streamId, sessionId, channel }: StreamState): [exact: string, loose: string] {
   const loose = `${streamId} ${sessionId}`;

@@ -14,7 +14,8 @@ import type { Sample } from './sample.ts';
 
 /**
  * The window of a moving stream counts as full if at most this fraction of it is free. The publisher limit moves in
- * steps, which over UDP exceed a quarter of a window, so a full window can briefly show this much room.
+ * steps, which over UDP exceed a quarter of a window. Just after a step, even a back-pressured publisher has that much
+ * room.
  */
 const MOVING_WINDOW_SLACK = 0.4;
 

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Remembers one sample until the next, to derive rates and durations. It forgets what a sample does not mention. */
+/**
+ * Remembers the values of one sample until the next sample, to derive rates and durations. A key that a sample does not
+ * use is forgotten.
+ */
 import type { Count, Reading } from './driver-state.ts';
 import { RECENT_MS } from './driver-state.ts';
 

@@ -36,8 +36,8 @@ const SM_INTERVAL_PER_STREAM_NS = 2_000_000;
 const MAX_SM_INTERVAL_NS = 1_000_000_000;
 const SMS_PER_LIVENESS_TIMEOUT = 10;
 /**
- * The interval grows to at most eight times the configured one, so a setting that asks for short intervals is
- * respected.
+ * How often the interval between status messages may double. The interval thus grows to at most eight times the
+ * configured one, and stays short if the settings ask for a short one.
  */
 const MAX_DOUBLINGS = 3;
 
@@ -64,8 +64,8 @@ export class ImageFeedback {
   #lastRttRequest: number;
   #nextProbeNs = AT_ONCE_NS;
   /**
-   * The timestamp in the last request for a round-trip measurement. Only a recipient of that request knows it to the
-   * nanosecond, so echoing it proves that the address receives.
+   * The timestamp in the last request for a round-trip measurement. Only a recipient of that request knows the exact
+   * value, so a reply that echoes it proves that our frames reach the sender's address.
    */
   #probeTimestampNs = Number.NaN;
   /** The timestamp in the previous request. It is accepted too, because a round trip can exceed the probe interval. */
@@ -354,9 +354,9 @@ export class ImageFeedback {
   }
 }
 
-// Limits the feedback that an image sends to an address until that address has proved that it receives, as QUIC does.
-// The reason is that anybody can send a SETUP with a forged source address. An address proves it by a handshake, or by
-// answering a round-trip measurement. Runs in the receiver.
+// Anybody can send a SETUP with a forged source address. An image therefore limits its feedback to an address until
+// that address has proved that it receives our frames, as QUIC does. The proof is a handshake, or the answer to a
+// round-trip measurement. Runs in the receiver.
 
 const { each: RATIO } = LIMITS.FEEDBACK;
 /** NAKs may use only a part of the credit, so that some remains for status messages. */

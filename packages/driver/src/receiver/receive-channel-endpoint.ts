@@ -38,7 +38,10 @@ import { type OpenEndpointCommand, type ReceiveTransport, sendError, TransportTa
 import { ReceivedDatagram } from './received-datagram.ts';
 import { type ReceiverDependencies, ReceiverStage } from './receiver-dependencies.ts';
 
-/** In one pass, a socket may deliver as many bytes as its receive buffer holds, or about this many if that is more. */
+/**
+ * A lower bound for the number of bytes that one pass may read from a socket. A socket with a larger receive buffer may
+ * deliver as many bytes as that buffer holds.
+ */
 const MIN_LENGTH_PER_POLL = 128 * 1024;
 
 /** One of the frames of `ControlFrames`. */

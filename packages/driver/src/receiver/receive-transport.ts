@@ -25,7 +25,10 @@ export interface TransportOptions {
   /** -1 for the transport of the endpoint itself. */
   readonly destinationId: number;
   readonly channel: UdpChannel;
-  /** The address to bind to. If the channel specifies UDP port 0, that has already been replaced. */
+  /**
+   * The address to bind to. If the channel specifies UDP port 0, this has the UDP port that `WildcardPortManager`
+   * returned for it.
+   */
   readonly bindAddress: SocketAddress;
   /** In bytes; 0 keeps the default of the operating system. */
   readonly sendBufferLength: number;

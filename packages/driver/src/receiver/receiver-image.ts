@@ -136,7 +136,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     }
     const change = this.#state.conductorChange(this.#conductorChange);
     const hasChanged = change !== this.#conductorChange;
-    // If the job's timer caused this call, the deadline has been reset to infinity.
+    // Check whether the job's timer is still pending. A timer that has just fired has an infinite deadline, and must be
+    // set again below.
     const isTimerSet = job.deadlineNs !== Number.POSITIVE_INFINITY && now.ns < job.deadlineNs;
     if (!hasChanged && isTimerSet && now.ns <= feedback.smDeadlineNs && !this.#isEndOfStream) {
       return 0;
@@ -386,9 +387,10 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   }
 
   /**
-   * Handles a heartbeat whose position lies beyond the window because of padding. Of the padding at the end of a term,
-   * only the header has to fit the window, so even a sender that obeys a window of half a term can get beyond it. Its
-   * heartbeats must still keep the image alive and reveal lost data, as long as the sender can resend that data.
+   * Handles a heartbeat whose position lies beyond the window because of padding. A sender may send the padding at the
+   * end of a term as soon as its header fits the window, so even a correct sender can end up beyond a window of half a
+   * term. Its heartbeats must still keep the image alive and reveal lost data, as long as the sender can resend that
+   * data.
    *
    * @cold
    */

@@ -25,7 +25,7 @@ export interface KeyInspection {
   readonly replicaCount: number;
   readonly clientCount: number;
   /**
-   * Makes a handshake and sends no data.
+   * Finds out which key answers at an address. It makes a handshake and sends no data.
    *
    * @returns name and fingerprint of the member that answers; undefined if none does.
    */

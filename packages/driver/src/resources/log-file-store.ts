@@ -60,7 +60,8 @@ export class LogFileStore {
       this.#createSparse(path, logLength);
       this.#sparseLengths.set(path, isBooked ? 0 : logLength);
     } else {
-      // The mapper reserves the space. The conductor maps the file itself.
+      // Creating the file through the mapper reserves its space. The mapping is dropped at once, because the conductor
+      // maps the file itself.
       this.#mapper.create(path, logLength, { sparse: false }).unmap();
     }
   }

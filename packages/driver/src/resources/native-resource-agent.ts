@@ -189,7 +189,7 @@ export class NativeResourceAgent implements Agent {
   #retryDeletions(): number {
     const before = this.#toFree.length;
     if (before === 0) {
-      return 0; // `splice` would allocate an array in each pass
+      return 0; // return early, because `splice` would allocate an array in each pass
     }
     for (const log of this.#toFree.splice(0, this.#freeLimit)) {
       this.#freeLog(log);

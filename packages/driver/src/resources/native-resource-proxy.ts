@@ -75,7 +75,7 @@ export class NativeResourceProxy {
     return this.#outbox.isApplyingBackPressure;
   }
 
-  /** Makes each answer wake this job. It also retries the commands that found the queue full. */
+  /** Wakes the job for each answer, and also when commands that found the queue full must be sent again. */
   wakes(job: Job): void {
     this.#answers.wakes(job);
     this.#outbox.retriesIn(job);

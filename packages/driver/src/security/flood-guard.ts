@@ -33,8 +33,8 @@ import {
 } from './wire.ts';
 
 /**
- * A bucket holds at least the tokens for this much time, because an idle agent sleeps this long and then reads all
- * waiting datagrams at once.
+ * A token bucket can hold at least the tokens that it gains in this time. An idle agent sleeps this long, and then
+ * needs tokens for all waiting datagrams at once.
  */
 const BURST_MS = 20;
 const TURN_MS = 100;
@@ -71,7 +71,10 @@ export class TokenBucket {
   }
 }
 
-/** The rate limits on the checks before a handshake, for one class of source addresses. */
+/**
+ * The rate limits for one class of source addresses, such as strangers or connected peers. They apply to the work that
+ * precedes a handshake.
+ */
 class Lane {
   readonly checks = new TokenBucket(CHECK_RATE);
   readonly cookieReplies = new TokenBucket(COOKIE_REPLY_RATE);
@@ -94,7 +97,10 @@ export class FloodGuard {
   readonly #withCookie = new TokenBucket(COOKIE_RATE);
   /** The handshakes of each host in the current second. Adding an entry takes a token, which bounds the map's size. */
   readonly #countsByHost = new Map<string, number>();
-  /** The checks in the current `TURN_MS` period, by address and UDP port. Adding an entry takes a token here too. */
+  /**
+   * The checks in the current `TURN_MS` period, by address and UDP port. Adding an entry takes a token, which bounds
+   * the map's size.
+   */
   readonly #checksBySource = new Map<string, number>();
   #turn = 0;
   #second = 0;

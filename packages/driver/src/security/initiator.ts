@@ -198,11 +198,13 @@ export class Initiator {
     const rank = (peer: Peer): number =>
       peer === lastPeer ? 3 : peer.id === hint ? 2 : Number(peer.role === 'member');
     const isKnown = lastPeer !== undefined && all.includes(lastPeer);
-    // Only outbound links try other keys. A peer that contacted this socket will do so again if its key changes.
+    // Once the peer's key is known, only outbound links also try other keys. On an inbound link, the peer starts a new
+    // handshake by itself if its key changes.
     const triesAll = link.isOutbound && link.attemptCount % FULL_ATTEMPT_INTERVAL === 0;
     link.candidates = isKnown && !triesAll ? [lastPeer] : all.sort((a, b) => rank(a) - rank(b));
-    // Do not report the silence of a peer whose keys are known to work, such as a client that has asked for replies. It
-    // may simply have ended since.
+    // An unanswered handshake is reported, because it may mean that the keys are set up wrongly. The exception is a
+    // peer whose key is known to work, such as a client that has asked for replies. Such a peer has probably just
+    // exited.
     const hasProvenKeys = lastPeer !== undefined || policy.keyName !== undefined;
     const isWorthReport = !hasProvenKeys && !link.wasReported && !link.mayBeSilent;
     if (isWorthReport && nowMs - link.firstAttemptMs >= UNANSWERED_REPORT_MS) {

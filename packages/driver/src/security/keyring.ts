@@ -89,7 +89,8 @@ export class Keyring {
   /** The driver's own key, if the peers file does not list it. */
   #unlisted: Peer | undefined;
   /**
-   * The members and replicas. They are kept apart because there are few of them, but there can be thousands of clients.
+   * The keys of the members and replicas. They have a list of their own, so that searching them does not mean scanning
+   * thousands of client keys.
    */
   #servers: readonly Peer[] = [];
   #listedHosts = new Set<string>();
@@ -168,7 +169,8 @@ export class Keyring {
       return refusal;
     }
     if (sendsForClients && (audience === 'members' || audience === 'replicas')) {
-      // Otherwise a client could name a channel of the members for its replies, and have a member write there.
+      // A channel for members or replicas refuses a socket that sends on behalf of clients. Otherwise a client could
+      // name that channel for its replies, and so make a member write into it.
       return 'it publishes with security=clients. A member receives that with security=replies';
     }
     return hosts.every((host) => this.#isValidAt(peer, host))

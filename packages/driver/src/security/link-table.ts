@@ -93,7 +93,8 @@ export class LinkTable {
       this.#sendEncrypted(link, session, bytes);
     }
     if (isInitiator && staged.length === 0) {
-      this.#sendEncrypted(link, session, new Uint8Array(0)); // the responder waits for the first data
+      // send an empty datagram, because the responder uses the session only after the first data
+      this.#sendEncrypted(link, session, new Uint8Array(0));
     }
     return link;
   }
@@ -153,7 +154,8 @@ export class LinkTable {
     }
     for (const session of this.sessions.values()) {
       const { link, info } = session;
-      // A session without a link has had no data yet, but its initiator may already use it.
+      // Notify the peer of a session without a link too. No data has arrived on that session yet, but its initiator may
+      // already be using it.
       if (link === undefined || link.current === session) {
         session.encryptLast(encrypted);
         this.send(encrypted, SECURITY_OVERHEAD, (link ?? info).address);

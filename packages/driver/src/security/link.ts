@@ -142,7 +142,10 @@ export class Session {
    * the initiation was not a replay.
    */
   link: Link | undefined = undefined;
-  /** The next nonce. It rises also if the datagram can't be sent. */
+  /**
+   * The counter of the next datagram, which serves as its nonce. It rises with each encryption, even if the datagram
+   * then can't be sent.
+   */
   counter = 0;
   /** Whether the peer has ended it. */
   hasEnded = false;

@@ -221,8 +221,9 @@ export class Responder {
       return false;
     }
     const boundHost = hostOf(bound.address);
-    // An address that is listed for this driver's key is accepted, because it may be translated on the way. It can even
-    // look local, since containers publish their UDP ports on the host's loopback address.
+    // Accept a target address that the peers file lists for this driver's key, even if the socket is bound to another
+    // one. The network may translate the address on the way. That includes loopback addresses, because containers
+    // publish their UDP ports on the host's loopback address.
     if (targetHost === boundHost || own.peer.hosts.includes(targetHost)) {
       return true;
     }

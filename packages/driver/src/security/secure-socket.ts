@@ -250,8 +250,9 @@ export class SecureSocket implements DatagramSocket {
   }
 
   /**
-   * Keeps datagrams of a run until there is a session, but copies only as many as fit. A link without a session can be
-   * given a whole stream while other destinations have sessions, and that is not worth copying. @cold
+   * Keeps the first datagrams of a run until the link has a session. Once `STAGED_MAX` datagrams are waiting, the rest
+   * are dropped. Otherwise a stream that runs at full speed to other destinations would be copied in full for this
+   * link. @cold
    */
   #stageRun(link: Link, source: Uint8Array, offset: number, lengths: Int32Array, count: number): void {
     let at = offset;

@@ -21,7 +21,10 @@ const SETUP_INTERVAL_NS = 100_000_000;
  * While an address that a peer has named does not answer, the interval between SETUP frames doubles up to this time.
  */
 const MAX_INVITATION_INTERVAL_NS = 1_600_000_000;
-/** How long the sender stops following the spies for a receiver that is about to join. */
+/**
+ * While spies simulate a connection, the sender position follows the fastest spy. It pauses for this long when a
+ * receiver is about to join.
+ */
 const JOIN_TIMEOUT_NS = 3 * SETUP_INTERVAL_NS;
 /**
  * A new destination gets a SETUP at this short interval, for `GREETING_TIME_NS`. The reason is that a destination is
@@ -110,7 +113,7 @@ export class ConnectionSetup {
 
   /**
    * Starts to send SETUP frames to a new destination. A stream whose spies simulate a connection skips this, because it
-   * must not be held up for a receiver that may never come. So does a stream to an untrusted peer.
+   * must not be held up for a receiver that may never come. A stream to an untrusted peer skips it too.
    */
   onDestinationAdded(now: CycleTime): void {
     if (!this.#isForPeer && !this.#spec.spiesSimulateConnection) {

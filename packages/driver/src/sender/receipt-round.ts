@@ -26,8 +26,8 @@ const LONGEST_PROBE_INTERVAL_NS = 10_000_000;
  */
 const QUIET_REPLY_COUNT = 25;
 /**
- * If a receiver announces its end after ignoring probes for this long, it is assumed to have lost contact with the
- * sender, rather than to have left by choice.
+ * A receiver that announces its end normally counts as having left by choice. If it has ignored the probes for this
+ * long before that, it counts as having lost contact with the sender instead.
  */
 const SILENCE_NS = 2e9;
 

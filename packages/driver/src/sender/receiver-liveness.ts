@@ -65,8 +65,8 @@ export class ReceiverLiveness {
   }
 
   /**
-   * Forgets the positions of silent receivers. A stream with one receiver does so at each report, because the reporting
-   * receiver has replaced any earlier ones.
+   * Forgets the positions of silent receivers. A stream for a single receiver calls this at each status message,
+   * because the receiver that sent the message has replaced any earlier ones.
    */
   forgetSilent(): void {
     this.#lowestUntracked = Number.POSITIVE_INFINITY;
@@ -220,7 +220,8 @@ export class StreamReceivers {
     if (!this.#isGroup) {
       this.liveness.forgetSilent();
       if (this.#state.hasUnicastEos !== report.isEndOfStream) {
-        // The flag can be cleared again, because a later receiver needs the linger time.
+        // The flag ends the publication's linger time early. It is cleared again if a new receiver connects, because
+        // that receiver needs the full linger time.
         this.#state.hasUnicastEos = report.isEndOfStream;
       }
     }

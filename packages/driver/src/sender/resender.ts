@@ -38,8 +38,8 @@ import type { StreamOutput } from './stream-output.ts';
 /** After this many retransmissions of one range, short datagrams are used. Ordinary loss rarely needs so many. */
 const FULL_RESEND_COUNT = 3;
 /**
- * A range counts as stuck once it has been requested for this long. A receiver that hears nothing drops its image after
- * 10 s, so one that is still asking must be getting the heartbeats, though not the data.
+ * A range counts as stuck once it has been requested for this long. A receiver that hears nothing gives up after 10 s.
+ * If it still asks after that, the heartbeats must be reaching it while the data is not.
  */
 const STUCK_RANGE_NS = 11_000_000_000;
 /** A range counts as repaired if no receiver has asked for it in this time. */

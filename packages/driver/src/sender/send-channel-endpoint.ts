@@ -236,7 +236,10 @@ export class SendChannelEndpoint implements DestinationSocket {
     return this.#publicationsByStream.get(streamId)?.get(sessionId);
   }
 
-  /** Called for a new dynamic destination, which does not say which streams it wants. @cold */
+  /**
+   * Tells all publications that a receiver is about to join. Called for a new dynamic destination, since it is not
+   * known which streams that destination wants. @cold
+   */
   expectReceiver(): void {
     for (const publication of this.#publications) {
       publication.expectReceiver();

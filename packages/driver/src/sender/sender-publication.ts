@@ -157,7 +157,7 @@ export class SenderPublication {
       return 0;
     }
     if (this.output.endpoint.acceptsPaths) {
-      return 0; // such a publication only keeps the socket open
+      return 0; // a publication on an endpoint that accepts reply paths sends nothing, and only keeps the socket open
     }
     if (!this.output.endpoint.isOpen) {
       this.#job.poll();
@@ -316,8 +316,8 @@ export class SenderPublication {
   }
 
   /**
-   * Announces the end of the stream when the driver closes, so that its receivers need not wait for a timeout. It does
-   * so only if the stream has ended. @cold
+   * When the driver closes, tells the receivers of a stream that has ended, so that they need not wait for a timeout.
+   * Nothing is sent for a stream that has not ended. @cold
    */
   sendLastHeartbeats(): void {
     if (this.#receipts.isDeliveredAtClose && this.#receivers.hasReceivers && this.output.endpoint.isOpen) {

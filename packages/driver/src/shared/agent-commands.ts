@@ -125,7 +125,10 @@ export interface ReceiverImageSpec extends ImageSetup {
   readonly naksSentCounterId: number;
   readonly isReliable: boolean;
   readonly initialWindowLength: number;
-  /** Maximum window of congestion control. Packets further behind are invalid, not duplicates. */
+  /**
+   * The maximum window of congestion control. A duplicate packet shows that its transport is alive only if it is at
+   * most this far behind the position of the last status message.
+   */
   readonly maxWindowLength: number;
 }
 
@@ -154,7 +157,10 @@ export type ReceiverCommand =
   | { readonly kind: 'reject-image'; readonly correlationId: number; readonly reason: string }
   /** Gives back the pages of an image between two positions of one term, unless packets have reached them. */
   | { readonly kind: 'discard-pages'; readonly correlationId: number; readonly start: number; readonly end: number }
-  /** The response publication exists. Send its session id in RSP_SETUP frames until it is connected. */
+  /**
+   * Tells the receiver that a response publication exists for this image. The receiver sends the publication's session
+   * id in RSP_SETUP frames until that publication is connected.
+   */
   | {
       readonly kind: 'response-session';
       readonly correlationId: number;

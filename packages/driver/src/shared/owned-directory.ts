@@ -165,8 +165,8 @@ export function removeAbandonedDirectories({ files, host }: Pick<Platform, 'file
 
 function removeIfAbandoned(files: Files, path: string): void {
   const lockPath = `${path}/${LOCK_FILE}`;
-  // Check the lock file's length before trying the lock, because a driver that is just starting must find its lock
-  // free.
+  // Try the lock only if the lock file's length marks the directory as temporary. A driver that is just starting has an
+  // empty lock file, and must not find its lock taken by this check.
   const isOwn = files.canonical(lockPath) === lockPath && files.isOfOtherUser?.(path) !== true;
   if (!isOwn || files.length(lockPath) !== TEMPORARY.length) {
     return;

@@ -41,8 +41,8 @@ function slotCountOf({ byteLength }: SharedArrayBuffer): number {
 }
 
 /**
- * Returns the offset of a slot's gap ring. The rings are stored after all slots, because most streams never use their
- * ring.
+ * Returns the offset of a slot's gap ring. The rings are stored together after all slots. Most streams never use their
+ * ring, so those pages then need no memory.
  */
 function gapRingOffset(memory: SharedArrayBuffer, index: number): number {
   return slotCountOf(memory) * STATE_SLOT_LENGTH + index * GAP_RING_LENGTH;
@@ -52,7 +52,10 @@ export function wakeAreaOffset(memory: SharedArrayBuffer, agent: StreamAgent): n
   return gapRingOffset(memory, slotCountOf(memory)) + STREAM_AGENTS.indexOf(agent) * WAKE_AREA_LENGTH;
 }
 
-/** A slot within the buffer of the whole table. A buffer for each slot would need too much memory. */
+/**
+ * The place of one slot within the table's buffer. All slots share that buffer, because a buffer object for each slot
+ * would need too much memory.
+ */
 export interface StateSlot {
   readonly memory: SharedArrayBuffer;
   readonly index: number;

@@ -86,13 +86,13 @@ const RTT_INTERVAL_NS = 50_000_000;
  */
 const RTT_LIFETIME_NS = 10 * NS_PER_SECOND;
 /**
- * The window allows this multiple of the data that was in flight on the path. Without that margin, the rate could never
- * grow.
+ * The window allows this multiple of the data that was in flight on the network path. If it allowed only the same
+ * amount, the rate could never grow.
  */
 const PATH_GAIN = 2;
 /**
- * After a loss, the part of the window for data on the path may grow again in each period, by the initial window
- * divided by this number.
+ * A loss lowers the limit on the data in flight on the network path. Each measuring period without loss then raises the
+ * limit by one step. This many steps add up to the initial window.
  */
 const RECOVERY_STEPS_PER_WINDOW = 16;
 
@@ -196,12 +196,9 @@ export interface CubicOptions {
   readonly initialRttNs: number;
   /** Whether the window grows at least as fast as that of standard TCP. */
   readonly tcpMode: boolean;
-  /**
-   * Called with each round-trip time, for the counter `rcv-cc-cubic-rtt` (ns). `onWindow` feeds the counter
-   * `rcv-cc-cubic-wnd` (bytes).
-   */
+  /** Called with each round-trip time in ns, for the counter `rcv-cc-cubic-rtt`. */
   readonly onRtt: (rttNs: number) => void;
-  /** Called when the window has changed, with its length in bytes. */
+  /** Called when the window has changed, with its length in bytes, for the counter `rcv-cc-cubic-wnd`. */
   readonly onWindow: (windowLength: number) => void;
 }
 
@@ -255,7 +252,8 @@ export class CubicCongestionControl implements CongestionControl {
       this.#lastUpdateNs = nowNs;
       return false;
     }
-    // With the smallest window, only an immediate status message lets the sender continue.
+    // With a window of one MTU, the sender must wait after each packet. Send a status message as soon as anything has
+    // been consumed.
     return this.#window === 1 && progress.consumptionPosition > progress.lastStatusMessagePosition;
   }
 

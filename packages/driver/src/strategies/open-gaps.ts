@@ -13,7 +13,8 @@ import type { RepairTime } from './repair-time.ts';
 /** Maximum number of tracked gaps. Further gaps wait until one of these is repaired. */
 export const MAX_OPEN_GAPS = 64;
 /**
- * After this many NAKs a gap is requested again only after its timeout, because the sender may be unable to resend it.
+ * A gap is normally requested again as soon as its retransmission is known to be lost. After this many NAKs, it is
+ * requested again only after its timeout, because the sender may be unable to resend it.
  */
 export const MAX_QUICK_NAKS = 16;
 

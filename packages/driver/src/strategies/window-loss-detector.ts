@@ -192,8 +192,9 @@ export class WindowLossDetector implements ImageLossDetector {
   }
 
   /**
-   * Sends a short NAK for another range, so that the sender forgets the range that it resent last and answers NAKs for
-   * that range again. This is done only if a repair takes less time than the sender ignores such NAKs.
+   * The sender ignores NAKs for the range that it resent last. This method sends a short NAK for another range, so that
+   * the sender forgets that range and answers NAKs for it again. It does so only on a fast network, where a repair
+   * takes less time than waiting for the sender to forget.
    *
    * @returns whether the NAK was accepted.
    */

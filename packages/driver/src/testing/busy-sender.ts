@@ -110,8 +110,8 @@ export function busySender(channel: UdpChannel, termCount: number, flowControl?:
       position.set(start);
     },
     /**
-     * Runs one pass that sends, and one that has nothing to send. The test resets the sender's position, which the
-     * sender does not expect. So the clock is advanced to the sender's next periodic check.
+     * Runs one pass that sends, and one that has nothing to send. It first resets the sender's position. The sender
+     * notices that only at its next periodic check, so the clock is advanced to that check.
      */
     passes: () => {
       nowNs += REST_CHECK_INTERVAL_NS;

@@ -117,7 +117,7 @@ export class ConductorHarness {
       counters: this.counters,
       systemCounters: this.systemCounters,
       resolverCounterIds: allocateResolverCounters(this.counters, this.config),
-      stateMemory: createStateMemory(counterCount), // each stream needs a counter
+      stateMemory: createStateMemory(counterCount), // enough slots, because each stream needs at least one counter
       lossReport: new LossReport(createLossReportFile(this.platform.mapper, this.config)),
       socketBufferLimits: { defaultReceive: 212_992, maxReceive: 425_984, defaultSend: 212_992, maxSend: 425_984 },
       events: findDriverEvents(this.platform),

@@ -99,8 +99,8 @@ export class SenderPeer {
   }
 
   /**
-   * Sends ten SETUP frames. A receiver limits its feedback by what it has received, so this lets it answer freely for a
-   * while.
+   * Sends ten SETUP frames. A receiver limits its feedback in proportion to the bytes that it has received, so these
+   * frames let it answer freely for a while.
    */
   earnFeedback(): void {
     for (let i = 0; i < 10; i++) {

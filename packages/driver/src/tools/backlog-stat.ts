@@ -165,8 +165,9 @@ function backlogOf(
 }
 
 /**
- * Calculates the backlog of a subscriber. Its counter has the registration id of the image or publication that it
- * reads. A publication is found by that id, because its URI can differ from the subscriber's.
+ * Calculates the backlog of a subscriber. The subscriber's counter holds the registration id of the image or
+ * publication that it reads. The publication is looked up by that id rather than by channel, because the two URIs can
+ * differ.
  */
 function subscriberOf(
   { stream, value, referenceId }: StreamCounter,

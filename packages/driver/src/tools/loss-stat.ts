@@ -17,7 +17,8 @@ export async function* lossStat(call: ToolCall): AsyncGenerator<string> {
   const { platform, directory, json } = call;
   const path = lossReportPath(directory);
   if (platform.files.kind(path) === 'none') {
-    // This waits for a driver that is starting. If none comes, the error below names the report.
+    // Wait for a driver that may be starting. A failure is ignored here, because the check below reports the missing
+    // file.
     (await openCncFile(call).catch(() => undefined))?.close();
   }
   if (platform.files.kind(path) === 'none') {

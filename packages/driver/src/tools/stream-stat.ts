@@ -75,7 +75,7 @@ function nameOfLabel(label: string): string {
 
 /**
  * Extracts the channel from a counter's label, which has room for more of a long URI than the key has. A subscriber's
- * label ends with the join position, which is cut off.
+ * label ends with the join position, which this function removes.
  */
 function channelOfLabel({ typeId, label }: StreamCounter): string {
   const start = label.indexOf('aeron:');

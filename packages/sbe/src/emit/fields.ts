@@ -178,8 +178,8 @@ function arrayAccessors(field: Field, type: ArrayType, schema: Schema, at: strin
       ? readBigint(encoding, isLittleEndian, elementAt)
       : readNumber(encoding, isLittleEndian, elementAt);
   const checked = checkedValue(field, owner, 'element') ?? 'element';
-  // An array that was left out reads as null values, which may be outside the range. So the setter accepts the null
-  // value without the range check.
+  // An optional array that was left out is read as an array of null values, which may lie outside the allowed range.
+  // The setter must be able to write such an array back, so it skips the range check for the null value.
   const nullElement = `${field.range?.nullValue}${isBigint ? 'n' : ''}`;
   const allowsNull = field.absent !== '' && (isBigint || !is64Bit(encoding));
   const wire = allowsNull ? `Object.is(element, ${nullElement}) ? element : ${checked}` : checked;
@@ -211,7 +211,7 @@ function arrayAccessors(field: Field, type: ArrayType, schema: Schema, at: strin
 }
 
 // Builds the expressions that read and write a single value. They convert between the encoded value and the type in the
-// API, and give the null value, which means "no value".
+// API. They also include the null value, which is the encoded value that stands for "no value".
 
 /** Expressions for one value. */
 export interface Value {

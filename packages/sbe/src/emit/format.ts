@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Formats generated code with dprint. It parses the code, so a fault of the emitter is an error here. */
+/**
+ * Formats generated code with dprint. The formatter parses the code, so it throws if the emitter has produced invalid
+ * syntax.
+ */
 import { readFileSync } from 'node:fs';
 import { createFromBuffer, type Formatter } from '@dprint/formatter';
 import { getPath } from '@dprint/typescript';

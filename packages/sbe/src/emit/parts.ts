@@ -15,8 +15,8 @@ export interface Scope {
   /** The name of the generated constant with the bytes that follow the block while all groups and data are empty. */
   readonly emptyTail: string;
   /**
-   * The end of those bytes, which encodes the later groups and data of the enclosing message or group. Empty for a
-   * message.
+   * The last bytes of `emptyTail`. They encode the empty groups and data that follow in the enclosing message or group.
+   * Empty for a message.
    */
   readonly outerTail: readonly number[];
 }

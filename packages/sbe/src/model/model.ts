@@ -175,7 +175,8 @@ export interface Schema {
   readonly isLittleEndian: boolean;
   /**
    * Whether the generated messages have `toJSON` and clear their unused bytes. This is false for the schemas in this
-   * repository's own tables: every server loads their code, and files store other data between their fields.
+   * repository's own tables. Their code must stay small, because every server loads it. Their unused bytes must not be
+   * cleared, because some files store other data there.
    */
   readonly isForUsers: boolean;
   readonly header: MessageHeader;

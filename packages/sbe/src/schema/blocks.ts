@@ -43,7 +43,8 @@ export function readBlock(element: Element, types: Types, owner: string, sinceVe
     } else if (child.tag === 'data') {
       data.push(readData(child, types, names, newer));
     } else {
-      // A constant takes no room, but its offset moves the fields behind it.
+      // Apply the `offset` attribute even for a constant. A constant takes no room, but the following fields start at
+      // its offset.
       end = placeOf(child, end);
       const found = readField(child, types, names, newer, end);
       if (found === undefined) {

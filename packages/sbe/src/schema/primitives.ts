@@ -23,7 +23,7 @@ const PRIMITIVES: Readonly<Record<string, Primitive>> = {
   double: { encoding: 'f64', nullValue: 'NaN' },
 };
 
-/** Names of the primitive types, for advice. */
+/** The names of the primitive types, for the advice in error messages. */
 export const PRIMITIVE_NAMES = Object.keys(PRIMITIVES).join(', ');
 
 /** The primitive type of this name, or undefined. */

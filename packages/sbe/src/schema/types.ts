@@ -100,7 +100,7 @@ export class Types {
     return this.#byName.get(name)?.integer('sinceVersion', 0) ?? 0;
   }
 
-  /** The composite of this name, for headers and data. */
+  /** Returns the composite type with this name. It is used to look up the types of headers and variable-length data. */
   composite(name: string, user: Element): Element {
     const element = this.#byName.get(name);
     if (element?.tag !== 'composite') {

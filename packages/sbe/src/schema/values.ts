@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads the values that a schema states: of constants, ranges, enumerations and sets, and how text is encoded. */
+/** Reads the values that a schema states: constants, ranges, enumeration values, set flags and text encodings. */
 
 import {
   type Constant,

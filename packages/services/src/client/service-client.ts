@@ -27,7 +27,10 @@ export type CallFunctions<Handlers, Options> = {
     : never;
 };
 
-/** The contents of an event. A loop gets them with `offset`, `timeMs`, `key` and `checkpoint`. */
+/**
+ * The name and data of an event. A loop that reads events also gets `offset`, `timeMs`, `key` and `checkpoint` with
+ * each event.
+ */
 export type ServiceEvent<Events> = {
   [Name in keyof Events]: { readonly name: Name; readonly data: OutputOf<Events[Name]> };
 }[keyof Events];

@@ -9,9 +9,11 @@ import type { Rules } from './rules.ts';
 import type { DiskLimits, MemoryLimits } from './shape.ts';
 
 /**
- * The default of each limit is at most this fraction of the heap. The rest is left for the garbage collector, and for
- * the old rows that a snapshot is still writing. It also covers idempotency keys and answers, of which all callers
- * together may hold twice the limit. Keys and answers are stored outside the heap, but the heap size serves as an
+ * The default of each limit is at most this fraction of the heap. The rest is left for the garbage collector, for the
+ * old rows that a snapshot is still writing, and for idempotency keys and answers, which may take twice their limits
+ * across all callers.
+ *
+ * Keys and answers are stored outside the heap. Their defaults still depend on the heap size, because that size is an
  * estimate of the memory that the process was given.
  */
 const HEAP_FRACTIONS: Readonly<Record<keyof MemoryLimits, number>> = {
@@ -24,8 +26,8 @@ const SAFE_HEAP_FRACTION = 3 / 4;
 const SNAPSHOT_DISK_FRACTION = 1 / 32;
 const SNAPSHOT_RESERVE_FRACTION = 1 / 8;
 /**
- * The bound that follows from the disk reserve is at least this, so that a few answers of the maximum length always
- * fit.
+ * The disk reserve never lowers a default limit below this many bytes, so that a few answers of the maximum length
+ * always fit.
  */
 const MIN_RESERVE_BOUND = 2 * 1024 ** 2;
 /** The lowest limit that an operator can set. A lower one would leave no room even for a single client. */
@@ -48,8 +50,9 @@ export interface LimitInfo {
 
 export interface RulesInForce extends Rules {
   /**
-   * Replaces `topicDiskBytes` in a cluster whose callers have no names. Such callers share the disk with no other
-   * caller, so the limit applies only if it was set or declared.
+   * Replaces `topicDiskBytes` in a cluster whose callers have no names. They all count as one caller, so no other
+   * caller needs to be protected from them. The value is therefore unlimited, unless `topicDiskBytes` was set or
+   * declared.
    */
   readonly anonymousDiskBytes: number;
 }
@@ -87,9 +90,9 @@ export function snapshotBounds({ diskBytes, reserveBytes }: Pick<LimitInfo, 'dis
 }
 
 /**
- * Returns the default disk limits per caller. All callers together may hold twice a limit. So topics leave a third of
- * the unreserved disk to the log, and dead letters take at most half of the disk reserve. A reserve that is too large
- * for its disk counts as three quarters of the disk.
+ * Returns the default disk limits per caller. All callers together may hold twice a limit. So topics take at most two
+ * thirds of the unreserved disk, which leaves a third for the log, and dead letters take at most half of the disk
+ * reserve. The reserve counts as at most three quarters of the disk.
  */
 function defaultDiskLimits({ diskBytes, reserveBytes }: LimitInfo): Omit<DiskLimits, 'eventDiskBytes'> {
   const keptLength = Math.min(reserveBytes, (3 / 4) * diskBytes);

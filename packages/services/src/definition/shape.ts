@@ -229,7 +229,7 @@ export interface Context<S extends Shape> {
   readonly after: (delayMs: Duration) => {
     readonly [Name in keyof S['timers']]: (...input: Argument<S['timers'][Name]>) => number;
   };
-  /** Cancels a timer, so that it never runs. No error if it has run. */
+  /** Cancels a timer, so that it never runs. Cancelling a timer that has already run does nothing. */
   readonly cancel: (timerId: number) => void;
 }
 

@@ -134,7 +134,8 @@ function withoutIgnoredFields(schema: Schema, input: unknown): unknown {
       },
     });
   };
-  // Copying the output reads all nested values that the schema has passed through without reading, so they are kept.
+  // The schema may pass a nested value to its output without reading the value's fields. Copying the output reads those
+  // fields, which keeps them from being deleted.
   copier.copy(validate(schema, watched(input), 'input'), 'input', MAX_VALUE_LENGTH);
   for (const [record, names] of ignored) {
     names.forEach((name) => void Reflect.deleteProperty(record, name));

@@ -136,8 +136,8 @@ export class Calls {
 
   /**
    * The current registration, or undefined if the next command has to register first. A registration from another
-   * incarnation does not count. A restored cluster may not know the client id, and if it refused a command that was
-   * sent twice, the outcome would be unknown.
+   * incarnation does not count, because a restored cluster may not know the client id and would refuse the command. If
+   * that command had been sent twice, the client could not tell whether the other copy has run.
    */
   get registration(): Registration | undefined {
     return this.#registrationIncarnationId === this.#transport.incarnationId() ? this.#registration : undefined;
@@ -256,7 +256,7 @@ export class Calls {
         throw unanswered(name, error, signal, sendCount > 0);
       }
       if (answer.code === 'NOT_STARTED') {
-        continue; // Retry with a new id. The service has stored this answer, so no other copy with the old id can run.
+        continue; // Retry with a new id. The service has stored this refusal, so a copy with the old id can't run too.
       }
       if (answer.code !== null && answer.data === NOT_LOGGED && answer.code in CALL_ERRORS) {
         // If the command was sent more than once, this refusal may come from an earlier leader, while the new leader
@@ -267,7 +267,8 @@ export class Calls {
         return resultOf(name, answer, 'not-applied');
       }
       this.#registration = this.#registration === registration ? undefined : this.#registration;
-      // An earlier copy may have been applied before the service forgot this client.
+      // A command that was sent more than once is not retried, because an earlier copy may have been applied before the
+      // service forgot this client.
       if (sendCount > 1 || pinned !== undefined || ++forgottenCount === MAX_REGISTRATIONS) {
         return resultOf(name, answer, sendCount > 1 ? 'unknown' : 'not-applied');
       }

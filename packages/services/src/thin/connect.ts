@@ -58,7 +58,7 @@ export function connect(options: UrlConnectOptions): Promise<TopicServerCalls>;
  *
  *     await using client = await connect(ledger, { url: 'https://ledger.example.com', token });
  *
- * @throws as without a service.
+ * @throws the same errors as `connect` without a service.
  */
 export function connect<S extends Shape>(service: Definition<S>, options: UrlConnectOptions): Promise<ServiceCalls<S>>;
 export async function connect(first: Definition | UrlConnectOptions, second?: UrlConnectOptions): Promise<unknown> {

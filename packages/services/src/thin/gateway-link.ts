@@ -26,8 +26,8 @@ const MAX_DEAD_AFTER_TICKS = 40;
 const FIRST_BACK_OFF_MS = 50;
 const LONGEST_BACK_OFF_MS = 3000;
 /**
- * How often the link asks the token function again after a refused token. It tries again because the function may have
- * returned a cached token just as that expired.
+ * How many times the link asks the token function again after a token was refused. A retry can help, because the
+ * function may have returned a cached token that was just expiring.
  */
 const MAX_TOKEN_REFUSALS = 3;
 const RENEW_AHEAD_MS = 60_000;

@@ -23,8 +23,8 @@ import { frameOf, MESSAGE_FRAME, QUERY_FRAME } from '../wire/gateway-frames.ts';
 import { GatewayLink, type LinkPlan, type Ready, TICK_MS } from './gateway-link.ts';
 
 /**
- * The socket buffers at most about this many bytes. Further requests wait outside the socket, so that they can still
- * fail with the outcome `not-applied`.
+ * The socket buffers at most about this many bytes. Further requests wait outside the socket. If such a request fails,
+ * it is known to be unsent, so its outcome is `not-applied`.
  */
 const MAX_BUFFERED_LENGTH = 512 * 1024;
 /** How often to check whether a full socket has room again. Browsers have no event for that. */
@@ -69,7 +69,7 @@ class GatewayTransport implements CallTransport {
   readonly #timer: DeadlineTimer;
   readonly #outages: OutageReport | undefined;
   readonly #sessionListeners: (() => void)[] = [];
-  /** Settles the promise of `open`. Undefined once the first round has begun. */
+  /** Settles the promise of `open`. Undefined once a gateway has reached the leader for the first time. */
   #opening: { resolve(): void; reject(reason: unknown): void } | undefined;
   #lastReady: Ready | undefined;
   #isInRound = false;
@@ -235,10 +235,10 @@ class GatewayTransport implements CallTransport {
   }
 
   /**
-   * Ends the current round.
+   * Ends the current round, which is the time in which one session reaches one leader.
    *
-   * @param isSilent whether the gateway has stopped answering. In that case, no pending query is blamed for having
-   * blocked the leader.
+   * @param isSilent whether the gateway has stopped answering. A query that has waited long for its answer is normally
+   * blamed for blocking the leader, and is not sent again. If the gateway was silent, no query is blamed.
    */
   #endRound(isSilent = false): void {
     if (this.#isInRound) {

@@ -15,7 +15,7 @@ import type { OpenFrameSocket } from './gateway-link.ts';
 const CLOSE_LINGER_MS = 1000;
 const NORMAL_CLOSURE = 1000;
 
-/** The members that `ws` shares with the standard. */
+/** The methods and properties that a socket of the package `ws` shares with a standard WebSocket. */
 type StandardSocket = Pick<NodeWebSocket, 'addEventListener' | 'binaryType' | 'bufferedAmount' | 'close' | 'send'>;
 
 /** @returns the URL with the scheme `ws` or `wss`. @throws ConfigurationError. */

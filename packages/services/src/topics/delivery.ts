@@ -103,12 +103,15 @@ export class Holding {
   /** The next message with the same key. It is queued when this message is done. */
   follower: Holding | undefined;
   /**
-   * True if the previous message with the same key was done without publishing anything. Its result then travels in a
-   * take, which must be sent before this message's own result.
+   * True if the previous message with the same key was done without publishing anything. That earlier result is
+   * reported in the worker's periodic `take` command, which must be sent before this message's own result.
    */
   followsPlainDone = false;
   deadlineMs = 0;
-  /** The time until which the message's lease is known to last. A later take may have renewed the lease beyond that. */
+  /**
+   * The time until which the message's lease is known to last. A later `take` command may have renewed the lease beyond
+   * that.
+   */
   coveredMs: number;
   /** What the handler has chosen with `retry` or `fail`. */
   choice: { readonly next: FailedMessage['next']; readonly error: unknown } | undefined;

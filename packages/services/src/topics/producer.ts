@@ -61,8 +61,8 @@ export class Producer {
   #refused: Batch[] = [];
   #sentCount = 0;
   /**
-   * The registration under which all unanswered batches were sent. If they had different client ids, a later batch
-   * could overtake one that the service refuses.
+   * The registration under which all unanswered batches were sent. They must share one client id. Otherwise the service
+   * could refuse a batch with a forgotten id, and accept a later batch with a new id, which would reorder the messages.
    */
   #registration: Registration | undefined;
   /** Whether sending is already scheduled, for a microtask or for the end of a registration. */

@@ -96,8 +96,8 @@ export class Cursor {
     if ((this.#place?.offset ?? -1) >= this.#endOffset) {
       return undefined;
     }
-    // The first read never waits for new messages. A waiting read could be sent again to the next leader, where "now"
-    // would mean a later place.
+    // The first read never waits for new messages. If it waited during a failover, it would be sent again to the next
+    // leader. The start `now` would then mean a later place, and the loop would miss messages.
     const result = await (this.#place === undefined
       ? this.#read(this.#plan.from, null)
       : this.#nextResult(this.#place));
@@ -163,8 +163,9 @@ export class Cursor {
     return link.query('aeron.read', input, {
       signal: this.#abort.signal,
       timeoutMs: WITHOUT_END,
-      // Even the first read counts as a long poll, so that it is sent again to the next leader. Its work is bounded, so
-      // it can't have blocked the previous leader.
+      // A query that may have blocked the last leader is not sent to the next one, unless it is a long poll. A read
+      // does too little work to block a leader, so every read is marked as a long poll, even the first, which never
+      // waits.
       isLongPoll: true,
       outlivesIncarnation: reader === null && isPortable,
     });
@@ -311,7 +312,8 @@ class Tenure {
       throw this.#failure;
     }
     if (this.#ending !== undefined) {
-      // No commit is sent any more, so asking again would never end.
+      // This instance is ending and sends no further commit, so the name can't be confirmed. Without this error,
+      // `confirm` would retry forever.
       throw new CallError('CLOSED', 'the instance has given its name back', { outcome: 'not-applied' });
     }
     const { link } = this.#source;
@@ -393,8 +395,8 @@ async function acquire(
     signal?.throwIfAborted();
     checkIncarnation();
     const sentMs = link.nowMs();
-    // The signal does not cancel this command. If the command acquires the name after an abort, the name must be
-    // released again.
+    // The signal does not cancel this command, because the command may still acquire the name after an abort. This
+    // instance then needs the answer in order to release the name.
     const asking = link
       .withStart(topic, from, signal, (start) =>
         link.command(
@@ -490,8 +492,8 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
           if (link.isClosing) {
             return;
           }
-          // Skip messages that an earlier instance has reported late as done. If the application stores its own
-          // checkpoint, only that checkpoint counts, so nothing is skipped.
+          // Skip the messages that an earlier instance has handled, but reported only after it had lost the name. If
+          // the application stores its own checkpoint, only that checkpoint counts, so nothing is skipped.
           if (offset >= tenure.lateOffset || plan.checkpoint !== undefined) {
             tenure.isHandling = true;
             yield item;

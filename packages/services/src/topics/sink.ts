@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A sink runs a command for each message of a topic. Each command carries a step, with which the members advance the
- * consumer in the same log entry. So the client holds no important state. Whenever it is unsure, it acquires the
- * consumer's name again. That fences the commands that are still in flight, and tells the client where to continue. See
- * ADR 274.
+ * A sink runs a command for each message of a topic. Each command carries a `SinkStep`, with which the members advance
+ * the consumer in the same log entry. So the client holds no important state.
+ *
+ * Whenever the client is unsure which commands have run, it acquires the consumer's name again. That fences the
+ * commands that are still in flight, and tells the client where to continue. See ADR 274.
  */
 import { AeronError, fail } from '@aeron/base/internal';
 import type { Schema } from '../definition/shape.ts';
@@ -46,8 +47,9 @@ export interface SinkOptions<Value> {
   /** Where a new consumer begins; default `start`. An existing consumer continues from its stored position. */
   readonly from?: Exclude<Position, string> | 'start' | 'now' | undefined;
   /**
-   * Called when the command has ended with `fail`, or with NOT_UNIQUE. The message is done all the same, so a crash
-   * can lose this call. By default, the client's `errorHandler` gets a warning.
+   * Called when the command has ended with `fail`, or with NOT_UNIQUE. The message already counts as done, so if the
+   * process crashes before this callback runs, the callback is never called for it. By default, the client's
+   * `errorHandler` gets a warning.
    */
   readonly onRefused?: ((error: CallError, message: Stored<Contents<Value>>) => unknown) | undefined;
   /**
@@ -154,8 +156,8 @@ class Sink {
         .query('aeron.await', { ...this.#named, reader }, { ...PATIENT, signal, isLongPoll: true })
         .finally(() => link.stop(reader));
     }
-    // The epoch does not protect against a restore. A restored cluster may have the same epoch, but other messages at
-    // the offsets that this instance has read.
+    // The sink must watch for a restore, because the consumer's epoch does not reveal one. A restored cluster may have
+    // the same epoch, but other messages at the offsets that this instance has read.
     const checkIncarnation = link.watchIncarnation(topic, consumer);
     const { epoch, isNew } = acquired;
     let { offset } = acquired;
@@ -273,8 +275,8 @@ class Sink {
   }
 
   /**
-   * Releases the consumer's name, which also stores an offset. The sink first acquires a new epoch, so that no command
-   * that is still in flight can move the consumer afterwards.
+   * Releases the consumer's name. The command that does this also stores an offset, which must be the final one. So the
+   * sink first acquires a new epoch, after which no command that is still in flight can move the consumer.
    */
   async #release(): Promise<void> {
     const acquired = await this.#acquire(null);

@@ -157,8 +157,9 @@ export class TopicLink {
   }
 
   /**
-   * Runs the trial of a possible poison message after all earlier trials have ended. The workers of a client share a
-   * process, so after a crash only one message must be to blame. See ADR 269.
+   * Runs the handler for a possible poison message, after all earlier such trials have ended. The workers of a client
+   * share a process, so only one trial may run at a time. Otherwise a crash could not be blamed on one message. See ADR
+   * 269.
    */
   inTrialTurn(run: () => Promise<void>): Promise<void> {
     const ended = this.#lastTrial.then(run);

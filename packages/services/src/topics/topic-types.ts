@@ -53,8 +53,8 @@ export interface TopicOptions<S extends Schema | undefined = undefined>
   readonly create?: boolean | undefined;
   /**
    * The caller that must own the topic. This matters because an owner can read all messages and change the ACLs.
-   * Without this option, a topic that another client owns is refused in two cases: if you pass `access`, or if that
-   * client was merely the first to use a name that you would have created.
+   * Without this option, a topic that another client owns is refused in two cases: if you pass `access`, or if this
+   * call could have created the topic, and the other client owns it only because it used the name first.
    */
   readonly owner?: string | undefined;
 }

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The calls of one worker to the cluster. A take is a command that reports results, renews the worker's leases, and
- * gives a credit, which says how many more messages the worker can accept. A take does not wait for the answer to the
- * previous one, because no answer arrives while a handler blocks the event loop. The messages themselves arrive through
- * a query. See ADR 268.
+ * gives a credit, which says how many more messages the worker can accept. The messages themselves arrive through a
+ * query.
+ *
+ * A take is sent without waiting for the answer to the previous one. Handlers that block the event loop delay that
+ * answer, and the leases must still be renewed between them. See ADR 268.
  */
 
 import { BYTES } from '../wire/bytes.ts';

@@ -35,7 +35,8 @@ const BLOCKED_MS = 250;
 const SMOOTHING = 0.1;
 const MIN_HANDLER_MS = 0.001;
 /**
- * The texts for repeats whose cause no earlier worker could report. The worker that gets the repeat reports it instead.
+ * The error texts for messages that are delivered again for a reason that no earlier worker could report. The worker
+ * that gets such a message reports the reason instead.
  */
 const UNREPORTED: Partial<Record<RepeatReason, string>> = {
   lost: 'its worker has crashed, or was blocked or cut off for longer than the deadline',
@@ -234,7 +235,7 @@ export class Worker implements WorkerListener, DeliveryHost {
       this.#possiblePoisons.forEach((holding) => void this.#calls.giveBack(holding));
       this.#possiblePoisons.clear();
     } else if (this.#startMore()) {
-      this.onProgress(); // by the next step, `async` handlers that never wait have ended
+      this.onProgress(); // an `async` handler that awaits nothing will have ended by the next step
       return;
     }
     const { link } = this.#source;
@@ -392,8 +393,8 @@ export class Worker implements WorkerListener, DeliveryHost {
     if (hasCode(error, 'CLOSED') || hasCode(error, 'INCARNATION_CHANGED') || hasCode(error, 'UNAUTHENTICATED')) {
       throw error;
     }
-    // These two errors would recur at each attempt, so they count as failures of the message. All other errors end when
-    // somebody frees space or corrects the rights.
+    // INVALID_INPUT and SESSION_LOST would recur at each attempt, so they count as failures of the message. Other
+    // errors don't count, because they stop once somebody frees space or corrects the rights.
     const isOwn = hasCode(error, 'INVALID_INPUT') || hasCode(error, 'SESSION_LOST');
     this.#fail(holding, isOwn ? 'failed' : 'refused', error, null);
   }
@@ -578,8 +579,8 @@ export class Worker implements WorkerListener, DeliveryHost {
   }
 
   /**
-   * Begins to stop the worker. The queued messages are given back only in the next step, because a handler may call
-   * this method.
+   * Begins to stop the worker. The queued messages are given back only in the next `#step`, because a handler may call
+   * this method while the worker is still looping over the queue.
    */
   #stop(): void {
     this.#isStopping = true;

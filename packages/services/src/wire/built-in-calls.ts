@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A table with one row for each call that every typed service has. These rows drive the checks of fields and rights,
- * validation, the behaviour on a full disk, the client's types and `docs/reference/CALLS.md`. See ADR 253.
+ * A table with one row for each call that every typed service has. The rows decide how a call's fields and rights are
+ * checked, how it is validated, and what it does on a full disk. The client's types and `docs/reference/CALLS.md` are
+ * derived from them too. See ADR 253.
  */
 
 import { LOSS, type Verified } from './damage.ts';

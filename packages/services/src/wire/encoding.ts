@@ -52,8 +52,8 @@ export function encode(value: unknown): Uint8Array {
 }
 
 /**
- * Like `encode`, but with a separate buffer. User code can run while an outcome is still in the buffer, and may call a
- * client, whose `encode` would overwrite a shared buffer.
+ * Like `encode`, but with a separate buffer. User code can run while an encoded outcome is still needed. If that code
+ * calls a client, the client uses `encode`, which would overwrite the outcome if both used one buffer.
  */
 export function encodeOutcome(fields: readonly unknown[]): Uint8Array {
   return outcomeEncoder.encodeSharedRef(fields);

@@ -197,7 +197,10 @@ const KEY_OR_STEP = field(
 );
 const INPUT = field('any value, or none', () => true);
 
-/** The fields after the type, by type. A further field could carry arbitrary bytes into the log, so it is refused. */
+/**
+ * For each request type, the fields that follow the type. A request with an extra field is refused, because that field
+ * could carry arbitrary bytes into the log.
+ */
 const FIELDS = new Map<unknown, readonly Field[]>([
   [COMMAND, [COUNT, COUNT, COUNT, COUNT, KEY_OR_STEP, CALL_NAME, INPUT]],
   [QUERY, [COUNT, CALL_NAME, INPUT]],

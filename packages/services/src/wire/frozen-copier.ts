@@ -41,8 +41,8 @@ const HEAP = {
   item: 8,
   record: 56,
   /**
-   * An estimate between two cases. A property whose name other rows have too needs only a slot, and one with a unique
-   * name needs its own hidden class.
+   * A property needs only a slot if other rows have the same property name, but its own hidden class if the name is
+   * unique. This estimate lies between the two costs.
    */
   property: 40,
   bytes: 256,

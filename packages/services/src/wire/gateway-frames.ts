@@ -41,7 +41,10 @@ const CONTROL_FRAMES = {
    * token.
    */
   accepted: { kind: 17, fields: { caller: TEXT, expiresInMs: orNull(COUNT) } },
-  /** A round has begun. The client answers with `begin`, and then sends all unanswered requests again. */
+  /**
+   * A round has begun, which means that the gateway has reached a leader. The client answers with `begin`, and then
+   * sends all unanswered requests again.
+   */
   ready: {
     kind: 18,
     fields: { round: COUNT, isNewSession: FLAG, incarnationId: orNull(TEXT), maxRequestBytes: COUNT },

@@ -167,7 +167,7 @@ function areHeadersValid(records: Bytes, start: number): boolean {
   return position === valueStart;
 }
 
-/** The value is a view of `records`. */
+/** Decodes the record that begins at `start`. The returned value is a view of `records`, not a copy. */
 export function decodeRecord(records: Bytes, start: number): DecodedRecord {
   const keyStart = start + PREFIX_LENGTH;
   const idStart = keyStart + (records[start + 6] as number);

@@ -12,7 +12,7 @@ export const TOPIC_NAME_RULE =
   '1 to 100 letters, digits, dots, hyphens and underscores, beginning with a letter or digit';
 export const MIN_TOPIC_LENGTH = 1024 ** 2;
 export const MIN_AGE_MS = 1000;
-/** 100 years. A deadline must fit 64 bits of nanoseconds. */
+/** The longest duration, which is 100 years. With this limit, a deadline still fits into 64 bits of nanoseconds. */
 export const MAX_DURATION_MS = 100 * 365 * 86_400_000;
 export const MAX_ACCESS_COUNT = 32;
 export const MAX_FILTER_COUNT = 64;

@@ -16,8 +16,8 @@ export const MAX_HOST_LENGTH = 64;
 /** The maximum number of topics to which one handler may publish. */
 export const MAX_OUTPUT_COUNT = 16;
 /**
- * Upper bounds in bytes for a lease's data about one message, without its record, and for the extra data about a
- * repeat.
+ * Upper bounds in bytes for the data that a lease has about each message, not counting the record. The second bound is
+ * for the extra data about a message that is delivered again.
  */
 export const LEASED_LENGTH = 32;
 export const REPEAT_LENGTH = 96;
@@ -115,7 +115,7 @@ export interface Credit {
 export interface TakeResult {
   /** The ids from the report's `extended` list that the worker no longer holds, and must stop handling. */
   readonly lost: readonly number[];
-  /** Messages that retention has deleted while they waited, and of which no worker has been told. */
+  /** The messages that retention has deleted while they waited, and that no worker has been told about yet. */
   readonly expired: { readonly count: number; readonly firstOffset: number } | null;
 }
 

@@ -23,8 +23,8 @@ import { type OptionName, TOOL_OPTIONS, type ToolSettings, toolSettings } from '
 const PROGRESS_INTERVAL_MS = 2000;
 const CONNECTION_OPTIONS: readonly OptionName[] = ['peers', 'standby', 'securityKeyFile', 'securityPeersFile'];
 /**
- * Programs of other packages that aeron-topics also offers as commands. A global installation or pnpm puts only this
- * package's programs on the path.
+ * Programs of other packages that aeron-topics also offers as commands. The user may have no other way to run them,
+ * because a global installation or pnpm puts only this package's programs on the path.
  */
 const OTHER_PROGRAMS: readonly Program[] = [clusterToolProgram, typedToolProgram];
 

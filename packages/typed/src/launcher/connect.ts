@@ -165,7 +165,8 @@ function explainSilence(error: unknown, { config }: MediaDriver, peers: readonly
 async function ownAddress(endpoints: readonly string[]): Promise<string> {
   const results = await Promise.allSettled(endpoints.map(sourceAddress));
   const found = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
-  // Prefer an address that is not loopback. On a member's own machine, the member's host name can resolve to loopback.
+  // Prefer an address that is not loopback, so that all members can answer it. Loopback appears if this client runs on
+  // a member's machine, where that member's host name can resolve to loopback.
   const address = found.find((each) => !/^(127\.|\[::1\])/.test(each)) ?? found[0];
   if (address === undefined) {
     const { reason: cause } = results[0] as PromiseRejectedResult;

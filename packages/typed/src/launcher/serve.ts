@@ -161,7 +161,8 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
   preferArenas();
   const launch = (): Promise<Part> =>
     ClusteredServiceContainer.launch({
-      ...withNodeDefaults(sources), // the default limits of the service follow from the storage reserve
+      // the service needs the node's storage reserve setting to calculate its default limits
+      ...withNodeDefaults(sources),
       service: createTypedService(service, { credentialsSupplier }),
       errorHandler: (error) => {
         if (!followsFromShutdown(error)) {
@@ -249,7 +250,8 @@ function sourcesOf(options: ServeOptions, self: string, peers: readonly string[]
   }
   const { host, files } = nodePlatform();
   const root = resolve(directory);
-  // The name is the same after a crash, so that the next start replaces the abandoned shared memory.
+  // The name is derived from the data directory, so it stays the same after a crash. The next start then replaces the
+  // abandoned shared memory.
   const suffix = createHash('sha256').update(root).digest('hex').slice(0, 8);
   const aeronDirectoryName = properties?.['aeron.dir'] ?? `${defaultAeronDirectory(host)}-member-${suffix}`;
   return {

@@ -8,8 +8,8 @@ import { fittingTermLength } from '@aeron/codecs/internal';
  */
 const TYPED_TERM_LENGTH = 4 * 1024 ** 2;
 /**
- * The terms of the cluster's log are longer. A follower must catch up from the archive if it lags by more than the
- * leader's terms can hold.
+ * The cluster's log gets longer terms, so that followers rarely need the archive. A follower must catch up from the
+ * archive if it lags by more than the leader's terms can hold.
  */
 const TYPED_LOG_TERM_LENGTH = 16 * 1024 ** 2;
 

@@ -54,8 +54,8 @@ export class CallerQuotas {
   }
 
   /**
-   * Whether a new identity would get less than a quarter of the limit. In that case, all identities lose the entries
-   * that they are not guaranteed to keep.
+   * Whether the resource is so full that a new identity would get less than a quarter of the limit. In that case, all
+   * identities lose their entries as soon as the guaranteed time for keeping them has passed.
    */
   isCrowded(limit: number): boolean {
     return this.#total > 1.5 * limit;

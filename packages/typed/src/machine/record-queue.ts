@@ -14,7 +14,10 @@ import { fail } from '@aeron/core/internal';
 
 /** Pages are short, because each caller has a queue, and the first and last page of a queue are only partly used. */
 const PAGE_LENGTH = 2048;
-/** The operator `&` keeps the low bits of any safe integer, so this also suits positions beyond 32 bits. */
+/**
+ * Masks a position to its offset within a page. This works for positions beyond 32 bits too, because the operator `&`
+ * keeps the low bits of any safe integer.
+ */
 const OFFSET_MASK = PAGE_LENGTH - 1;
 /** What a queue takes besides its records: partly used pages, the first buckets, and its objects. */
 export const QUEUE_LENGTH = 4096;

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Collects the answers, requests and failures that a log entry produces, and sends them when the entry has ended. This
- * has two effects. A failure is reported before any answer, which makes the answers wait for the members' vote on it.
- * And an entry that hangs has not confirmed anything to a client, so it can be skipped.
+ * Collects the answers, requests and failures that a log entry produces, and sends them when the entry has ended.
+ *
+ * This has two effects. First, a failure is reported before any answer, so the answers wait until the members have
+ * voted on that failure. Second, an entry that hangs has confirmed nothing to a client, so an operator can safely have
+ * it skipped.
  */
 
 import type { ClientSession, Cluster } from '@aeron/cluster';

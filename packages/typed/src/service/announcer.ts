@@ -94,8 +94,9 @@ export class Announcer {
   }
 
   /**
-   * Finds this member's id and the configuration of its client. It avoids `cluster.memberId`, because reading that
-   * would weaken the comparison of answers between the members.
+   * Finds this member's id and the configuration of its client. It avoids `cluster.memberId`, because that getter
+   * records that the service has read a member-specific value, which weakens the comparison of answers between the
+   * members.
    */
   #resolve(): ResolvedMembership {
     const membership = membershipOf(this.#cluster);

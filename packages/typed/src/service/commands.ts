@@ -36,7 +36,10 @@ import { callOf, type RequestListener } from './request-listener.ts';
 import { PUBLISH, type TopicCalls } from './topic-calls.ts';
 import { forgotten, INVALID_MESSAGE } from './validation.ts';
 
-/** A list of commands may do this many times `maxWork`. After that, the remaining commands of the list are refused. */
+/**
+ * The work budget of a list of commands, as a multiple of `maxWork`. Once it is used up, the remaining commands of the
+ * list are refused.
+ */
 const COMMANDS_OF_WORK = 2;
 const INVALID = refusal('INVALID_MESSAGE', INVALID_MESSAGE.message);
 const SKIPPED = refusal(
@@ -180,7 +183,8 @@ export class Commands {
       return refusal('LIMIT_REACHED', `the idempotency keys of this caller use all their memory: ${details}`);
     }
     const execution = executor.apply('commands', name, input, identity);
-    // After these refusals the same call may succeed later, so they do not use up a key.
+    // The idempotency key is not stored if the handler has not run, or if the call has hit a limit or a full disk. The
+    // same call may then succeed later.
     if (!execution.hasRun || execution.outcome.code === 'LIMIT_REACHED' || execution.outcome.code === 'DISK_FULL') {
       return execution;
     }

@@ -359,9 +359,9 @@ export class Executor implements TopicHost {
   }
 
   /**
-   * Refuses a handler's changes while the disks are low. Events and messages are refused at once. Growing rows and
-   * timers are refused only when the disks are exhausted: rows have their own limit, and a timer that sets itself again
-   * adds only to the log.
+   * Refuses a handler's changes while the disks are low. Events and messages are always refused. Growth of rows and
+   * timers is refused only at the later level `DISK_EXHAUSTED`, because it needs little space: rows have their own
+   * limit, and a timer that sets itself again adds only to the log.
    */
   #requireNoDisk(growthLength: number): void {
     if (this.#hasMessages || (growthLength > 0 && this.#state.scalars.diskLevel === DISK_EXHAUSTED)) {

@@ -137,8 +137,8 @@ export class Observer {
     }
     const { logPosition } = this.#cluster;
     let isLeader = false;
-    // `asQuery` runs its function only on the leader. Reading `cluster.role` instead would weaken the comparison of
-    // answers between the members.
+    // This finds out whether this member leads, because `asQuery` runs its function only on the leader. `cluster.role`
+    // is avoided, because reading a member-specific value weakens the comparison of answers between the members.
     this.#cluster.asQuery(() => (isLeader = true));
     const options = { kind: SPAN.server, attributes: { 'aeron.caller': caller, 'aeron.log_position': logPosition } };
     return tracer.startActiveSpan(name, options, parentOf(traceparent, isLeader), (span) => {

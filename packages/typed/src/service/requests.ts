@@ -138,8 +138,9 @@ export class Requests {
   }
 
   /**
-   * Resets the disk level at each new leadership term, because a Java leader would never report that the disks have
-   * space again. If the disks are still low, a leader of our implementation reports that in the next entry.
+   * Resets the disk level at each new leadership term. Otherwise the level could stay low forever, because a Java
+   * leader never reports that the disks have space again. If the disks are still low, a leader of our implementation
+   * reports that in the next entry.
    */
   onNewTerm(): void {
     setDiskLevel(this.#dependencies, DISK_OK);

@@ -44,7 +44,8 @@ export class TopicCalls {
 
   applyCommand(session: ClientSession, client: RegisteredClient, name: BuiltInCommand, command: Command): Execution {
     const { id } = command;
-    // A publish that one leader refused before logging it can reach the next leader after a later publish.
+    // Refuse a publish that a later publish has overtaken. That can happen if one leader refuses the earlier publish
+    // before logging it, and a copy of it then reaches the next leader.
     if (name === PUBLISH && id < client.lastPublishId) {
       return OUT_OF_ORDER;
     }

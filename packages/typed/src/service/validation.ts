@@ -40,8 +40,8 @@ import { refusalOfStep } from '../topics/service/sink-step.ts';
 import { DISK_FULL_TEXT, type RequestDependencies } from './executor.ts';
 
 /**
- * The rate at which a session may add tolerated requests to the log, which need no right. They exist because a caller
- * must be able to connect before it has any right.
+ * The rate at which a session may add tolerated requests to the log. A tolerated request enters the log even if its
+ * caller has no right, because a caller must be able to connect before it has any right.
  */
 const TOLERATED_INTERVAL_NS = 1e9;
 const TOLERATED_BURST_COUNT = 8;
@@ -137,7 +137,8 @@ export class Validation {
   validate(session: ClientSession, message: unknown, length: number, isDiskFull: boolean): boolean {
     const { replies } = this.#dependencies;
     const count = requestsOf(message).length;
-    // At a full disk, a list that passes is validated again call by call. It is charged to the disk reserve only then.
+    // A list is not charged to the disk reserve here. While the disk is full, a list that passes is validated again
+    // call by call, and each call is charged then.
     const reserveBytes = count > 1 ? 0 : length + ENTRY_OVERHEAD_LENGTH;
     const answers: { readonly id: number | null; readonly outcome: Outcome | undefined }[] = [];
     for (const { id, request, verdict } of this.#verdictsOf(session, message)) {
@@ -231,7 +232,7 @@ export class Validation {
       };
     }
     // Only a short stored answer is sent again, so that a list of short repeated commands can't make the leader send
-    // many long answers. Otherwise the caller gets the outcome "unknown".
+    // many long answers. If the stored answer is long, the caller gets the outcome "unknown" instead.
     if (stored !== undefined && stored.length <= MAX_LIST_LENGTH) {
       return { kind: 'answered', outcome: unpacked(stored) };
     }

@@ -23,8 +23,8 @@ type TreeClass = new <K, V>(entries: undefined, compare: (a: K, b: K) => number,
 /** Loaders differ in what the default export of a CommonJS module is. */
 const BTree = ((library as { default?: unknown }).default ?? library) as TreeClass;
 /**
- * The size of a B-tree node. With smaller nodes, V8 would not release the unused part of a node's arrays after a split,
- * and that part is more than half.
+ * The size of a B-tree node. Smaller nodes would waste memory: after a split, more than half of a node's arrays is
+ * unused, and V8 would not release that part of a smaller array.
  */
 const NODE_SIZE = 128;
 

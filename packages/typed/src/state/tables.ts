@@ -9,8 +9,8 @@ import { type Entry, Index, OrderedMap } from './ordered-map.ts';
 
 const MAX_ROW_LENGTH = 16 * 1024 ** 2;
 /**
- * The heap overhead of a row: its entry, and its slots in the trees. This always assumes two indexes, because members
- * can differ in the indexes that are not unique.
+ * The heap overhead of a row: its entry, and its slots in the trees. The estimate must be the same on all members,
+ * which can differ in their non-unique indexes. So it always assumes two indexes.
  */
 const ROW_LENGTH = 144;
 const MAX_KEY_LENGTH = 64 * 1024;

@@ -76,8 +76,8 @@ export function stagesOf({ publication, images, readers }: Flow) {
 }
 
 /**
- * Whether data is flowing from one driver to another. Drivers are sampled at different moments, so the positions of
- * such a stream can't be compared across them.
+ * Whether data is flowing from one driver to another. Drivers are sampled at different moments, so the sender's and the
+ * receiver's positions of such a stream can't be compared.
  */
 export function isSkewed({ driver, source, readers }: Flow): boolean {
   return source.position.rate > 0 && readers.some((reader) => reader.driver !== driver);

@@ -88,8 +88,8 @@ export class AeronView implements AsyncDisposable {
 // Everything that the server answers. No route changes anything.
 
 /**
- * The accepted values of the `Host` header. This stops DNS rebinding, because such a page sends its own host name. Any
- * TCP port is accepted, because tunnels change it.
+ * The accepted values of the `Host` header. This stops DNS rebinding, because an attacker's page would send its own
+ * host name. Any TCP port is accepted, because a tunnel may use another port.
  */
 const LOOPBACK_HOST = /^(127\.0\.0\.1|localhost|\[::1\])(:\d+)?$/;
 

@@ -184,8 +184,8 @@ export class TimeSeries {
   }
 
   /**
-   * Removes the series that have had no value for some minutes, so a series survives a short outage of its machine. If
-   * the limit of series is reached, it removes them at once.
+   * Removes the series that have had no value for some minutes. The delay lets a series survive a short outage of its
+   * machine. If the limit of series is reached, series without a value are removed at once.
    */
   #forgetSeries(timeMs: number, values: ReadonlyMap<string, number>): void {
     const isFull = this.#series.size >= SERIES_MAX;

@@ -133,8 +133,9 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
     } else if (nowNs >= this.#askedNs + ANSWER_NS) {
       return this.connect();
     } else if (this.#askedNs === Number.POSITIVE_INFINITY && nowNs >= this.#heardNs + SILENCE_NS) {
-      // The archive may just be configured to ping less often, so send a request: any answer shows that it still has
-      // the session. The oldest archives don't know `ArchiveIdRequest`, so they get another request.
+      // The archive may just be configured to ping less often, so send a probe request. Any answer shows that the
+      // archive still has the session. The oldest archives don't know `ArchiveIdRequest`, so they get
+      // `StopPositionRequest` instead.
       if (session.archiveId === -1n) {
         session.request('StopPositionRequest', { recordingId: 0 });
       } else {

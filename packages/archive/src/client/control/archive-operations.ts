@@ -284,8 +284,9 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   }
 
   /**
-   * Makes a request that not all archives know. An archive ignores an unknown request, so a standard request is sent
-   * right after it. If the standard request is answered first, the archive does not know the first one.
+   * Makes a request that not all archives support. An archive ignores a request that it does not know, so a standard
+   * request is sent right after this one. If the standard request is answered first, the archive has ignored this
+   * request, and the call fails.
    */
   async #extension<Name extends 'DurablePositionRequest' | 'PositionAtTimeRequest' | 'RetentionRequest'>(
     name: Name,

@@ -53,8 +53,8 @@ export class AsyncConnect {
   }
 
   /**
-   * @internal The time by which `poll` must be called even if nothing wakes the thread. Connections and responses do
-   * wake the thread.
+   * @internal The time by which `poll` must be called even if nothing wakes the thread. A step that waits for a
+   * connection or a response needs no regular polls, because both wake the thread.
    */
   get nextPollNs(): number {
     const nextNs = this.#session?.nextPollNs ?? Number.POSITIVE_INFINITY;
@@ -86,7 +86,7 @@ export class AsyncConnect {
     return this.#isDone ? this.#session : undefined;
   }
 
-  /** Gives up. An open session stays open. */
+  /** Gives up connecting. If the session has already been opened, it stays open. */
   close(): void {
     if (!this.#isDone) {
       this.#session?.close();

@@ -24,8 +24,8 @@ export function controlChannels(settings: ArchiveClientSettings): ControlChannel
   const request = ChannelUri.parse(settings.controlRequestChannel);
   const response = ChannelUri.parse(settings.controlResponseChannel ?? chooseResponseChannel(request));
   if (!response.hasControlModeResponse) {
-    // Each client needs a session id of its own, but an application may reuse a channel that has the id of another
-    // client.
+    // Remove any session id from the channels. Each client needs a session id of its own, and the application may have
+    // passed a channel that still has the id of another client.
     request.remove('session-id');
     response.remove('session-id');
   }

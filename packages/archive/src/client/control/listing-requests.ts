@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The requests that count as listings. An archive answers most of them with one descriptor per match, and refuses all
- * of them while it is sending another listing.
+ * Defines which requests count as listings. An archive answers most listings with one descriptor per match. While it is
+ * sending one listing, it refuses any other listing.
  */
 
 import type { PositionReport } from '../../common/position-report.ts';

@@ -30,9 +30,9 @@ const FIRST_VERSIONS: Partial<Record<ArchiveRequestName, number>> = {
 const FIRST_VERSION_WITH_REPLAY_AND_STOP = composeVersion(1, 12, 0);
 
 /**
- * The last of the four steps that emulate `MaxRecordedPositionRequest`. The steps ask in turn for the recording
- * position, which an active recording has, and the stop position, which a stopped recording has. Each is asked for
- * twice, because the recording can be extended or stop between two requests. If the recording has neither position, the
+ * The index of the last of the four steps that emulate `MaxRecordedPositionRequest`. An active recording has a
+ * recording position, and a stopped recording has a stop position, so the steps ask for these two in turn. Each is
+ * asked for twice, because the recording can be extended or stop between two requests. If no step finds a position, the
  * result is -1, as in newer archives.
  */
 const LAST_POSITION_STEP = 3;

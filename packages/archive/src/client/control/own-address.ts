@@ -21,7 +21,7 @@ export async function findOwnAddress(
   while (lookup.state === 'pending') {
     await delay(scheduler, LOOKUP_POLL_MS, signal);
   }
-  // The media driver prefers IPv4 too.
+  // Prefer an IPv4 address, as the media driver does.
   const target = lookup.addresses.find(({ family }) => family === 'IPv4') ?? lookup.addresses[0];
   if (target === undefined) {
     const text = `the name of the archive's machine is unknown: endpoint=${endpoint}: ${lookup.error?.message}`;

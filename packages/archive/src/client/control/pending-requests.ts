@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The requests of a session that are not done yet. Sends them in order, listings one at a time, and fails those that
- * time out. A request that the archive can't take at the moment stays first in line. A poll does not visit the requests
- * that wait for their response.
+ * The requests of a session that are not done yet. This class sends them in order, and fails those that time out. Only
+ * one listing is under way at a time. If a request can't be offered at the moment, it stays first in line. A poll
+ * spends no time on requests that only wait for their response.
  */
 import { errorString, isRetryable } from '@aeron/client';
 import { type PendingCall, PendingCalls, RETRY_SOON } from '@aeron/client/internal';

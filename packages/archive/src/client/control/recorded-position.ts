@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Asks an archive for the position of a recording, with growing pauses until it has an answer. */
+/**
+ * Asks an archive for the position of a recording. While the archive reports no position, the request is repeated with
+ * growing pauses.
+ */
 import { NULL_VALUE } from '@aeron/client/low-level';
 import type { ArchiveRequest } from './archive-request.ts';
 import type { ArchiveSession } from './archive-session.ts';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Follows one recording across its resumptions, and stores its progress under a name that it locks. See ADR 243. */
+/**
+ * A consumer follows one recording, also when the recording stops and is extended later. It locks a name, and stores
+ * its progress under that name. See ADR 243.
+ */
 import type { Message } from '@aeron/client';
 import {
   AeronError,

@@ -12,8 +12,9 @@ import { crc32c } from '../../checksum/checksum.ts';
 import { ArchiveError } from '../../common/archive-error.ts';
 
 /**
- * The messages that end in one block of this length form a span. Every term length is a multiple of this length, so a
- * purge removes a span as a whole or not at all.
+ * A recording is divided into blocks of this length, and the messages that end in one block form a span. Every term
+ * length is a multiple of this length, and a purge removes only whole terms. So a purge never removes just a part of a
+ * span.
  */
 const BLOCK_LENGTH = 16 * 1024;
 /**

@@ -43,14 +43,14 @@ export class FollowError extends AeronError {
   }
 }
 
-/** @param advice says how to go on. */
+/** @param advice tells the user how to recover. */
 export function recordingRewritten(details: string, advice: string): FollowError {
   const problem = 'the archive no longer has what was read last, so messages would be skipped';
   const causes = 'It was restored or replaced, it lost power, or the recording was truncated';
   return new FollowError('RECORDING_REWRITTEN', `${problem}: ${details}. ${causes}. ${advice}`);
 }
 
-/** @param advice says how to go on. */
+/** @param advice tells the user how to recover. */
 export function recordingNotFound(recordingId: number, advice?: string): FollowError {
   const more =
     advice === undefined ? '' : `. Retention or a purge may have deleted it, also with unread messages. ${advice}`;

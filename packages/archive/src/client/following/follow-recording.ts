@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Follows a recording, and the live stream that it is a recording of, without a gap. If anything is lost, it resumes
- * after the last message that was read. Each replay begins a little earlier, to check the fingerprint of the stream.
+ * Follows a recording and its live stream without a gap. If anything is lost, the follower resumes after the last
+ * message that was read. Each replay begins a little before that point, so that the follower can check the fingerprint
+ * of the last messages.
  *
  * ```text
  *   connect ─► look at the recording ─┬─► REPLAY ─► ATTEMPT_SWITCH ─┬─► LIVE ─┐
@@ -98,7 +99,7 @@ export class RecordingFollower {
   /** The position that the last replay reached. An incomplete message may lie between `#stream.position` and this. */
   #replayedPosition = FROM_LIVE;
   #startTimestamp: number | undefined;
-  /** The session and the recording's descriptor at the last time when the recording matched the fingerprint. */
+  /** The session and the recording's descriptor as they were when the recording last matched the fingerprint. */
   #checked: { readonly session: ArchiveSession; readonly descriptor: RecordingDescriptor } | undefined;
 
   /** @param stream receives the images, and keeps the read position. */
@@ -277,10 +278,7 @@ export class RecordingFollower {
     return replay;
   }
 
-  /**
-   * Reads the recording until it ends, or until the live stream can be joined. In that case, goes on to read the live
-   * stream.
-   */
+  /** Replays the recording until it ends or the live stream can be joined. After joining, it reads the live stream. */
   *#replay(session: ArchiveSession, descriptor: RecordingDescriptor): Task<void, FollowState> {
     const { position, fingerprint } = this.#stream;
     const recorded = new RecordedPosition(session, this.#options.recordingId);
@@ -387,7 +385,7 @@ export class RecordingFollower {
       const { position } = this.#stream;
       if (position !== FROM_LIVE && position !== image.position) {
         yield* this.#checkGap(session, image);
-        return; // the recording has what is missing
+        return; // the missing data is in the recording, so the next replay will read it
       }
       this.#stream.position = image.position;
       this.#meetLive(image);
@@ -399,8 +397,8 @@ export class RecordingFollower {
   }
 
   /**
-   * The live stream does not continue at the end of the recording. Checks that the archive has recorded what lies
-   * between them.
+   * Called when the live stream does not begin exactly at the end of the recording. Checks that the archive has
+   * recorded the data between the two positions.
    */
   *#checkGap(session: ArchiveSession, { position: livePosition }: Image): Task<void, FollowState> {
     const { position } = this.#stream;

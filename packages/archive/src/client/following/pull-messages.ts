@@ -10,8 +10,9 @@ import { hashOfMessage } from './fingerprint.ts';
 import { SplicedStream } from './spliced-stream.ts';
 
 /**
- * An idle loop polls its source after a pause that grows from this length, because the source's timers and promises
- * don't wake the loop. Such timers and promises are rare while messages arrive.
+ * The first pause after which an idle loop polls its source again. Further pauses grow. The loop has to poll, because
+ * the source's timers and promises don't wake it. This rarely delays messages, since the source seldom waits for a
+ * timer or promise while messages arrive.
  */
 const FIRST_PAUSE_NS = 1_000_000;
 const LONGEST_PAUSE_NS = 20_000_000;

@@ -33,8 +33,9 @@ export interface RecordingMessagesOptions extends FollowListener, ReplayAddress 
    */
   readonly from?: number | 'start' | 'live' | Date | undefined;
   /**
-   * The end of the loop. `now`, the default: at the current recorded position. `stopped`: when the recording has
-   * stopped and everything was read. `never`: not even then, because the recording may be resumed. Or a position.
+   * Where the loop ends: at a given position, or as one of three words says. `now`, the default, ends at the current
+   * recorded position. `stopped` ends when the recording has stopped and everything was read. `never` keeps waiting
+   * even then, because the recording may be resumed.
    */
   readonly end?: number | 'now' | 'stopped' | 'never' | undefined;
   /**

@@ -4,8 +4,8 @@ import { AeronError } from '@aeron/core/internal';
 import type { ControlChannels } from '../control/control-channels.ts';
 
 /**
- * Derives a channel on which the archive can reach this client from the response channel. Each replay gets its own
- * port.
+ * Derives the replay channel from the response channel, on which the archive can already reach this client. Each replay
+ * gets its own UDP port.
  */
 export function chooseReplayChannel({ response }: ControlChannels): string {
   const uri = ChannelUri.parse(response);

@@ -147,7 +147,8 @@ export class AskedRecording {
 
   #problemOf(waiter: Waiter, outcome: PromiseSettledResult<Confirmation>): unknown {
     const details = (): string => `recordingId=${this.#recordingId} position=${waiter.position}`;
-    // An archive that has restarted may have lost the message, and recorded another one at the same position.
+    // A wait fails when its session is lost. The archive may have restarted, lost the message, and recorded another
+    // message at the same position.
     if (this.#isSessionLost) {
       const advice =
         'call extendRecording, then offer again each message with a higher position than the new publication';

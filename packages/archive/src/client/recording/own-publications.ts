@@ -19,8 +19,8 @@ const MAX_COUNT = 1000;
 export interface PositionWaitOptions extends ArchiveWaitOptions {
   /**
    * The publication that returned the position. By default it is the last publication that this client added to the
-   * recording. If there is none, the wait is for whatever data the recording has at that position when the wait begins,
-   * or gets there next.
+   * recording. If this client has added none, the wait is for the data that the recording has at that position when the
+   * wait begins, or else for the next data that is recorded there.
    */
   readonly publication?: Pick<Publication, 'sessionId'> | undefined;
 }
@@ -86,8 +86,8 @@ export class OwnPublications {
   }
 
   /**
-   * Whether a publication is known to have been recorded without interruption. A failed recording would show here,
-   * because its publication loses its connection.
+   * Whether a publication is known to have been recorded without interruption. The check looks at the publication's
+   * connection, because a publication loses its connection when its recording fails.
    */
   #isUninterrupted(recordingId: number, publication: PositionWaitOptions['publication']): boolean {
     const last = this.#last.get(recordingId);

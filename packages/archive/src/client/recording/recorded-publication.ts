@@ -36,7 +36,8 @@ export async function addRecordedPublication(
   options: ArchiveWaitOptions & { readonly recordingId?: number },
 ): Promise<RecordedPublication> {
   checkNotControlStream(client.config, channel, streamId);
-  // Wait for a session before adding the publication, because without a session the media driver may be gone, too.
+  // Wait for a session before adding the publication. If there is no session, the media driver may have gone, and
+  // adding a publication needs the driver.
   checkReachable(await client.awaitSession(options), channel);
   const publication = await client.aeron.addExclusivePublication(withArchiveAsSubscriber(channel), streamId);
   try {
@@ -93,8 +94,9 @@ export async function extendRecording(
 }
 
 /**
- * Waits until a recording has stopped. The wait is longer than the message timeout, because an archive notices the
- * crash of a remote publisher only after the image liveness timeout, and by default the two timeouts are equal.
+ * Waits until a recording has stopped. If a remote publisher has crashed, the archive stops the recording only after
+ * the image liveness timeout. By default that timeout equals the message timeout, so this function waits longer than
+ * the message timeout.
  */
 async function awaitStopped(
   client: ArchiveAccess,

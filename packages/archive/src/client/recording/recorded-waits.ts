@@ -40,7 +40,8 @@ export class RecordedWaits {
       this.#session = this.#client.session;
     }
     const recording = stage === 'recorded' ? (this.#recordings.get(recordingId) ?? this.#find(recordingId)) : undefined;
-    // A position of NaN goes to the archive too, because it can't be sorted into the list of waiters.
+    // Ask the archive if there is no counter. Also ask it for a position that is negative or NaN, because NaN can't be
+    // sorted into the list of waiters.
     if (recording === undefined || !(position >= 0)) {
       return this.#ask(stage, recordingId, position, options);
     }
@@ -181,7 +182,8 @@ class CountedRecording {
       return undefined;
     }
     const recorded = aeron.countersReader.getCounterValue(this.#counterId);
-    // The counter may have been reused while it was read.
+    // Check that the counter still belongs to this recording. It may have been freed and reused while its value was
+    // read.
     if (!RecordingPos.isActive(aeron.countersReader, this.#counterId, this.#recordingId)) {
       return undefined;
     }

@@ -42,8 +42,8 @@ export const RecordingPos = Object.freeze({
 
   /** Whether the counter still shows this recording. */
   isActive(counters: CountersReader, counterId: number, recordingId: number): boolean {
-    // Called in duty cycles, so it reads only the id, with which the key begins.
-    // The key of a freed counter reads as recording 0, so the state is checked again afterwards.
+    // This function is called in duty cycles, so it reads only the recording id at the start of the key. If the counter
+    // is freed meanwhile, its key reads as recording 0. So the counter's state is checked again after the id is read.
     const offset = counterMetadataOffset(counterId) + COUNTER_KEY_OFFSET;
     return (
       isRecordingCounter(counters, counterId) &&

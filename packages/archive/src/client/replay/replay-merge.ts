@@ -225,7 +225,8 @@ export class ReplayMerge {
       this.#state.transition('MERGED');
     } else {
       this.#isLiveActive = this.#isLiveAdded && this.#hasLiveTransport;
-      this.#state.transition('ATTEMPT_LIVE_JOIN'); // asks the archive
+      // in this state, the archive is asked for the recorded position again
+      this.#state.transition('ATTEMPT_LIVE_JOIN');
     }
   }
 

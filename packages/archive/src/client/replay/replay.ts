@@ -33,7 +33,10 @@ export class Replay {
   }
 }
 
-/** Stops a replay without waiting. It may have ended already, or be a request that the archive has not answered yet. */
+/**
+ * Stops a replay without waiting. The replay may have ended already. If the archive has not yet answered the replay
+ * request, the replay is stopped when the answer arrives.
+ */
 export function stopReplay(session: ArchiveSession, request: ArchiveRequest): void {
   if (session.state !== 'CONNECTED' || request.error !== undefined) {
     return;

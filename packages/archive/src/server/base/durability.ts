@@ -142,7 +142,7 @@ export class Durability {
         `unsynced data is lost, truncate the recording: recordingId=${recordingId} position=${position}`,
       );
     }
-    this.#failed.add(recordingId); // in case the next line throws
+    this.#failed.add(recordingId); // so that the recording counts as failed if the rewrite throws
     store.rewrite(recording, from, stopPosition);
     catalog.setDurablePosition(recordingId, stopPosition);
     this.#failed.delete(recordingId);

@@ -96,7 +96,8 @@ export class ArchiveConductor implements Agent {
     workCount += this.#takeReplies();
     workCount += this.#controlSessions.poll();
     workCount += sessions.doWork(nowNs);
-    // Announce at every visit instead of in `#onTick`, because the thread may park for long before the next tick.
+    // Announce the disk space at every visit instead of in `#onTick`, because the thread may park for a long time
+    // before the next tick.
     this.#controlSessions.announceStorageSpace(nowNs);
     this.isIdle = workCount === 0 && this.#ownsThread;
     if (sessions.areDormant) {

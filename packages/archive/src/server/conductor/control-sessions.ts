@@ -61,9 +61,9 @@ const REFUSED_SESSIONS_MAX = 16;
 const MAX_REQUEST_LENGTH = 32 * 1024;
 const MESSAGES = ARCHIVE_SCHEMA.messages;
 /**
- * Maps requests that Java Aeron lacks to the actions that the authorisation service must allow for them. A policy that
- * was written for Java Aeron does not know these requests. They must not bypass such a policy, and the policy must not
- * block the requests that a cluster needs.
+ * For each request that Java Aeron lacks, the actions that the authorisation service must allow. A policy that was
+ * written for Java Aeron does not know these requests, so it is asked about related requests that it does know. That
+ * way the new requests can't bypass the policy, and the policy does not block the requests that a cluster needs.
  */
 const REQUIRED_ACTIONS: ReadonlyMap<number, readonly number[]> = new Map([
   [MESSAGES.RetentionRequest.templateId, RETENTION_ACTIONS],
@@ -250,7 +250,7 @@ export class ControlSessions {
     } catch (error) {
       request.fail(error);
       if (!(error instanceof ArchiveError) || error.cause !== undefined) {
-        // Log this error, because something has failed. A mere refusal of the request is not logged here.
+        // Log the error, because it is a real failure of the archive and not just a refusal of the request.
         this.#archive.dependencies.warn(image.identity, () => toError(error));
       } else if (error.errorCode === 'UNAUTHORISED_ACTION') {
         const details = `action=${templateId} controlSessionId=${session.sessionId}: ${error.message}`;

@@ -46,7 +46,8 @@ export const NEEDS = {
   StopAllReplaysRequest: 'selects',
   ReplayTokenRequest: 'read',
 
-  // A client may not replicate: the source would see this archive's key, and so give the client this archive's rights.
+  // A client with limited rights may not replicate. The source archive would see this archive's key instead of the
+  // client's, so the client could copy everything that this archive may read.
   ReplicateRequest: 'unlimited',
   TaggedReplicateRequest: 'unlimited',
   ReplicateRequest2: 'unlimited',

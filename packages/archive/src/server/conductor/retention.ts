@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Applies retention limits: those of the settings, and those that a client sends. A pass has small steps, so that the
- * conductor is not blocked. It deletes by the same operations as a client, so data that is being recorded or replayed
- * stays.
+ * Applies retention limits, which come from the settings or from a client's request. Each pass over the recordings runs
+ * in small steps, so that the conductor is not blocked. It deletes with the same operations that serve a client's
+ * purge. These operations refuse to delete data that is being recorded or replayed.
  */
 
 import { NULL_VALUE } from '@aeron/client/low-level';
@@ -67,8 +67,8 @@ function* retentionPass(archive: ServerOperations, rules: RetentionRules): Reten
     yield;
   }
   for (const cut of planRetention([...recordings.values()], rules, segmentTimes.nowMs)) {
-    // Clients were served between the steps. If one has extended, truncated or purged the recording, the cut is out of
-    // date.
+    // Skip a cut that is out of date. Clients were served between the steps, and one of them may have extended,
+    // truncated or purged the recording.
     if (recordings.get(cut.recordingId)?.descriptor.stopPosition === catalog.find(cut.recordingId)?.stopPosition) {
       yield rules.isDryRun ? { ...cut, isDeleted: false } : yield* carryOut(archive, cut);
     }

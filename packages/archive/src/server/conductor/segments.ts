@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Removes parts of recordings for clients, and adds them again. The positions in the catalog change first, then the
- * files.
+ * Serves the requests that remove segments from recordings, or add segments to them. The positions in the catalog
+ * change first, then the files.
  */
 import { RecordingState } from '@aeron/codecs/archive';
 import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
@@ -273,12 +273,12 @@ function checkNotNeeded(replays: readonly ActiveReplay[], problem: string): void
   }
 }
 
-// Tells when segments were last written, by the monotonic clock. So no jump of the wall clock makes data look older
-// than it is, and a file with a time in the future still ages.
+// Tells when segments were last written, by the monotonic clock. With that clock, a jump of the wall clock can't make
+// data look older than it is, and a file with a time in the future still ages.
 //
 // A file's modification time is converted to the monotonic clock once, when that time is first seen. The write must
-// have happened after the previous look at the file, and before now, so the result is clamped to that range. Only files
-// that were already there at the start have no such lower bound.
+// have happened between the previous check of the file and now, so the result is clamped to that range. Files that were
+// already there at the start have no previous check, and so no lower bound.
 
 interface Sighting {
   /** When the file was last looked at. Any change that is not noted here has happened later. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets other members and backups read the files of a cluster's services. The member beside this archive names their
- * directory. The reader verifies the bytes against its snapshot. See ADR 238.
+ * Lets other members and backups read the files of a cluster's services. The member that uses this archive tells it the
+ * directory of those files. The reader verifies the bytes against its snapshot. See ADR 238.
  */
 import type { ReadFileRequestFields } from '@aeron/codecs/archive';
 import { NS_PER_MS, type Platform, toError, withOpenFile } from '@aeron/core/internal';

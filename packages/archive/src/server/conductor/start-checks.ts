@@ -9,7 +9,7 @@ import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
 
 // Reports another archive with the same id on the same media driver, because clients would confuse the recording
-// positions of the two. Java Aeron refuses to start instead. The drawback of that is that a killed archive can't
+// positions of the two. This archive starts nevertheless. Java Aeron refuses to start, so a killed Java archive can't
 // restart until the driver has freed the counters of the dead process.
 
 /**

@@ -14,8 +14,8 @@ export class ControlRequest {
   /** The image on which the request arrived. */
   readonly image: Image;
   /**
-   * The stop position and time of a replication's source. It is set while the replication gives the recording of this
-   * request the timestamps of that source.
+   * The stop position and stop time of a replication's source recording. It is set only while a replication copies the
+   * source's timestamps to the recording that this request has started.
    */
   timeSource: Pick<RecordingDescriptor, 'stopPosition' | 'stopTimestamp'> | undefined;
   #isAnswered = false;

@@ -388,9 +388,9 @@ class ClientLink {
   }
 }
 
-// Keeps the requests of one client in order. Java Aeron starts and stops recordings within one duty cycle. This archive
-// has to wait for an answer of the media driver, the recorder or the replayer. Until that answer comes, the client's
-// later requests and its signals are held back.
+// Keeps the requests of one client in order. Java Aeron needs no such class, because it starts and stops recordings
+// within one duty cycle. This archive has to wait for an answer of the media driver, the recorder or the replayer.
+// Until that answer comes, the client's later requests and its signals are held back.
 
 /** The longest time for which requests are held back, so that a stalled disk does not make them time out. */
 const MAX_WAIT_NS = 3_000_000_000;

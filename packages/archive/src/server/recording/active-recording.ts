@@ -156,7 +156,8 @@ export class ActiveRecording implements Session {
       const stopTimestamp =
         timeSource?.stopPosition === stopPosition ? timeSource.stopTimestamp : platform.clock.epochMs();
       catalog.stop(this.recordingId, stopPosition, stopTimestamp);
-      // Start a sync, but don't wait for it. After a crash, recovery would find the same stop position.
+      // Start a sync of the catalog entry, but don't wait for it. If a crash loses the entry's change, recovery finds
+      // the same stop position again.
       catalog.pollDurable(this.recordingId);
     } finally {
       this.#announceStop(stopPosition);
@@ -187,8 +188,8 @@ export class ActiveRecording implements Session {
       catalog.commitRecords.get(recordingId) !== undefined;
     const syncLevel = isProtected ? config.protectedSyncLevel : config.fileSyncLevel;
     if (catalog.recoveryMark(recordingId) === undefined) {
-      // The recording has no recovery mark, as happens on a machine without a boot id. The existing data of an unmarked
-      // recording counts as durable.
+      // Give the recording a recovery mark if it has none, as happens on a machine without a boot id. The existing data
+      // of an unmarked recording counts as durable, so the mark begins at the current position.
       catalog.setDurablePosition(recordingId, position);
     }
     if (syncLevel > 0) {

@@ -145,14 +145,14 @@ export class Deletions {
       check();
     } catch (error) {
       yield* pendingChanges.removeInBackground(change);
-      request.fail(error); // only the client needs to know
+      request.fail(error); // report the refusal to the client, but not to the error log
       return false;
     }
     try {
       yield* catalog.updateInBackground(recordingId, changes);
     } catch (error) {
-      // If only the sync has failed, the catalog has the change. The deletion then stays pending, and the next start
-      // deletes the files.
+      // Withdraw the pending deletion only if the catalog is unchanged. If just the sync has failed, the catalog
+      // already has the change. The deletion then stays pending, and the next start deletes the files.
       if (catalog.find(recordingId)?.startPosition === before) {
         yield* pendingChanges.removeInBackground(change);
       }
@@ -224,8 +224,8 @@ export class Deletions {
 }
 
 /**
- * The record of a pending deletion lets the next start finish it. On a full disk it can't be written. The deletion
- * continues nevertheless, because it makes room.
+ * Ignores the error of a full disk, and throws any other error. On a full disk, the list of pending deletions can't be
+ * written. The deletion continues nevertheless, because it makes room.
  */
 function ignoreFullDisk(error: unknown): void {
   if (!isOutOfSpace(error)) {

@@ -70,8 +70,8 @@ export class Integrity {
     }
     const known = catalog.commitRecords.get(recordingId)?.damage;
     if (typeof outcome !== 'number') {
-      // Report earlier known damage instead, even if its frame can be read again by now, because a client can truncate
-      // only at that position.
+      // If damage is already known in the requested range, report that damage instead, even if its frame can be read
+      // again by now. A client can truncate only at the position of the known damage.
       const first = known !== undefined && known.position >= position ? known : outcome;
       this.#send(request, recording, { ...first, end: known?.end ?? outcome.end });
       return NULL_POSITION;

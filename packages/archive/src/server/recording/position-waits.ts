@@ -15,8 +15,8 @@ import { knownRecording } from '../rules/recording-rules.ts';
 import type { Recordings } from './recordings.ts';
 
 /**
- * After this time all waits of a recording are answered, and clients that still wait ask again. This clears out the
- * waits of clients that have given up, which they do without telling the archive.
+ * After this time all waits of a recording are answered, and clients that still wait ask again. A client that gives up
+ * does not tell the archive, so this is how its wait is removed.
  */
 const HOLD_NS = 1_000_000_000;
 /**
@@ -182,7 +182,7 @@ class RecordingWaits implements Session {
       if (!(error instanceof ArchiveError)) {
         throw error;
       }
-      this.fail(error); // a purge or a failed sync: only the clients need to know
+      this.fail(error); // after a purge or a failed sync, tell the waiting clients, but log nothing
       return 1;
     }
   }

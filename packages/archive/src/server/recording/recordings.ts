@@ -94,8 +94,8 @@ export class Recordings {
       rights.refuse(`it can't spy on the archive's driver. Record with the source location REMOTE: channel=${channel}`);
     }
     const key = requested.key ?? recordingKey(streamId, uri);
-    // Two owners may record the same channel, because each gets only its own publications. Otherwise one could block
-    // the other.
+    // Refuse a second subscription to a channel only for the same owner. Otherwise one owner could block another from
+    // recording. Two owners don't interfere, because each gets only its own publications.
     if (this.subscriptions.some(({ info }) => info.key === key && info.owner === owner)) {
       throw new ArchiveError('ACTIVE_SUBSCRIPTION', `recording exists for streamId=${streamId} channel=${channel}`);
     }
@@ -189,8 +189,9 @@ export class Recordings {
     if (mayStartSync) {
       durability.request(recording, position);
     }
-    // If the recorder has just stopped, repeat the last answer. The catalog learns of the stop only at the end of this
-    // duty cycle. Until then no file holds a newer durable position, so a power failure would forget that position.
+    // If the recorder has just stopped, repeat the last answer instead of reporting a newer position. The catalog
+    // learns of the stop only at the end of this duty cycle. Until then no file holds the newer durable position, so a
+    // power failure would lose it.
     return active?.isDone ? durability.lastAnswer(recording) : durability.poll(recording, position);
   }
 
@@ -259,8 +260,9 @@ export class Recordings {
   }
 
   /**
-   * Refuses a new recording if disk space is low. A cluster gets a much lower threshold. It has a disk reserve of its
-   * own, and even on a full disk it needs recordings in order to elect a leader and to delete data.
+   * Refuses a new recording if disk space is low. For a cluster the threshold is much lower. A cluster keeps a disk
+   * reserve of its own, and even on a nearly full disk it needs new recordings in order to elect a leader and to delete
+   * data.
    */
   #checkSpace(isForCluster: boolean): void {
     const { platform, config } = this.#dependencies;

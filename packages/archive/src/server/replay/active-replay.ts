@@ -159,8 +159,9 @@ export class ActiveReplay implements Session {
       const { recordingId } = this.info.recording;
       this.#request.fail(new ArchiveError('GENERIC', `replay was stopped before it began: recordingId=${recordingId}`));
     }
-    // Revoking signals the end of the stream, so it is avoided if the client wants no such signal. With a backlog,
-    // revoke anyway, or the backlog would go to the next subscriber at that endpoint.
+    // An incomplete replay is normally revoked. Revoking signals the end of the stream, so the publication is just
+    // closed if the client wants no such signal. If unsent data remains, it is revoked anyway, because that data would
+    // otherwise go to the next subscriber at the endpoint.
     if (this.#isComplete || !(this.info.signalsEndOfStream || this.#hasBacklog())) {
       this.#publication?.close();
     } else {

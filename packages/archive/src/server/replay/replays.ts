@@ -139,8 +139,8 @@ export class Replays {
   }
 
   /**
-   * Whether a client may stop a replay. Besides the client that started it, so may any client that may change the
-   * recording, because such a client has to end the replays before it can purge the recording.
+   * Whether a client may stop a replay. The client that started the replay may stop it. So may any client with the
+   * right to change the recording, because it has to end the replays before it can purge the recording.
    */
   #mayStop(
     { rights, session }: ControlRequest,
@@ -218,8 +218,8 @@ export class Replays {
         mtu: mtuLength,
         eos,
         sparse,
-        // An IPC replay gets no owner, and so counts against no peer's limits. Only a local subscriber can make it take
-        // memory, and its term length is that of the recording.
+        // An IPC replay gets no owner, so its memory counts against no peer's limits. That is safe, because the replay
+        // takes memory only if a local subscriber reads it, and the client can't choose its term length.
         owner: uri.isIpc ? undefined : owner,
         linger: uriParameter(uri, 'linger') ?? this.#dependencies.config.replayLingerTimeoutNs,
         responseCorrelationId: requested.responseCorrelationId,

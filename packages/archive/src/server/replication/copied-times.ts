@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Gives a copy the time index of its source, so that a point in time means the same messages in both. A Java
- * archive has no index, and a copy of its recording gets the times at which the data arrived. See ADR 242.
+ * Copies the time index of a source recording to its copy, so that a point in time selects the same messages in both. A
+ * Java archive has no time index. If it is the source, the copy's index holds the times at which the copied data
+ * arrived. See ADR 242.
  */
 import { type Task, toError, until } from '@aeron/core/internal';
 import type { ArchiveRequest } from '../../client/control/archive-request.ts';

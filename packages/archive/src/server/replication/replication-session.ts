@@ -160,8 +160,9 @@ export class ReplicationSession implements Session {
     );
     const { recordingId, stopPosition } = destination;
     this.#dstRecordingId = recordingId;
-    // The source's data can have changed only if it has recorded another publication. Cluster members skip this check,
-    // because they compare their logs by leadership terms.
+    // Compare the end of the copy with the source if the source has recorded another publication since, because only
+    // then can its data have changed. Cluster members skip this check, because they compare their logs by leadership
+    // terms.
     if (destination.sessionId !== recording.sessionId && !this.#request.session.protectsRecordings) {
       yield* compareEnd(this.#dependencies, source, plan, { destination, recording });
     }

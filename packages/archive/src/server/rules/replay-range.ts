@@ -46,7 +46,8 @@ export function replayRange(
     throw new ArchiveError('INVALID_POSITION', `${requested} ${text}`);
   }
   // A replay may start at the end of a live recording, because more data may come. It may not start at the end of a
-  // stopped recording. So an empty stopped recording can only be replayed with FROM_START.
+  // stopped recording. The value FROM_START always passes this check, so it is the only way to replay an empty stopped
+  // recording.
   const isBehindStop = stopPosition !== NULL_POSITION && position >= stopPosition;
   if (!isBehindStop && fileIoMaxLength > 0 && fileIoMaxLength < mtuLength) {
     throw new ArchiveError('GENERIC', `fileIoMaxLength=${fileIoMaxLength} < mtuLength=${mtuLength}`);

@@ -57,7 +57,10 @@ export class Rights {
     return this.#identity.startsWith('local:');
   }
 
-  /** Whether the client may read every recording, and so bound a replay by a counter of the archive's machine. */
+  /**
+   * Whether the client may read every recording. Only such a client may bound a replay by a counter of the archive's
+   * machine.
+   */
   get readsAll(): boolean {
     return this.isUnlimited || this.#isReplica;
   }
@@ -105,7 +108,8 @@ export class Rights {
     if (security !== undefined && (security === 'off') !== isKeyless) {
       refuse(isKeyless ? "it can't use the key of the archive" : "it can't have the archive use plain text");
     }
-    // The subscriptions of a replica have the security `members`, and would refuse a publication with `clients`.
+    // Set the channel's security to match the client. A replica gets `members`, because its subscriptions use that
+    // value and would refuse a publication with `clients`.
     uri.put('security', isKeyless ? 'off' : this.#isReplica ? 'members' : 'clients');
   }
 

@@ -52,7 +52,10 @@ export class ExtensionHost {
   #subscription: PendingResource<Subscription> | undefined;
   #ownLog: Image | undefined;
   #archive: AeronArchive | undefined;
-  /** The position at which a snapshot or the termination waits for the services. */
+  /**
+   * The log position of a pending snapshot or termination. When the extension has read the log up to here, this host
+   * acknowledges the position in place of the services.
+   */
   #ackPosition: number | undefined;
 
   constructor(extension: ConsensusModuleExtension, dependencies: ExtensionHostDependencies) {

@@ -26,9 +26,10 @@ import { isReaderId } from '../../state/session-owner.ts';
 
 const FRAGMENT_LIMIT = 25;
 /**
- * Long payloads are split into chunks of this length, which fit into a message even with the shortest term length. The
- * queries of a standby's readers leave about this much of the stream free, so that the standby can always tell its
- * services to join the log of the next leader.
+ * Long payloads are split into chunks of this length, which fit into a message even with the shortest term length.
+ *
+ * On a standby, the queries of clients also leave about this much of the stream free. That room lets the standby always
+ * tell its services to join the log of the next leader.
  */
 const CHUNK_LENGTH = 4096;
 
@@ -179,7 +180,10 @@ export class ServiceLink {
     return this.#publication.maxMessageLength;
   }
 
-  /** Whether all services have `onQuery`. The module can't tell for which of them a query is meant. */
+  /**
+   * Whether all services have `onQuery`. All must have it, because the module can't tell for which service a query is
+   * meant.
+   */
   get acceptsQueries(): boolean {
     return this.#serviceCount > 0 && this.#queryServiceIds.size === this.#serviceCount;
   }

@@ -84,8 +84,8 @@ export function peerAllowance({ peerMaxSessions = 0 }: SessionDependencies['conf
 }
 
 /**
- * The quota of sessions for one peer. Each session costs the leader time, so the default quota is a share of at most a
- * hundred sessions. Only `peerMaxSessions` can raise it further.
+ * The quota of sessions for one peer. By default it is a share of the cluster's session limit. That limit counts as at
+ * most 100 here, because each session costs the leader time. Only `peerMaxSessions` can raise the quota further.
  */
 export function sessionQuotaBounds({
   peerMaxSessions,

@@ -18,8 +18,8 @@ const LOG_ENDED = 'the log of the leader has ended';
 
 export class LogWatch {
   /**
-   * The time at which the archive's last lag ended. `poll` sets it when the recorded position moves past the position
-   * that `pollLaggingPosition` last returned.
+   * The time at which the archive last resumed recording after a stall. `poll` sets it when the recorded position moves
+   * past the position that `pollLaggingPosition` last returned.
    */
   lagEndNs: number | undefined;
   readonly #dependencies: LogDependencies;
@@ -136,8 +136,9 @@ export class LogWatch {
   }
 
   /**
-   * Whether the image has a gap that the leader does not fill. Heartbeats would keep such an image alive for ever. The
-   * follower must catch up from the leader's archive, which still has the data that has left the leader's log buffer.
+   * Whether the image has a gap that the leader does not fill, because the data has left the leader's log buffer. Such
+   * an image never times out, because heartbeats still arrive. The follower must give it up, and catch up from the
+   * leader's archive.
    */
   #hasLastingGap(image: Image, nowNs: number, view: ConsensusView): boolean {
     const { aeron, config, recording } = this.#dependencies;
@@ -150,8 +151,8 @@ export class LogWatch {
     const [position = 0, highestPosition = 0] = [DRIVER_COUNTERS.RECEIVER_POSITION, DRIVER_COUNTERS.RECEIVER_HWM].map(
       ({ typeId }) => counterValueOf(aeron.countersReader, typeId, image.correlationId),
     );
-    // A follower that is cut off has a gap that the counters don't show. Its driver drops packets that are too far
-    // ahead, so `highestPosition` does not rise.
+    // If the follower is too far behind for a resend, it has a gap that the counters don't show. Its driver drops
+    // packets that are too far ahead, so `highestPosition` does not rise.
     const hasGap = isCutOff || position < highestPosition;
     const isLasting = hasGap && position === this.#gapPosition;
     this.#gapPosition = hasGap && !isLasting ? position : undefined;
@@ -193,7 +194,8 @@ export function publishCommitPosition(dependencies: LogDependencies, view: Conse
   const { counters, memberFiles, syncLevel = 0 } = dependencies;
   if (view.commitPosition > counters.commitPosition.get()) {
     if (syncLevel > 0) {
-      // This is stored first, so that after a restart the member knows of every entry that a service has answered.
+      // The position is stored before the services see it. After a restart, the member then knows that every entry
+      // which a service has answered is committed.
       memberFiles.recordCommit(view.commitPosition);
     }
     counters.commitPosition.set(view.commitPosition);

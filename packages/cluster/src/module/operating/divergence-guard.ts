@@ -126,8 +126,8 @@ export class DivergenceGuard {
     if (
       divergedPosition !== undefined &&
       digests.logPosition >= divergedPosition &&
-      // After the election, a vote also counts if it ended without a confirmation. The other members may have forgotten
-      // the digests that a long replay produces.
+      // During the election, the rebuilt state counts as good only if the vote confirms it. Afterwards any decided vote
+      // is enough, because the other members may have forgotten the digests that a long replay produces.
       current.every((each) => (view.electionState === 'CLOSED' ? each.isDecided : each.isConfirmed))
     ) {
       this.#dependencies.memberFiles.change({ divergence: undefined });
@@ -183,8 +183,8 @@ export class DivergenceGuard {
   }
 
   /**
-   * Lets the leader's service send the answers that waited for this vote. With Java members they are released at once,
-   * because there may never be a majority.
+   * Lets the leader's service send the answers that waited for this vote. In a cluster with Java members, the answers
+   * are released at once, because the vote may never reach a majority.
    */
   #releaseAnswers({ own: { serviceId, logPosition }, isConfirmed, isComplete }: Comparison): void {
     const isNew = this.#member.view.role === 'LEADER' && logPosition > (this.#releasedPositions.get(serviceId) ?? 0);

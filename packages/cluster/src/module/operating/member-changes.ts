@@ -83,7 +83,7 @@ interface Attempt {
   /** When the leader first received the request, and when it last did. */
   readonly firstNs: number;
   readonly lastNs: number;
-  /** The latest time at which the leader had heard any follower, as of the first arrival of the request. */
+  /** When the leader had last heard from a follower, noted when the request first arrived. */
   readonly heardMs: number;
 }
 
@@ -336,9 +336,9 @@ export class MemberChanges {
       const isLeader = id === leaderMemberId;
       const silentMs = isSelf ? 0 : Math.max(0, Math.round(nowMs - view.lastHeardMs(id)));
       const isReachable = followerIdsInStep.includes(id) || silentMs <= maxSilentMs;
-      // The last contact with a member may date from an election, and be far older than the last leader's contact with
-      // it. Such outdated values are not reported. A follower hears only its leader, so it leaves out the members that
-      // it does not hear.
+      // A silence is reported only if it is up to date. A new leader may have last heard a member in an old election,
+      // although the previous leader heard that member much later. A follower hears only its leader, so it reports no
+      // silence for the members that it does not hear.
       const isCurrent = isReachable || (role === 'LEADER' && silentMs <= view.settledMs + maxSilentMs);
       const position = isSelf || isLeader ? commitPosition : this.#progresses.get(id).logPosition;
       const isInStep = isLeader || followerIdsInStep.includes(id);
@@ -451,8 +451,8 @@ export class MemberChanges {
     if (this.#peers.inbox.hasJavaPeer || memberFiles.record.incarnationId === NO_INCARNATION) {
       return "a cluster with Java members can't change its members. Replace those, and then restart the others";
     }
-    // A change gives every member the leader's member list. A member would end if that list had a different address for
-    // it.
+    // A change gives every member the leader's member list. A member would end if it found itself at a different
+    // address in that list.
     if (config.membersCheck === 'ids') {
       return "a cluster whose member lists may differ can't change its members: give all the same list, and unset aeron.cluster.members.check";
     }

@@ -72,7 +72,8 @@ export function* purge(
   const plan = planRetention(positions, snapshotCount, needed, log.startPosition);
   const [wanted = 0] = positions.slice(-snapshotCount);
   const newStartPosition = Math.max(log.startPosition, segmentBasePosition(log, plan.logStartPosition));
-  // While the log begins at 0, its seed snapshots are kept. Nothing else shows that the log lacks the earlier entries.
+  // While the log begins at 0, the seed snapshots at position 0 are kept. They are the only sign that the cluster began
+  // with a state that its log does not contain.
   const kept = newStartPosition === 0 ? [0, ...plan.keptPositions] : plan.keptPositions;
   const old = snapshots.filter(({ logPosition }) => logPosition < wanted && !kept.includes(logPosition));
   if (!isDryRun) {

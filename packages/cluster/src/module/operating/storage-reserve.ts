@@ -33,7 +33,10 @@ const WARNING_FACTOR = 2;
  * That gives it time for a leadership transfer.
  */
 const LEADER_FRACTION = 3 / 4;
-/** How long a member's report of a low disk stays valid. A member without room to follow repeats its report sooner. */
+/**
+ * How long a member's report of a low disk stays valid. A member that has no room for the log repeats its report before
+ * this time is over.
+ */
 const REPORT_LIFE_NS = 5e9;
 /**
  * While the disks are low, the leader takes a snapshot whenever the log has grown by this fraction of the disk reserve.

@@ -34,7 +34,10 @@ const END_DELAY_NS = 200_000_000;
 /** A member that has moved warns if it has reached no other member after this time. */
 const NOTICE_DELAY_NS = 5e9;
 
-/** The part that decides on the configuration: first the starting member, and later the consensus rules. */
+/**
+ * The part of a member that decides on the configuration. While the member starts, that is its start-up code. Later it
+ * is the consensus rules.
+ */
 export interface ConfigurationOwner {
   /** Stores a configuration that replaces the present one. */
   adopt(configuration: MemberConfiguration): void;
@@ -51,7 +54,10 @@ interface Ending {
   readonly atNs: number;
 }
 
-/** What the exchange remembers. The starting member passes it on to the active member. */
+/**
+ * What the exchange remembers. A member uses one exchange while it starts and another once it is active, and both share
+ * this state.
+ */
 export class ExchangeState {
   /** Set when the cluster has removed this member, or has moved it to another address. */
   ending: Ending | undefined;
@@ -240,7 +246,8 @@ export class ConfigurationExchange {
     const address = own && addressOf(memberWith(own));
     let cause: string | Refusal;
     if (memberFiles.record.incarnationId === undefined && config.join.length === 0) {
-      // The member has taken its id only from its settings. So the cluster may mean another member by that id.
+      // The member knows its id only from its own settings, and the cluster may have given that id to another member.
+      // So the member refuses to start, but does not mark itself as removed.
       const listedId = memberLike(members, config.member)?.id ?? 'none';
       cause = refuse(
         'NOT_LISTED',

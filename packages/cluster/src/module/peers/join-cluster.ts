@@ -113,8 +113,8 @@ function answerReader(
       const fields = message.toObject();
       const configuration = configurationOf(fields);
       const sender = senderOf(fields);
-      // A configuration counts if it answers this join request, under whichever name `join` has reached its sender.
-      // During an election a member does not answer, but sends its configuration unasked. That counts only if `join`
+      // A configuration that answers this join request is accepted from any sender. During an election, a member does
+      // not answer, but sends its configuration unasked. Such a configuration is accepted only if the setting `join`
       // names the sender.
       if (fields.joinId !== joinId && !config.join.includes(sender.ingressEndpoint)) {
         if (platform.clock.nanoTime() >= strangerNoticeAtNs) {

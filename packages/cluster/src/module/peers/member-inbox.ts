@@ -82,7 +82,9 @@ type Owners = {
   readonly [Owner in keyof OwnedMessages]?: (message: OwnedMessages[Owner], origin: Origin) => void;
 };
 
-/** Receives the messages of one poll. The starting member and the active member each have their own handlers. */
+/**
+ * Receives the messages of one poll. A member uses one set of handlers while it starts, and another once it is active.
+ */
 export interface InboxHandlers {
   readonly owners: Owners;
   /** Called in place of the owner if the sender has another configuration. */
@@ -142,7 +144,10 @@ function decode<Name extends MessageName, Fields extends object>(
   return Object.assign(flyweight.toObject(), { type });
 }
 
-/** A cluster time in ns is decoded as a bigint. The module keeps each time as a number, as `ClusterClock` does. */
+/**
+ * Decodes the message, and converts its timestamp to a number. The decoder may return a time in ns as a bigint, but the
+ * module keeps each time as a number, as `ClusterClock` does.
+ */
 function decodeNewLeadershipTerm(flyweight: NewLeadershipTermFlyweight): NewLeadershipTerm {
   const message = decode('NewLeadershipTerm', flyweight);
   return { ...message, timestamp: Number(message.timestamp) };

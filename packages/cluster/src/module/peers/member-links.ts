@@ -19,8 +19,8 @@ const RETRY_DELAY_NS = 1_000_000_000;
 const HOLD_NS = 50_000_000;
 const HOLD_FRACTION = 1 / 4;
 /**
- * A commit position that has advanced by more than this many bytes is sent at once. The follower can't apply the
- * entries until then, and they fill its receiver window.
+ * A commit position that has advanced by more than this many bytes is sent at once. The follower can't apply entries
+ * before it gets their commit position, and meanwhile they fill its receiver window.
  */
 const MAX_HELD_LENGTH = 4096;
 /**

@@ -123,8 +123,8 @@ export class PeerGate {
   }
 
   /**
-   * Whether a sender that differs from this member belongs to another cluster. A restored sender with the same members
-   * does not: it has no incarnation that could be newer, and both members can begin an incarnation together once the
+   * Whether a sender that differs from this member belongs to another cluster. A restored sender with the same member
+   * list does not count as such. It has no incarnation yet, so it can begin one together with this member once the
    * operator has corrected the settings.
    */
   #isFromStranger(buffer: AtomicBuffer, offset: number, length: number): boolean {
@@ -135,9 +135,9 @@ export class PeerGate {
   }
 
   /**
-   * Returns the reason to refuse a sender whose policy differs, or undefined. It refuses only if the sender or this
-   * member is new. Established members just cause a warning, because otherwise no setting could be changed by a rolling
-   * restart.
+   * Returns the reason to refuse a sender whose policy differs, or undefined. The sender is refused only if it or this
+   * member is new. Between established members, a difference only causes a warning, because otherwise a rolling restart
+   * could not change any setting.
    */
   #policyRefusal(buffer: AtomicBuffer, offset: number, length: number, header: Header): string | undefined {
     const difference = this.#trailer.policyDifference(buffer, offset, length);

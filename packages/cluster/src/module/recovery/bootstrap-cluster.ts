@@ -13,13 +13,13 @@ import { randomId } from '../../files/member-record.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
 /**
- * At most this much of the time between two polls counts as listening. During a longer pause, the media driver may have
- * been paused too.
+ * At most this much of the time between two polls counts as listening for a running cluster. During a longer pause, the
+ * media driver may have been paused too, and so may have received nothing.
  */
 const LONGEST_POLL_GAP_NS = 200_000_000;
 /**
- * For how many election timeouts a voter counts as running after its last query. A member that has chosen an
- * incarnation id is heard again within this time, unless it has ended.
+ * For how many election timeouts another voter counts as running after its last `DiskQuery`. If that voter has chosen
+ * an incarnation id and still runs, it is heard again within this time.
  */
 const CHOOSING_PATIENCE = 10;
 

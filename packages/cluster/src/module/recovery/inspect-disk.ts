@@ -167,7 +167,9 @@ export function* checkLog(disk: Disk, log: Range): Task<Partial<DiskInfo>> {
   }
 }
 
-/** Takes the last stored term that has entries, and reads which term the log itself begins at that position. */
+/**
+ * Finds the last stored term that has entries, and reads from the log which term really begins at that term's position.
+ */
 function* readTermStart(disk: Disk, log: Range): Task<DiskInfo['terms']> {
   const stored = disk.recordingLog.terms.findLast((term) => term.termBaseLogPosition < log.stopPosition);
   if (stored === undefined || stored.termBaseLogPosition < log.startPosition) {

@@ -112,7 +112,8 @@ function* fetchSnapshots(disk: Disk, { disks, plan, files, room }: Installation)
       );
       lists = yield* readFileLists(archive, config, snapshots);
     } catch (cause) {
-      // Damage in a recording without checksums can look like a newer format, so all sources are tried first.
+      // A format that is too new is fatal only if all sources show it, because damage in a recording without checksums
+      // can look like a newer format.
       if (isAeronError(cause, 'FORMAT_TOO_NEW') && ++newerCount === sources.length) {
         throw cause;
       }

@@ -74,8 +74,8 @@ export class RecoveryProbe {
   *ask(memberIds?: readonly number[]): Task<readonly DiskReport[]> {
     const { membership } = this.#dependencies;
     for (;;) {
-      // A majority of answers is relative to the current voters. So the probe is repeated if the configuration changes
-      // meanwhile.
+      // The probe is repeated if the configuration changes meanwhile, because a majority of the old voters may not be a
+      // majority of the new voters.
       const { changeTermId } = membership.configuration;
       const reports = yield* this.#askOnce(memberIds ?? membership.voters.otherIds);
       if (membership.configuration.changeTermId === changeTermId) {
@@ -180,7 +180,8 @@ export class RecoveryProbe {
         hasJavaPeer,
       });
     };
-    // Only the archive knows whether somebody has purged the log by hand.
+    // The start of the log is asked from the archive, because only the archive knows whether somebody has purged the
+    // log by hand.
     archive.request(
       'StartPositionRequest',
       { recordingId: recording.recordingId },

@@ -43,7 +43,8 @@ export function requestInstall(dependencies: ModuleDependencies, repairCause: Re
       dependencies.memberFiles.change({ repairCause });
     }
   } catch (error) {
-    // The record may hold an earlier change that does not fit on the full disk. The restart drops that change.
+    // A full disk does not prevent the restart. The record may hold an earlier change that does not fit on the disk,
+    // and the restart drops that change.
     if (!isOutOfSpace(error)) {
       throw error;
     }
@@ -74,8 +75,8 @@ export function* repairMember(
     checkDirectory(disk, repairCause);
     const probeResult = yield* nextProbe();
     checkHasSource(disk, repairCause);
-    // A member that lacks only service files tries to copy just those. If all members wait for repairs, none of them
-    // offers snapshots, but their archives still serve the files.
+    // A member that lacks only service files tries to copy just those files. That works even if all members wait for
+    // repairs: none of them offers snapshots then, but their archives still serve the files.
     const isMissingOnlyFiles =
       incompleteFiles !== undefined && memberFiles.record.repairCause === undefined && repairCause.kind !== 'LOST';
     if (

@@ -335,7 +335,10 @@ function* openLog(
   return { recording: new LogRecording(archive, recordingId, format, position), startPosition };
 }
 
-/** The format of a recording never changes, so the operator is told that a changed setting has no effect. */
+/**
+ * Tells the operator if the configured term length or MTU differs from that of the recorded log. The setting then has
+ * no effect, because the format of a recording never changes.
+ */
 function explainOtherFormat({ config, notice }: ModuleDependencies, { termBufferLength, mtuLength }: LogFormat): void {
   const uri = ChannelUri.parse(config.logChannel);
   for (const [key, recorded] of Object.entries({ 'term-length': termBufferLength, mtu: mtuLength })) {
@@ -350,8 +353,8 @@ function explainOtherFormat({ config, notice }: ModuleDependencies, { termBuffer
 }
 
 /**
- * Invalidates snapshots beyond the end of the log, because the log may continue with other entries than the snapshots
- * contain.
+ * Invalidates the snapshots beyond the end of the log. They reflect entries that the log has lost, and the log may
+ * continue with different entries.
  */
 function invalidateLostSnapshots({ notice, recordingLog }: ModuleDependencies, stopPosition: number): void {
   const lost = recordingLog.invalidate(({ type, logPosition }) => type === 'SNAPSHOT' && logPosition > stopPosition);

@@ -85,7 +85,8 @@ export class StartupFileRepair {
       ({ directory, file }) => platform.files.kind(filePath(directory, file.name, 'needed')) !== 'none',
     );
     const first = needed ?? incomplete[0];
-    // The text leaves out where the missing range ends, because a growing file has a different length in each snapshot.
+    // This text is compared with the text of the last attempt. It leaves out where each missing range ends, because a
+    // growing file has a different length in each snapshot.
     const missingData = incomplete.map(({ file, missing }) => `${file.name} ${missing[0]?.from}`).join();
     if (first === undefined || (needed === undefined && hasFirstAnswered && missingData === this.#lastMissingData)) {
       return true;

@@ -56,7 +56,7 @@ export class Fairness {
   /**
    * Finds or opens the account of the session that has sent a message.
    *
-   * @returns undefined if a service reports no costs, as a Java service. Then all messages pass at once.
+   * @returns undefined if a service reports no costs, which is true of Java services. Then all messages pass at once.
    */
   sessionOf({ clusterSessionId, image, relayedFor }: Arrival): Session | undefined {
     let session = this.#sessions.get(clusterSessionId);

@@ -89,8 +89,9 @@ export class ConnectingClients {
     const deadlineMs = nowMs + config.sessionTimeoutNs / NS_PER_MS;
     const known = this.#clients.find((client) => client.isRepeatedBy(request));
     if (known !== undefined) {
-      // A repeated request shows that the client still waits, so its deadline is extended. The deadline of a challenged
-      // client stays: if it has missed the challenge, it gets another one only after that deadline.
+      // A repeated request shows that the client still waits, so its deadline is extended. The exception is a client
+      // that was challenged. It may have missed the challenge, and can get another one only after its deadline has
+      // passed.
       known.deadlineMs = known.isChallenged ? known.deadlineMs : deadlineMs;
       return;
     }

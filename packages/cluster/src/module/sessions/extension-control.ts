@@ -36,8 +36,8 @@ export function extensionControl(
       if (session === undefined || session.encodedPrincipal !== undefined) {
         return session?.encodedPrincipal;
       }
-      // A session from a snapshot has its owner, but not the principal that an authenticator gave it. So the principal
-      // can be derived only if there is no authenticator.
+      // A session that was loaded from a snapshot has no principal, only the identity of its owner. Without an
+      // authenticator, the principal follows from that identity. With an authenticator, it is unknown.
       const owner = dependencies.authenticator === ALLOW_ALL_AUTHENTICATOR ? sessionOwner(session) : undefined;
       return owner === undefined ? new Uint8Array(0) : defaultPrincipal(owner);
     },

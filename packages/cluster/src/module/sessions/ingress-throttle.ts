@@ -6,8 +6,8 @@
  */
 
 /**
- * The smallest lag for which the leader waits. With a shorter term length, the leader could never wait long enough to
- * make a difference.
+ * The smallest lag of a voter for which the leader waits. A log with short terms allows less lag than this, and there
+ * the leader could never wait long enough to make a difference.
  */
 const MIN_LAG_LENGTH = 4 * 1024 ** 2;
 /** The leader does not wait for a voter that has recorded nothing for this long. */

@@ -195,7 +195,8 @@ interface RequestTargets {
 /** Handles each message from a client. */
 export class ClientRequests {
   /**
-   * While this is true, only a standby reads its ingress, and it knows no leader to which it could redirect a client.
+   * Whether the member has left one term and has not begun the next. Meanwhile only a standby reads its ingress, and it
+   * knows no leader to which it could redirect a client.
    */
   isBetweenTerms = false;
   readonly #dependencies: ClientDependencies;

@@ -35,8 +35,9 @@ const SESSION_ID_OFFSET = 4;
 const MAX_LABEL_LENGTH = 380;
 
 /**
- * A stream notices a dead sender after about this time. With a shorter session timeout, the leader can't tell a blocked
- * client from a dead one, so blocked clients get no extra time.
+ * The time after which a stream notices that its sender has died, roughly. A client whose event loop is blocked gets
+ * extra time only if the session timeout is at least this long. Otherwise the leader could not tell it from a dead
+ * client.
  */
 const STREAM_TIMEOUT_NS = 10e9;
 
@@ -92,8 +93,8 @@ export class OpenClients {
   /** The ingress images whose next message has had to wait since the last poll. */
   readonly #heldImages = new Set<Image>();
   /**
-   * The held images whose sender was seen alive. Only for these does a transport count of 0 mean a dead sender, because
-   * the count is also 0 for a new image and for IPC.
+   * The held images whose sender was seen alive. An `activeTransportCount` of 0 means a dead sender only for these
+   * images, because the count is also 0 for a new image and for IPC.
    */
   readonly #liveImages = new WeakSet<Image>();
   /** The images that have not been read to their end since they were first held back. */

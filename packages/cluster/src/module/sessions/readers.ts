@@ -49,8 +49,9 @@ export class Readers {
   #round = 0;
   #askAtNs = Number.NEGATIVE_INFINITY;
   /**
-   * The first read position that a leader has reported. It covers all that readers can have seen before this member
-   * restarted, so sessions open only once it is committed here.
+   * The first read position that a leader has reported. It covers everything that readers may have seen before this
+   * member restarted. Sessions open only once this member has committed that position, so that no reader sees an older
+   * state.
    */
   #firstPosition = Number.POSITIVE_INFINITY;
 
@@ -171,10 +172,11 @@ export class Readers {
   }
 
   /**
-   * A restarted standby does not know its earlier readers, so it can't tell them that their sessions have ended. It
-   * rejects their streams instead, which makes them connect again without waiting for a timeout. A voter rejects
-   * nothing: it has no readers, so a reader's id can only come from a damaged message, which must not end a client's
-   * stream.
+   * Rejects the stream of a reader that this standby does not know, which happens after a restart. The reader then
+   * connects again without waiting for a timeout.
+   *
+   * A voter never rejects a stream. It has no readers, so a reader's id can only come from a damaged message of an
+   * ordinary client.
    */
   #rejectIfUnknown(clusterSessionId: number, image: Image): void {
     const isUnknown = (this.#sessions.get(clusterSessionId) ?? this.#sessions.former(clusterSessionId)) === undefined;
@@ -194,7 +196,8 @@ export class Readers {
     if (this.isServing && nowNs >= this.#askAtNs && leaderMemberId >= 0) {
       const round = ++this.#round;
       this.#askAtNs = nowNs + config.leaderHeartbeatIntervalNs;
-      // The age must include pauses of this process. `nowNs` leaves them out, so `elapsedNs` is used.
+      // The time comes from `elapsedNs`, because the age of the state must include pauses of this process, and `nowNs`
+      // leaves them out.
       this.#sentAtMs.set(round, Math.floor(elapsedNs(platform.clock) / NS_PER_MS)).delete(round - MAX_OPEN_ROUNDS);
       const { memberId } = membership;
       this.#links.links.send(leaderMemberId, { type: 'ReadPositionRequest', leadershipTermId, round, memberId });

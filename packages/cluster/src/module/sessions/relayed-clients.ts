@@ -165,8 +165,8 @@ export class RelayedClients implements SessionWatcher {
   }
 
   /**
-   * Whether this is a relayed session that its gateway has asked for in this term. Other relayed sessions time out,
-   * because the gateway's request to close them may have been lost.
+   * Whether this is a relayed session that its gateway has asked for in this term. Such a session does not time out.
+   * Any other relayed session does, because the gateway may have closed it with a request that was lost.
    */
   isKeptAlive(clusterSessionId: number): boolean {
     return this.lanes.has(clusterSessionId) && !this.#gateways.has(clusterSessionId);

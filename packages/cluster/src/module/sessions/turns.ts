@@ -30,8 +30,8 @@ const WINDOW_PERIOD_NS = 250 * NS_PER_MS;
 /** A window holds this much work to keep a service busy, in addition to the work that is on its way through the log. */
 const BUSY_NS = 10 * NS_PER_MS;
 /**
- * How many measured delays a window covers. Only the way to the services is measured; the way back and the wake-ups in
- * both directions add similar delays.
+ * A window holds enough work for this many times the measured delay. The measurement covers only the way to the
+ * services. The way back and the wake-ups in both directions each add a similar delay.
  */
 const DELAYS_PER_WINDOW = 4;
 const PEAK_DECAY = 0.9;
@@ -180,8 +180,8 @@ export class Turns {
   #nowNs = 0;
   #pass = 0;
   /**
-   * How long a message takes to reach the services. It is added to the room, because work that is still on its way does
-   * not keep the services busy.
+   * How long a message takes to reach the services. It is added to the limit on the work ahead, because work that is
+   * still on its way does not keep the services busy.
    */
   #delayNs = 0;
   #lastDelayNs = 0;

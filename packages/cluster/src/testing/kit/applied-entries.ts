@@ -19,7 +19,10 @@ interface EntryAccount extends Account {
   readonly entry: string;
 }
 
-/** The records form a list. It branches only where the loss of entries was permitted. */
+/**
+ * The records form a linked list. It branches only where a new term has replaced applied entries, which `permitsLoss`
+ * allows.
+ */
 interface EntryRecord extends EntryAccount {
   /** Number of entries up to and including this one. */
   readonly count: number;

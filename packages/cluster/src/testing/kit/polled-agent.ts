@@ -12,8 +12,8 @@ export interface PolledAgentDependencies {
   /** One duty cycle. @returns the work count. */
   readonly work: () => number;
   /**
-   * Returns a number that changes when there may be new work, which wakes the agent. If the number misses some work,
-   * that work is merely delayed until the sleep ends.
+   * Returns a number that changes when there may be new work. A change wakes the agent. Work that does not change the
+   * number is merely delayed until the sleep ends.
    */
   readonly activityCount: () => number;
 }

@@ -363,8 +363,8 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /**
-   * Whether a new term may replace entries that were applied, as after a power failure at sync level 0. Members must
-   * still agree.
+   * Sets whether a new term may replace entries that were already applied, as after a power failure at sync level 0.
+   * The members must still agree with each other.
    */
   permitLoss(isPermitted = true): void {
     for (const { appliedEntries } of this.#setup.services) {

@@ -6,8 +6,8 @@ import * as fs from 'node:fs';
 import * as os from 'node:os';
 
 /**
- * The part of the memory limit that shared memory may use. It leaves room for the heap, which may take half of the
- * limit. The state of a service fills less than half of the heap.
+ * The fraction of the memory limit that shared memory may use. The rest is left for the heap, which may take up to half
+ * of the limit. The state of a service fills less than half of that heap.
  */
 const SHARED_MEMORY_FRACTION = 2 / 5;
 const ROOT = '/sys/fs/cgroup';
@@ -38,7 +38,8 @@ export function sharedMemoryAllowance(): number {
 /** The bytes that the processes of this cgroup now keep in in-memory file systems. 0 if the kernel does not tell. */
 export function sharedMemoryUsed(): number {
   const lines = textOf('/proc/self/cgroup');
-  // A container sees its own cgroup at the root. Version 1 has a folder for each controller.
+  // The statistics are looked for in the cgroup's folder, and then at the root, where a container sees its own cgroup.
+  // Cgroup version 1 has a separate folder for each controller.
   const first = /^\d+:memory:(.*)$/m.exec(lines)?.[1];
   const second = /^0::(.*)$/m.exec(lines)?.[1] ?? '';
   const folders = first === undefined ? [ROOT + second, ROOT] : [`${ROOT}/memory${first}`, `${ROOT}/memory`];

@@ -36,7 +36,7 @@ const readClock = hrtime.bigint;
 function zeroWords(): Uint32Array {
   const inherited = getEnvironmentData(ZERO_KEY);
   const zero = typeof inherited === 'bigint' ? inherited : readClock();
-  // Accepts any cloneable value, although its type does not say so.
+  // The cast is needed because `setEnvironmentData` accepts any cloneable value, although its type does not say so.
   setEnvironmentData(ZERO_KEY, zero as unknown as number);
   return new Uint32Array(BigInt64Array.of(zero).buffer);
 }

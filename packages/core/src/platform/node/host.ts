@@ -108,7 +108,7 @@ export class NodeHost implements Host {
   }
 
   offerSharedMemory(name: string, memory: SharedArrayBuffer): void {
-    // Accepts any cloneable value, although its type does not say so.
+    // The cast is needed because `setEnvironmentData` accepts any cloneable value, although its type does not say so.
     setEnvironmentData(name, memory as unknown as string);
   }
 }

@@ -131,7 +131,10 @@ class Fifo implements WakePipe, WakePipeWriter {
     return undefined;
   }
 
-  /** A write fails only if the FIFO is full, and then the sleeper wakes anyway. */
+  /**
+   * Wakes the sleeper. The result of the write is ignored: it fails only if the FIFO is full, and then the sleeper
+   * wakes anyway.
+   */
   wake(): void {
     this.#native.write(this.descriptor, BYTES, 1);
   }

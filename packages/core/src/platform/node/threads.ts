@@ -26,7 +26,7 @@ class NodeThread implements ThreadHandle {
     this.exited = new Promise((resolve) => {
       this.#worker.once('exit', resolve);
     });
-    // Without a listener an error of the worker would end this thread.
+    // Without a listener, an error in the worker would also end the thread that started it.
     this.#worker.on('error', (error: unknown) => this.#deliver(isError(error) ? error : new Error(String(error))));
   }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Failures of a simulated disk: chosen calls, forbidden paths, or calls at random. */
+/** Makes calls to a simulated disk fail: selected calls, calls on forbidden paths, or calls at random. */
 import type { SeededRandom } from './seeded-random.ts';
 import { systemError } from './system-error.ts';
 

@@ -342,9 +342,9 @@ function prefixOf(path: string): string {
   return path === '/' ? path : `${path}/`;
 }
 
-// Changes of file names that are not on the simulated disk yet. Files that were created, renamed or deleted survive a
-// power failure for certain only once their directory was synced, or after the time in which a journalling file system
-// commits by itself.
+// Changes of file names that have not reached the simulated disk yet. A power failure can undo the creation, renaming
+// or deletion of a file. The change is safe once its directory was synced, or once the commit interval of a journalling
+// file system has passed.
 
 /** Commit interval of ext4. */
 const COMMIT_INTERVAL_MS = 5000;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Memory for simulated files and datagrams. Each new ArrayBuffer costs a call of the allocator, and large ones cause
- * full collections.
+ * Provides reusable memory for simulated files and datagrams. Reuse matters because each new ArrayBuffer costs a call
+ * of the allocator, and large ones cause full garbage collections.
  */
 
 const SLAB_LENGTH = 32 * 1024;

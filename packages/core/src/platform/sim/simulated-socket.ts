@@ -107,7 +107,8 @@ export class SimulatedSocket implements DatagramSocket {
 
   poll(handler: DatagramHandler, context: number, limit: number, onRun?: DatagramRunHandler): number {
     let bytesReceived = 0;
-    // A simulated attacker answers at once, so datagrams can arrive during the poll.
+    // The queue is checked anew in each iteration. It can grow during the poll, because a simulated attacker answers at
+    // once.
     for (let count = 0; count < limit && this.#waiting.length > 0 && this.state === 'open'; count++) {
       const runLength =
         onRun !== undefined && this.runLimit > 1 && this.options.isBulkReceiver ? this.#offerRun(onRun, context) : 0;

@@ -4,7 +4,8 @@
  * thread. Messages are copied, as between real threads, and delivered in virtual time.
  *
  * The agents of driver, archive and cluster all run in one thread here. `SimulatedLag` lets each agent fall behind the
- * other agents, as if it had its own thread. No simulation has another source of such interleavings (ADR 210).
+ * other agents, as if it had its own thread. These lags are the only way in which a simulation varies the order of
+ * agents (ADR 210).
  */
 
 import type { Clock, Lag, Scheduler, ThreadContext, ThreadHandle, Threads } from '../platform.ts';

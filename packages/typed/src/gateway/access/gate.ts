@@ -103,7 +103,7 @@ export abstract class Visit implements Bearer {
     gate.visits.add(this);
   }
 
-  /** Tells the client why it is served no longer. */
+  /** Ends the visit, and tells the client why. */
   abstract end(reason: CallError): void;
 
   /** @throws CallError. */

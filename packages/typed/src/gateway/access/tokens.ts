@@ -257,8 +257,8 @@ function parseRevocations(text: string): Set<string> {
 }
 
 /**
- * Returns a token without its signature. Revocations compare only this part, because the holder of a token can write
- * the signature in another way.
+ * Returns a token without its signature. Revocations compare only this part. Otherwise the holder of a revoked token
+ * could keep using it, by writing the same signature in another form.
  *
  * @returns '' unless the text has three parts.
  */

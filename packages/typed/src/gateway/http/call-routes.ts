@@ -22,9 +22,11 @@ import { idempotencyKey, type Parameter, type Route, type RouteCall, route } fro
 import { ANY_VALUE } from './topic-routes.ts';
 
 /**
- * The built-in calls that get no route of their own. They carry records, or they belong to a session. Over HTTP, all
- * requests of a caller share one session, and no other gateway knows it. The routes for topics and work use these calls
- * internally. A call with a field `reader` also belongs to a session, so it gets no route either.
+ * The built-in calls that get no route of their own, because they carry records or belong to a session. A call that
+ * belongs to a session does not suit HTTP: all requests of a caller share one session, which no other gateway knows.
+ * Calls with a field `reader` also belong to a session, so they get no route either.
+ *
+ * The routes for topics and work use these calls internally.
  */
 const WITHOUT_ROUTE: readonly string[] = [
   'hello',

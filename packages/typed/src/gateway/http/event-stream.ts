@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Follows a topic as server-sent events. Each stream has its own connection to the relay, and sends one read at a time.
- * So a slow reader holds only the memory of the data that is being written to it. A stream does not use the ordinary
- * client, which would double its memory. It does not need that client, because a read can simply be sent again. See ADR
- * 285.
+ * So a slow reader holds only the memory of the data that is being written to it.
+ *
+ * A stream does not use the ordinary client, which would double the stream's memory. Failovers are easy to handle
+ * without that client, because a read can simply be sent again. See ADR 285.
  */
 import { fail } from '@aeron/base/internal';
 import {

@@ -10,7 +10,10 @@ import { errorBodyOf, RequestError, statusOf } from './errors.ts';
 
 export const JSON_TYPE = 'application/json';
 export const STREAM_TYPE = 'text/event-stream';
-/** An answer up to this length is never refused, so that a caller at its limit still learns what has happened. */
+/**
+ * An answer up to this length does not count against the caller's quota, so a caller whose quota is full can still
+ * learn the outcome of its request.
+ */
 const FREE_LENGTH = 4096;
 /** What a chunk of a body takes in memory besides its bytes. */
 const CHUNK_OVERHEAD_LENGTH = 256;
@@ -121,8 +124,8 @@ export class Exchange extends Visit {
       this.end(asCallError(error, this.gate.onError));
       return;
     }
-    // The connection is kept alive only for a known caller. Otherwise it has a short deadline, which could expire
-    // during its next request.
+    // The connection is kept alive only for a known caller. The connection of an unknown caller has a short deadline,
+    // which could expire during its next request.
     this.response.shouldKeepAlive &&= this.caller !== undefined;
     this.response.writeHead(status, { 'content-type': JSON_TYPE, 'content-length': length });
     this.#finish(json);

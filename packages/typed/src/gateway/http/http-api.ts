@@ -173,7 +173,8 @@ function decoded(part: string): string {
 
 /**
  * Returns the media type of the body, and refuses a type that the route does not know. For example, `curl -d` labels
- * JSON as form data. If that were accepted as bytes, a new topic would refuse values from then on.
+ * JSON as form data. If such a body were published as bytes, a new topic would get the encoding `bytes`, and would
+ * refuse values from then on.
  */
 function mediaTypeOf({ content }: Route, { headers }: IncomingMessage, body: Buffer): string {
   const known = content === undefined ? [JSON_TYPE] : Object.keys(content);
@@ -201,8 +202,9 @@ function queryValuesOf({ parameters }: Route, query: URLSearchParams): object {
 }
 
 /**
- * Returns the route's header parameters. For a route that is not a query, it always includes a given idempotency key.
- * So a route that does not support such a key refuses it, and the client can't rely on a key that has no effect.
+ * Returns the route's header parameters. Unless the route is a query, the result includes the request's idempotency key
+ * even if the route has no such parameter. The check of the parameters then refuses the request, so the client can't
+ * rely on a key that has no effect.
  */
 function headerValuesOf({ parameters, isQuery }: Route, { headers }: IncomingMessage): object {
   const names = Object.keys(parameters).filter((name) => parameters[name]?.in === 'header');

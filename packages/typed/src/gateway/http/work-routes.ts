@@ -63,7 +63,7 @@ const DEADLINE = {
   doc: 'A message comes again if nobody has reported on it within this time.',
 } as const;
 
-/** A take that asks for nothing, and renews nothing. */
+/** The input of a take that stops its worker. It asks for no messages, and renews no lease. */
 const LAST_TAKE = {
   received: 0,
   isStopping: true,
@@ -84,8 +84,9 @@ type Worker = Named & { readonly instance: number };
 type Held = { readonly lease: number; readonly id: number };
 
 /**
- * Returns a hash of incarnation, topic and consumer, which is part of each receipt. Each consumer and each incarnation
- * numbers its messages anew, so without this hash a receipt that is sent to the wrong one would end another message.
+ * Returns a hash of incarnation, topic and consumer, which is part of each receipt. Message ids repeat across consumers
+ * and incarnations. Without this hash, a receipt that is sent to the wrong consumer or incarnation could end an
+ * unrelated message.
  */
 function scopeOf({ transport }: RouteCall, { topic, consumer }: Named): number {
   return mixText(0, `${transport.incarnationId()} ${topic} ${consumer}`) >>> 0;
@@ -174,8 +175,9 @@ async function confirm({ link }: RouteCall, worker: Worker, leased: Leased, leas
     received: lease,
     done: [{ lease, ids: ids.filter((_, index) => hidden.includes(index)) }],
     returned: [{ lease, ids: unread }],
-    // The answer to an extension lists in `lost` the messages that have gone to other workers meanwhile. A possible
-    // poison message is put on trial, because only then can it become a dead letter.
+    // Extending the messages reveals which of them have gone to other workers meanwhile, because the answer lists those
+    // in `lost`. A possible poison message gets `isTrial`, so that it is blamed if this worker is lost. Only then can
+    // it become a dead letter.
     extended: shown.map(([index, id]) => ({
       lease,
       id,

@@ -128,8 +128,8 @@ export class WebSocketPeer extends Visit implements Peer {
       if (!isBinary || frame[0] === OPEN_KIND || this.#opening === undefined) {
         this.#onOpen(frame, isBinary);
       } else {
-        // A frame that arrives before the token is accepted is dropped. No round has begun by then, so nothing needs to
-        // be kept.
+        // A frame that arrives before the token is accepted is dropped. Nothing is lost, because the client sends all
+        // unanswered requests again once it gets `ready`.
         this.#connection?.onFrame(frame);
       }
     } catch (error) {
@@ -159,8 +159,8 @@ export class WebSocketPeer extends Visit implements Peer {
   }
 
   /**
-   * Answers a ping, unless data is still waiting to be sent. A client that does not read must not pile up pongs, and
-   * the waiting data shows it just as well that the gateway is alive.
+   * Answers a ping, unless data is still waiting to be sent. Otherwise pongs would pile up for a client that does not
+   * read. The waiting data tells the client that the gateway is alive, just as a pong would.
    */
   #onPing(data: Buffer): void {
     if (this.#webSocket.bufferedAmount === 0) {

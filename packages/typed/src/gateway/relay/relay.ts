@@ -50,8 +50,8 @@ const MAX_TOTAL_LENGTH = 128 * 1024 ** 2;
 /** The relay adds up the memory of all connections whenever the sum may have grown by this many bytes. */
 const CHECK_LENGTH = 16 * 1024 ** 2;
 /**
- * The longest query that may use a shared read. The gateway keeps the query of each follower in memory, so it passes a
- * longer query to the leader unchanged.
+ * The longest query that may use a shared read. The gateway keeps each such query in memory while its loop runs, so a
+ * longer query is passed to the leader unchanged instead.
  */
 const MAX_FOLLOW_LENGTH = 1024;
 const MAX_TEXT_LENGTH = 1000;

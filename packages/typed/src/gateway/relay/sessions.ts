@@ -29,8 +29,8 @@ const WAITING_OVERHEAD_LENGTH = 256;
 const PERIOD_MESSAGE_COUNT = 256;
 const PERIOD_MS = 4;
 /**
- * The ids of the gateway's own queries begin here. MessagePack encodes such an id with the marker `UINT_64`, so other
- * answers can be passed on without decoding them.
+ * The ids of the gateway's own queries begin here. MessagePack encodes such a large id with the marker `UINT_64`. So an
+ * answer without that marker must be for a client, and can be passed on without being decoded.
  */
 const FIRST_OWN_ID = 2 ** 52;
 const UINT_64 = 0xcf;

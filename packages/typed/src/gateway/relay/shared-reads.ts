@@ -5,8 +5,8 @@
  *
  * Each follower first sends `aeron.follow` in its own session. The leader checks the follower's right, and returns its
  * audience, which identifies the callers that may see the same messages. The shared read of an audience fails as soon
- * as a right may have changed, and all its followers then ask again. A follower that is behind the shared tail reads in
- * its own session.
+ * as a right may have changed, and all its followers then ask again. A shared read keeps its newest messages, which are
+ * called its tail. A follower that needs older messages reads them in its own session.
  */
 
 import {
@@ -39,7 +39,10 @@ const MIN_READ_LENGTH = 4 * 1024;
  * bytes.
  */
 const ANSWERS_LENGTH = 16 * 1024 ** 2;
-/** The memory of all tails, and the time for which a tail keeps a message. */
+/**
+ * The memory limit for the tails of all shared reads, and how long a tail keeps a message. A tail holds the newest
+ * messages of a topic.
+ */
 const TAILS_LENGTH = 32 * 1024 ** 2;
 const TAIL_AGE_MS = 3000;
 /** A follower that is behind by more than this many messages keeps several reads in flight, if their answers fit. */
@@ -207,8 +210,8 @@ export class SharedReads {
     const { topic, from, only } = follower.input;
     this.#askFor(follower, 'aeron.follow', { topic, from: follower.place ?? from }, (result) => {
       const { start, end, audience, isReadAlike } = result as CallResult<'aeron.follow'>;
-      // A filter costs the leader work. So a filtered read is shared only within one caller, and uses that caller's
-      // turns.
+      // A filter costs the leader work. So a filtered read is shared only among the followers of one caller, and its
+      // work is charged to that caller.
       const caller = isReadAlike && only === null ? undefined : follower.owner.session.line.caller;
       const key = JSON.stringify([topic, audience, caller, only]);
       const shared = this.#reads.get(key) ?? newSharedRead({ key, audience, caller }, end);
@@ -411,8 +414,8 @@ export class SharedReads {
   /**
    * Serves one follower.
    *
-   * @returns how much of a turn that has used. The measure is bytes, because each event stream converts the bytes to
-   * JSON.
+   * @returns how many bytes this counts towards `TURN_LENGTH`. The work is measured in bytes, because each event stream
+   * has to convert the delivered bytes to JSON.
    */
   #serve(follower: Follower): number {
     const lengthBefore = this.#deliveredLength;

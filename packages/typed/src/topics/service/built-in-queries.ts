@@ -185,9 +185,9 @@ export function answerBuiltIn<Name extends BuiltInQuery>(
 }
 
 /**
- * Whether a query at a standby should wait instead of being refused. The client may know a topic, an offset or a grant
- * from the leader that the standby does not have yet. So the standby refuses the query only once its state is newer
- * than the query.
+ * Whether a query at a standby should wait instead of being refused. The client may have learned of a topic, an offset
+ * or a grant from the leader, while the standby does not have it yet. So the standby refuses the query only once its
+ * state is newer than the query.
  */
 function mayCatchUp(origin: QueryOrigin): boolean {
   return origin.at === 'standby' && origin.query.ageMs > 0 && origin.query.mayWait;

@@ -102,8 +102,8 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     }
     requireWithin(topic, offset);
     return () => {
-      // The offset goes into `lateOffset`, which retention ignores, because the active instance may still need the
-      // messages before it.
+      // The offset goes into `lateOffset` instead of moving the consumer. Retention ignores `lateOffset`, so it keeps
+      // the earlier messages, which the active instance may still need.
       if (epoch >= consumer.firstEpoch && epoch <= consumer.epoch) {
         consumer.lateOffset = Math.max(consumer.lateOffset, offset);
       }
@@ -318,8 +318,8 @@ function requireShort(name: string, lists: CallInput<'aeron.take'>['done']): voi
 }
 
 /**
- * Refuses output records that have a message id. An id could be refused after an earlier output had already been
- * stored.
+ * Refuses output records that have a message id. Storing an id can fail for lack of memory. If that happened after an
+ * earlier output had been stored, the command would not be atomic.
  *
  * @throws Rejection INVALID_INPUT.
  */

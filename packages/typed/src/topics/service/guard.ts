@@ -130,9 +130,9 @@ export class Guard {
   }
 
   /**
-   * Returns the filter that selects the events for this caller. A consumer skips the events that its owner may not see.
-   * If another caller runs the consumer, the filter refuses such an event instead, so that this caller can't skip
-   * events in the owner's name.
+   * Returns the filter that selects the events for this caller. If the caller owns the consumer, the filter skips the
+   * events that the caller may not see. If the caller runs another owner's consumer, the filter throws FORBIDDEN for
+   * such an event instead. Otherwise the owner would miss that event.
    *
    * @returns undefined if the caller gets all records, so that the member need not decode them.
    */
@@ -258,8 +258,9 @@ export class Guard {
 
   #mayUseEventConsumer(topic: string, consumer: string): boolean {
     const { events, limits } = this.#host.rules;
-    // A caller's own consumer needs no permission, with two exceptions: if it can make the commands of others fail by
-    // holding back events, and if the service has no events.
+    // A caller needs no permission for its own consumer, with two exceptions. With `whenEventsFull: 'refuse'`, a
+    // consumer that is behind can make the commands of other callers fail. And a service without events has nothing to
+    // consume.
     const isHarmless = limits.whenEventsFull === 'drop' && events.size > 0 && this.#owns(topic, consumer);
     return (
       (!this.#isReplica && this.#allows('consumers', consumer, this.isMember || isHarmless)) || this.#hasRole('admin')

@@ -37,8 +37,8 @@ const LEADER_ENTRY_FIELDS_LENGTH = 1500;
 const LETTER_FIELDS_LENGTH = 128;
 const MAX_LETTER_COUNT = 128;
 /**
- * With the default settings, one leader entry describes about this many messages. For a backlog, each round needs
- * several leader entries.
+ * With the default settings, one leader entry describes about this many messages. If a consumer has a larger backlog,
+ * the leader offers several leader entries at once.
  */
 const LEADER_ENTRY_ROW_COUNT = 700;
 const MAX_LEADING_COUNT = 7;
@@ -135,8 +135,8 @@ export function onLeaderEntry(
     const work = new SharedWork({ state, moment, rules }, consumer);
     const mayReadOn = work.onLeaderEntry({ messageIndex, letters });
     if (!isLeading) {
-      // While a long dead letter is incomplete, its consumer keeps the turn. So only few consumers hold partial letters
-      // in memory.
+      // A long dead letter arrives in parts, over several leader entries. Until it is complete, its consumer keeps its
+      // turn for leader entries. So only a few consumers hold partial letters in memory.
       topics.leaderEntries.onLeaderEntry(subject, consumer.letter !== null && consumer.owner === subject.owner);
       work.serve(mayReadOn);
     }

@@ -165,8 +165,8 @@ export function verifyFrom(reader: TopicReader, firstOffset: number | null): Ver
     damage.push(...span.damage.filter((each) => each.firstOffset >= nextOffset || each.nextOffset > nextOffset));
     nextOffset = span.nextOffset;
   }
-  // A damaged index covers no offsets, so the next step could not begin with it. It is reported in this step, even
-  // beyond the limit.
+  // Damage beyond the limit is normally left to the next step, which begins at its offset. A damaged index covers no
+  // offsets, so the next step would miss it. It is therefore reported now, even beyond the limit.
   const count = damage[MAX_DAMAGE_COUNT]?.firstOffset === nextOffset ? damage.length : MAX_DAMAGE_COUNT;
   return {
     damage: damage.slice(0, count),

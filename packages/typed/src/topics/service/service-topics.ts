@@ -25,9 +25,9 @@ export function createServiceTopics(topics: Topics, { rules, moment }: TopicHost
 
 /**
  * Takes over the topics that the service declares, when a version begins. A client that has merely used such a name
- * first must not get the service's messages. So the members become the topic's owner, and its ACLs are emptied. They
- * are not removed, because the permission `topics` would then let more callers in. The client's retention settings are
- * reset, because they could delete or hold up the service's messages.
+ * first must not get the service's messages. So the members become the topic's owner, and its ACLs are emptied. The
+ * ACLs are not removed, because the permission `topics` can admit any caller to a topic without ACLs. The client's
+ * retention settings are reset, because they could delete or hold up the service's messages.
  */
 export function claimServiceTopics(topics: Topics, host: TopicHost): void {
   createServiceTopics(topics, host);

@@ -22,13 +22,17 @@ import type { Instance, Lease } from '../store/workers.ts';
 import type { CommandCall } from './command-handler.ts';
 import type { TopicDependencies } from './topic-host.ts';
 
-/** The units of work for looking at one message, and for reading one span. One log entry stops at `WORK_LIMIT`. */
+/**
+ * The units of work for looking at one message, and for reading one span, which is the part of a topic's file that is
+ * read as a whole. One log entry does at most about `WORK_LIMIT` units.
+ */
 const MESSAGE_WORK = 16;
 const SPAN_WORK = 4096;
 const WORK_LIMIT = 128 * SPAN_WORK;
 /**
- * Dead letters that were sent back and fail again may exceed a full quota by this factor. Otherwise one such letter
- * could not be stored, and would keep all sent-back letters from being freed.
+ * Dead letters that were sent back and fail again may exceed a full quota by this factor. The old copies are freed only
+ * when all sent-back letters are done. So one letter that found no room for its new copy would keep them all from being
+ * freed.
  */
 const SENT_BACK_ALLOWANCE = 1.2;
 /** The leader reads about this far ahead of the workers, so its cache still has the messages when they take them. */
@@ -163,8 +167,8 @@ export class SharedWork implements Supply {
     if (instance !== undefined) {
       workers.onTake(instance, input, sessionId, this.nowMs);
       if (instance.isStopping && instance.unreceived !== undefined) {
-        // `lease.ids` may also list ids that the lease has lost, but not after loading a snapshot. `idsOf` gives the
-        // same list on all members.
+        // `idsOf` is used, because it gives the same list on all members. `lease.ids` does not: it may still list
+        // messages that the lease has lost, except on a member that has since loaded a snapshot.
         deliveries.giveBack(instance.unreceived.number, deliveries.idsOf(instance.unreceived), this.nowMs);
       }
       workers.review(instance);
@@ -286,7 +290,7 @@ export class SharedWork implements Supply {
       this.#topics.ownerUsage.recountConsumer(consumer);
       this.#findUnseen();
     }
-    // An operator has given up this message since it was added to the message index.
+    // Drop the message if an operator has given it up since it was added to the message index.
     if (!isStored(topic, offset)) {
       deliveries.end(row, this.nowMs);
       return NONE;
@@ -326,8 +330,8 @@ export class SharedWork implements Supply {
 
   onLease({ number, instance, ids, untilMs }: Lease, spanCount: number): void {
     const { scalars } = this.#topics;
-    // The lease goes into the hash of the results. The members can't compare the answer to the worker, because only the
-    // leader builds it.
+    // The lease goes into the hash of the results, so that the members can compare it. They can't compare the answer
+    // that carries the lease to the worker, because only the leader builds that answer.
     scalars.resultHash = ids.reduce(mix, mix(mix(scalars.resultHash, number), instance.id));
     this.#work.total += SPAN_WORK * spanCount;
     this.#wakeAt(untilMs);

@@ -105,8 +105,9 @@ export function requireRoomIn(topics: Topics, topic: Topic, publisher: Publisher
     const details = `topic=${topic.name} maxBytes=${topic.settings.maxBytes}`;
     reject('LIMIT_REACHED', `the topic is full of messages that a consumer lacks: ${details}. ${advice}`);
   }
-  // The quota is not checked while the topic exceeds `maxBytes`. After `maxBytes` was lowered, the newest segment alone
-  // can exceed it, and only a publish ends that segment so that it can be freed.
+  // The quota is not checked while the topic exceeds `maxBytes`, because a publish may be needed to free space. After
+  // `maxBytes` was lowered, the newest segment alone can exceed it. That segment can be deleted only after a publish
+  // has begun the next one.
   if (!isBeyondSize(topic)) {
     requireRoom('topicDiskBytes', topics.ownerUsage.diskUsageOf(publisher, rules));
   }
@@ -162,8 +163,8 @@ export function configureEvents({ executor: { moment, rules }, state: { topics }
 function withoutDuplicates(call: CommandCall<'aeron.publish'>, topic: Topic, given: Buffer) {
   const { guard, state, rules, moment } = call;
   const scope = { owner: guard.caller, topicId: topic.log.scalars.topicId };
-  // A key is kept for `keyTtlMs` after its time. So the time is shifted, to keep the id for the topic's
-  // `duplicateWindowMs` instead.
+  // The store of idempotency keys keeps each entry for `keyTtlMs` after the entry's time. So the time is shifted, to
+  // keep a message id for the topic's `duplicateWindowMs` instead.
   const timeMs = moment.nowMs - rules.limits.keyTtlMs + topic.settings.duplicateWindowMs;
   const duplicates: { index: number; offset: number }[] = [];
   const parts: Buffer[] = [];

@@ -41,7 +41,8 @@ export function topicUsage({ topics, keys }: TopicState, rules: RulesInForce) {
       details: `topic=${crowded.name}`,
     },
     grants: { identity: undefined, used: grants.count, limit: RESOURCES.grants.limit },
-    // This finds the owner with the most notable consumers, because that owner gets the last turn.
+    // This names the owner with the most lagging consumers. `inTurns` lets the owners take turns, so the last item
+    // belongs to the owner that has the most.
     consumerMetrics: {
       identity: inTurns(notable, notable.length).at(-1)?.owner,
       used: notable.length,

@@ -216,7 +216,8 @@ export class WaitingReaders {
     for (const reader of this.#bySession.get(sessionId)?.values() ?? []) {
       this.#end(reader, undefined);
     }
-    // The session's workers may have reconnected in another session, and must now be told to send a new credit.
+    // Closing a session ends the credits of its workers. A worker may already be waiting in a new session, and must now
+    // be told to send a new credit.
     this.#lookAtAll();
   }
 

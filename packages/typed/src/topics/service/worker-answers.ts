@@ -66,8 +66,9 @@ export function workerAnswerOf(
   if (!isStored(topic, messageIndex.offset)) {
     return received;
   }
-  // If the next message is readable, wake the worker, because its take asks for the leader entry again. A damaged
-  // message fails the worker only when all messages before it are done.
+  // The consumer needs a leader entry about its next message. If that message is readable, wake the worker, whose next
+  // take asks for the leader entry again. If it is damaged, the worker gets an error, but only once all earlier
+  // messages are done.
   const reader = topics.readerOf(topic);
   return (
     (workers.heldCount > 0 ? reader.batchAt(messageIndex.offset) : reader.requireBatchAt(messageIndex.offset)) &&

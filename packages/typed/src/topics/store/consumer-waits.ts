@@ -46,8 +46,8 @@ function waitsOf(topics: Topics, { dead, deliveries: { table } }: SharedConsumer
       dueMs = Math.min(dueMs, mark[row]);
     }
     if (oldest === NONE && failureCount[row] === 0) {
-      // If a key is handled more slowly than it is published, the marks of its messages are always recent. So the age
-      // of its next message counts too.
+      // Due times alone can hide a backlog: if a key is handled more slowly than it is published, the due time (`mark`)
+      // of its next message is always recent. So the time at which the oldest waiting message was stored counts too.
       const waiting = state[row] === HELD ? next[row] : isQueued && mark[row] <= nowMs ? row : NONE;
       oldest = waiting !== NONE && (flags[waiting] & (IS_SENT_BACK | WAS_DELAYED)) === 0 ? waiting : NONE;
     }

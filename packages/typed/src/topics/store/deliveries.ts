@@ -427,7 +427,7 @@ export class Deliveries {
     }
     let dueMs = Number.POSITIVE_INFINITY;
     // The worker can have been running at most `concurrency` messages, so only that many become possible poison
-    // messages. The others become so only if they are lost a second time.
+    // messages. Its other messages become possible poison messages only if they are lost a second time.
     let runningCount = instance.credit.concurrency;
     for (const lease of [...instance.leases]) {
       for (const id of this.idsOf(lease)) {

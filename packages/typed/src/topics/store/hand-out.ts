@@ -15,7 +15,10 @@ import { type Instance, type Lease, roomOf } from './workers.ts';
  * text in memory.
  */
 const MAX_DYING_COUNT = 1000;
-/** The leader reads about this many spans for one lease. */
+/**
+ * The most spans that the leader should have to read for one lease. A span is the part of a topic's file that is read
+ * as a whole.
+ */
 const MAX_SPAN_COUNT = 48;
 
 /** What a hand-out needs from the topic. */
@@ -28,8 +31,8 @@ export interface Supply {
   /** @returns whether the message is still stored. If not, this call has ended the message. */
   keeps(row: number): boolean;
   /**
-   * Estimates which span of the files holds a message. Messages with the same number will probably be read together by
-   * the leader.
+   * Estimates the number of the span that holds a message. A span is the part of a topic's file that is read as a
+   * whole, so the leader will probably read messages with the same number together.
    */
   spanOf(offset: number, isSentBack: boolean): number;
   /** Counts the work for one step, and returns whether the work budget allows it. */
@@ -79,8 +82,8 @@ class Grant {
   readonly #supply: Supply;
   readonly #lease: Lease;
   /**
-   * The retries come last in the lease, because they are scattered over the files, and the leader may stop reading
-   * before the end of a lease.
+   * The ids of the retries, which go last in the lease. They are scattered over the files, and so are costly to read.
+   * If they came first, the leader could reach its read limit before it gets to the other messages.
    */
   readonly #retryIds: number[] = [];
   readonly #spans = new Set<number>();

@@ -34,8 +34,8 @@ export class LeaderEntryQueue {
   }
 
   /**
-   * Adds a subject without making its leader entry due. That suits a subject from a snapshot: if its leader entry was
-   * due, the consensus module already has it.
+   * Adds a subject without making its leader entry due. This is for subjects that are loaded from a snapshot. If such a
+   * subject's leader entry was due, it was offered before the snapshot, and the consensus module still has it.
    *
    * @returns the subject's place in its owner's queue, counted from 1.
    */

@@ -17,7 +17,8 @@ const HELD_MEMORY_BYTES = 80 * 1024 ** 2;
  */
 const SPARED_FRACTION = 1 / 16;
 /**
- * Messages that have already been taken in can get leases until the owner's memory reaches the quota times this factor.
+ * Leases take memory too, so they may exceed the owner's memory quota by this factor. That lets a consumer with a full
+ * quota still give out the messages that it already has in memory.
  */
 const LEASE_ALLOWANCE = 1.25;
 /**
@@ -185,9 +186,10 @@ export class OwnerUsage {
   }
 
   /**
-   * The most messages that the consumer's message index may have. Message indexes leave half of a quota to the messages
-   * that workers need. While the disk is low, the indexes are short. Otherwise a short reset command would cause long
-   * leader entries, which would use up the disk reserve.
+   * The most messages that the consumer's message index may have. An owner's message indexes may take about half of its
+   * memory quota, which leaves the rest for the messages that workers need. While the disk is low, the indexes are kept
+   * short. Otherwise each reset, which is a short command, would refill an index through long leader entries, and those
+   * would use up the disk reserve.
    */
   indexLimitOf(consumer: SharedConsumer): number {
     const limit = this.heldLimit;

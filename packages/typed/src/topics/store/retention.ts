@@ -69,8 +69,8 @@ export function deleteByAge(topic: Topic, nowMs: number): boolean {
 }
 
 /**
- * Whether a cut is still allowed. Since the leader has found it, the settings may have changed, or a consumer may have
- * been reset.
+ * Whether a cut, which deletes the oldest messages of a segment, is still allowed. After the leader chose the cut, the
+ * settings may have changed, or a consumer may have been reset.
  */
 export function mayCut(topic: Topic, { firstOffset, deletedTimeMs }: Cut, nowMs: number): boolean {
   const isAllowed = ({ timeMs, keptOffset }: AgeLimit): boolean => deletedTimeMs < timeMs && firstOffset <= keptOffset;

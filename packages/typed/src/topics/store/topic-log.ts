@@ -165,8 +165,8 @@ export class TopicLog {
       fingerprint: scalars.nextFingerprint,
     };
     scalars.index = indexWith(scalars.index, start);
-    // The fingerprint does not cover the records. Anybody can read fingerprints, and could otherwise use them to
-    // confirm a guess about an event that they may not see.
+    // The fingerprint does not depend on the contents of the records. Anybody can read fingerprints, and could
+    // otherwise use them to confirm a guess about an event that they may not see.
     const fingerprint = mix(mix(mix(scalars.nextFingerprint, nowMs), logPosition), count) >>> 0;
     const checksum = this.#files.append(this.fileNameOf(segment), batchHeaderOf(start, count, fingerprint), records);
     const length = FILE_BLOCK_HEADER_BYTES + BATCH_HEADER_LENGTH + records.length;

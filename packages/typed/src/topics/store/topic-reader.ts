@@ -167,7 +167,7 @@ export class TopicReader {
       }
       const offset = topic.log.skipLost(this.#offsetAt(from.timeMs));
       if (offset < topic.log.nextOffset) {
-        // throws in a gap, because it is unknown which of the gap's messages is the first at that time
+        // throws if the offset is in a damaged range, where the first message at that time is unknown
         this.requireBatchAt(offset);
       }
       return this.placeAt(offset);
@@ -418,8 +418,8 @@ export class TopicReader {
   }
 
   /**
-   * Starts the repair of a block from another incarnation, by scanning the whole file. A scan notices foreign blocks
-   * only where they border on the file's own blocks, or at the end of the file.
+   * Starts the repair of a block from another incarnation. Such a block has a valid checksum, so a scan notices it only
+   * where it borders on the file's own blocks, or at the end of the file. That is why the whole file is scanned.
    */
   #reportForeign(segmentNumber: number, position: number): void {
     const { length, indexLength } = itemAt(this.#log.segments, segmentNumber);

@@ -133,8 +133,8 @@ export class Topics {
   configure(topic: Topic, settings: TopicSettings, nowMs: number): void {
     topic.settings = settings;
     this.expire(topic, nowMs);
-    // Dead letters inherit the ACLs and the age limit of their topic. Old ones are left to the timer instead of deleted
-    // here, because there can be many.
+    // Dead letters inherit the ACLs and the age limit of their topic, so they are updated too. Letters that are now too
+    // old are deleted later by the timer, because there can be many.
     for (const dead of topic.kind === 'deadLetters' ? [] : topic.deadLetters.values()) {
       this.#afterChange(dead, nowMs);
     }
@@ -254,8 +254,8 @@ export class Topics {
   }
 
   /**
-   * Returns a new number for an epoch or a lease. The number is at least 1000 times the current time, so it keeps
-   * growing across a restore.
+   * Returns a new number for an epoch or a lease. The number is at least 1000 times the current time in ms. So it keeps
+   * growing even after a restore has set `lastToken` back.
    */
   nextToken(nowMs: number): number {
     this.scalars.lastToken = Math.max(this.scalars.lastToken + 1, 1000 * nowMs);

@@ -41,10 +41,12 @@ export interface BatchDependencies {
 /** Maximum number of datagrams per call of `sendRun`. */
 const RUN_LIMIT = 64;
 /**
- * The maximum number of bytes to send at once if the kernel does not join datagrams. The kernel then charges the
- * receive buffer more than a datagram's length: 2,304 bytes for 1,408, and 16,640 for 8 KiB. It also releases a quarter
- * of those bytes late. A buffer of 128 KiB, which Linux doubles, is then only sure to hold 85 datagrams of 1,408 bytes.
- * That is less than the receiver window allows, so bursts need this limit.
+ * The maximum number of bytes to send at once if the kernel does not join datagrams. A longer burst could overflow the
+ * receive buffer, even within the receiver window.
+ *
+ * The kernel counts more than a datagram's length against that buffer: 2,304 bytes for 1,408, and 16,640 for 8 KiB. It
+ * also releases a quarter of those bytes late. So a buffer of 128 KiB, which Linux doubles, is only sure to hold 85
+ * datagrams of 1,408 bytes.
  */
 export const BURST_LENGTH = 64 * 1024;
 
@@ -215,8 +217,8 @@ export class BatchSocket implements DatagramSocket {
    */
   #mayRetry(errno: number, length: number, isPartial: boolean): boolean {
     if (this.#dependencies.sendBatch.refusedCount > 1 && NOT_CUT.has(errno)) {
-      // The path does not support packets of this length, or the device can't compute their checksums. That does not
-      // change for this socket.
+      // The kernel could not split the message: the path does not support packets of this length, or the device can't
+      // compute their checksums. Both causes are permanent, so this socket lowers its limit for splitting.
       this.#segmentLengthMax = errno === EINVAL || errno === EMSGSIZE ? length - 1 : 0;
       return true;
     }

@@ -99,8 +99,8 @@ function unusable(kind: BatchTransportKind, reason: string, cause: unknown): Aer
 
 const LOOPBACK: SocketAddress = { family: 'IPv4', address: '127.0.0.1', port: 0 };
 /**
- * The maximum length of a datagram that the kernel splits from a message. Splitting needs a message of at least two
- * datagrams.
+ * The maximum length of a datagram that the kernel splits from a message. It is half of 64 KiB, because a message must
+ * hold at least two datagrams to be split.
  */
 const SEGMENT_LENGTH_MAX = 32768;
 /** Lengths of the test datagrams. */

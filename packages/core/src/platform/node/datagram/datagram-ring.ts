@@ -9,7 +9,8 @@
 import type { DatagramHandler } from '../../platform.ts';
 
 /**
- * A ring of this length always has room for one datagram of the maximum length once it is empty, wherever its head is.
+ * The minimum length of a ring. An empty ring of this length has room for a datagram of the maximum length, wherever
+ * its head is.
  */
 export const RING_LENGTH_MIN = 2 * 65536;
 

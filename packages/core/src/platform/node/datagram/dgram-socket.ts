@@ -65,8 +65,8 @@ export class DgramSocket implements DatagramSocket {
   #target: SocketAddress | undefined;
   #isConnected = false;
   /**
-   * The only accepted sender, where the socket can't really connect. Its address is in the form in which dgram reports
-   * sources.
+   * The only sender whose datagrams are accepted, on platforms where the socket can't really connect. The address is in
+   * the form in which dgram reports sources.
    */
   #peer: SocketAddress | undefined = undefined;
   #lateError: Error | undefined = undefined;
@@ -186,8 +186,8 @@ export class DgramSocket implements DatagramSocket {
   }
 
   /**
-   * On Linux, a connected socket whose port was chosen by the system gets another port when it is reconnected. So a
-   * free port is searched first, and bound by its number.
+   * Finds a free port, and binds the socket to it by number. Binding to port 0 is not enough: on Linux, a socket whose
+   * port was chosen by the system gets another port when it is reconnected.
    */
   #bindFreePort(triesLeft: number): void {
     this.#onBindFailed = triesLeft > 0 ? () => this.#bindFreePort(triesLeft - 1) : undefined;

@@ -36,8 +36,8 @@ export function rejoinGroup({ select, join, leave }: MulticastCalls): boolean {
 }
 
 /**
- * Leaves the group, and ignores errors. Linux keeps a membership even after its interface was deleted, and allows only
- * 20 memberships per socket.
+ * Leaves the group, and ignores errors. Old memberships must not pile up: Linux keeps a membership even after its
+ * interface was deleted, and allows only 20 per socket.
  */
 function forgetMembership(leave: () => void): void {
   try {

@@ -22,9 +22,9 @@ export function bindKoffi<Koffi, Bound>(bind: (koffi: Koffi) => Bound): Bound | 
 }
 
 /**
- * Loads `koffi`, or else the package with koffi's binary for this platform, which has all its functions. A deployment
- * that a file tracer has built contains only the binary's package. The package `koffi` merely chooses the binary, and
- * its code makes @vercel/nft fail in a pnpm project (ADR 247).
+ * Loads `koffi`. If that fails, it loads the package with koffi's binary for this platform, which has the same
+ * functions. The fallback serves deployments that a file tracer has built. They leave out the package `koffi`, which
+ * only chooses the binary, because its code makes @vercel/nft fail in a pnpm project (ADR 247).
  */
 function loadKoffi(): OptionalModule {
   const koffi = loadOptionalModule('koffi');

@@ -24,9 +24,9 @@ export function installedUrl(moduleUrl: string | undefined): string {
 }
 
 /**
- * Finds a module after its deployment was moved. webpack writes the module's URL at build time into the bundle. A
- * deployment moves the bundle and `node_modules` together, so this function searches the directories above the bundle,
- * as Node does for a package.
+ * Finds a module after its deployment was moved. webpack writes into the bundle the URL that the module had at build
+ * time, which is then wrong. A deployment moves the bundle and `node_modules` together, so this function searches the
+ * directories above the bundle, as Node does for a package.
  *
  * @returns the module's current URL, or `builtUrl` if its folder is not found.
  */
@@ -50,7 +50,7 @@ export function movedUrl(builtUrl: string, bundleUrl: string, exists: (folder: U
 
 const PNPM_STORE = '/node_modules/.pnpm/';
 
-/** @returns whether our package that contains this module can import our other packages. */
+/** @returns whether the package that contains this module has the links that it needs to import our other packages. */
 export function hasLinks(moduleUrl: string): boolean {
   return !moduleUrl.includes(PNPM_STORE) || existsSync(new URL('../../core', moduleUrl));
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The functions of the C library for sockets, called through koffi. They are loaded on first use, in each thread.
- * Addresses are numbers, which is exact because user space ends below 2^53. Frequent calls take views instead, because
- * a large number has to be allocated.
+ * Memory addresses are passed as numbers, which are exact because user space ends below 2^53. The frequently called
+ * functions take views instead, because V8 would have to allocate such large numbers.
  */
 import { getSystemErrorName } from 'node:util';
 import { bindKoffi, boundOnce } from './bind-koffi.ts';

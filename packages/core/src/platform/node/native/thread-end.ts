@@ -43,7 +43,7 @@ export function cancelCloseAtThreadEnd(descriptor: number): void {
 /**
  * Unmaps the memory when this thread ends.
  *
- * @returns a function that unmaps the memory earlier, which must not be done in any other way. Undefined if no hook was
+ * @returns a function that unmaps the memory at once. Do not unmap it in any other way. Undefined if no hook was
  * registered.
  */
 export function unmapAtThreadEnd(address: bigint, length: number): (() => void) | undefined {
