@@ -156,7 +156,7 @@ async function transfer(job: Job, route: Route): Promise<boolean> {
 /** @returns whether the subscriber has got the same. */
 async function replayToLateSubscriber(job: Job): Promise<boolean> {
   console.log(
-    '\nArchive: recording the same file, and replaying it to a subscriber that comes after the publisher has gone',
+    '\nArchive: recording the same file, and replaying it to a subscriber that comes after the publisher has gone. The rate counts both',
   );
   const startMs = performance.now();
   const { sentSha256, replayed } = await recordAndReplay(job, job, job.signal);

@@ -56,7 +56,9 @@ export async function measureRoundTrips(
 /** Percentiles in one line. */
 export function describeRoundTrips(histogram: Histogram): string {
   const microseconds = (ns: number): string => (ns / 1000).toFixed(1);
-  const percentiles = PERCENTILES.map((each) => `p${each} ${microseconds(histogram.getValueAtPercentile(each))}`);
+  // A percentile is the upper end of its bucket, which can lie above the exact maximum.
+  const nsAt = (percentile: number): number => Math.min(histogram.getValueAtPercentile(percentile), histogram.maxValue);
+  const percentiles = PERCENTILES.map((each) => `p${each} ${microseconds(nsAt(each))}`);
   return `round trips in µs: ${percentiles.join('  ')}  max ${microseconds(histogram.maxValue)}`;
 }
 

@@ -9,7 +9,8 @@ import { clusterToolSettings, TOOL_OPTIONS } from './tool-call.ts';
 
 export const clusterToolProgram: Program<typeof clusterToolSettings> = {
   name: 'cluster-tool',
-  description: 'Inspects and controls the members of a cluster',
+  description:
+    'Inspects and controls the members of a cluster\n\nThe commands for typed services and topics are in the program aeron-typed.',
   commands: CLUSTER_COMMANDS,
   arguments: [
     { usage: '<cluster-dir>', doc: 'the cluster directory of a member or a backup' },
