@@ -9,7 +9,8 @@ import { Project } from './support/project.ts';
 import { entriesProgram } from './support/user-programs.ts';
 
 /** With all dependencies (ADR 173). aeron-view and the code generator are tools, which a program does not depend on. */
-const INSTALLED_LENGTH_MAX = 19 * 2 ** 20;
+const MAX_BYTES_OF_AERON = 17.5 * 2 ** 20;
+const MAX_BYTES_WITH_ADDITIONS = 19.5 * 2 ** 20;
 const TOOLS = ['sbe', 'view'];
 
 function lengthOf(folder: string): number {
@@ -48,7 +49,8 @@ describe('packed packages', () => {
         expect(all.filter((one) => /^(@aeron\/(services|typed|topics)|jose|ws)$/.test(one))).toEqual([]);
       }
       if (!TOOLS.includes(each.folder)) {
-        expect(lengthOf(join(alone.path, 'node_modules'))).toBeLessThan(INSTALLED_LENGTH_MAX);
+        const maxBytes = installed.includes('@aeron/typed') ? MAX_BYTES_WITH_ADDITIONS : MAX_BYTES_OF_AERON;
+        expect(lengthOf(join(alone.path, 'node_modules'))).toBeLessThan(maxBytes);
       }
     },
     3 * MINUTE_MS,
