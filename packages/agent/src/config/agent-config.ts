@@ -67,7 +67,7 @@ export function memoryFlags(config: AgentConfig): number {
   );
 }
 
-// The settings of event logging. The last group has no counterpart in Java Aeron.
+// The settings of event logging. The settings in the last of the following tables have no counterpart in Java Aeron.
 
 const isPowerOfTwo = (value: number): string | undefined =>
   Number.isInteger(Math.log2(value)) ? undefined : 'expected a power of two';

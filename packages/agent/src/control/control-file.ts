@@ -129,7 +129,7 @@ export class ControlFile {
     this.#put(REQUEST_LENGTH_OFFSET, REQUEST_OFFSET, MAX_REQUEST_LENGTH, text);
   }
 
-  /** @throws AeronError INVALID_ARGUMENT when the file has an invalid length. */
+  /** @throws AeronError INVALID_ARGUMENT if the text length that is stored in the file is invalid. */
   request(): string {
     return this.#get(REQUEST_LENGTH_OFFSET, REQUEST_OFFSET, MAX_REQUEST_LENGTH);
   }

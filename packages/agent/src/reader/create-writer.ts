@@ -20,7 +20,7 @@ export interface EventWriterDependencies {
   readonly config: AgentConfig;
   readonly catalogue: EventCatalogue;
   readonly platform: Platform;
-  /** The line format selected by the settings, for writers that write lines elsewhere. */
+  /** The line format that the settings select. A user's writer can use it to format events as lines of text. */
   readonly format: LineFormat;
 }
 

@@ -73,12 +73,15 @@ export class EventLog {
     return new EventSource(table, this.memory, this.#platform.clock);
   }
 
-  /** Starts a new collection. Needs the reader `collecting`. */
+  /** Starts a new collection of events. The setting `eventLogReader` must be `collecting`. */
   async startCollecting(title: string): Promise<void> {
     await this.#ask({ kind: 'start-collecting', title });
   }
 
-  /** Resumes or pauses the collection and keeps its events. Needs the reader `collecting`. */
+  /**
+   * Resumes or pauses the collecting of events. The events that were already collected are kept. The setting
+   * `eventLogReader` must be `collecting`.
+   */
   async setCollecting(isCollecting: boolean): Promise<void> {
     await this.#ask({ kind: 'set-collecting', isCollecting });
   }
@@ -98,7 +101,10 @@ export class EventLog {
     await this.#ask({ kind: 'write-to-file', path });
   }
 
-  /** Number of events by component and name, such as `DRIVER NAK_SENT`. Needs the reader `counting`. */
+  /**
+   * Returns the number of events by component and name, such as `DRIVER NAK_SENT`. The setting `eventLogReader` must be
+   * `counting`.
+   */
   async counts(): Promise<Readonly<Record<string, number>>> {
     return (await this.#ask({ kind: 'counts' })) as Readonly<Record<string, number>>;
   }

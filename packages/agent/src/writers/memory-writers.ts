@@ -10,7 +10,7 @@ import type { EventWriter } from './event-writer.ts';
 const DEFAULT_MAX_EVENTS = 100_000;
 
 /**
- * Keeps events in memory, for tests that show them when they fail.
+ * Keeps events in memory, so that a test can show the events if it fails.
  *
  * @source aeron-client/CollectingEventLogReaderAgent
  */

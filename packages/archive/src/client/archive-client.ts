@@ -59,13 +59,13 @@ export interface ArchiveClientEvents {
   /** A control session is open, at first and each time after `disconnected`. */
   connected: [session: ArchiveSession];
   /**
-   * The archive or the media driver has gone. The client tries to connect again. Without a listener the error handler
-   * is told.
+   * The archive or the media driver has gone. The client tries to connect again. If this event has no listener, the
+   * error handler gets an error instead.
    */
   disconnected: [];
   /**
-   * An attempt to connect again has failed. The next one follows by itself. Without a listener the error handler is
-   * told.
+   * An attempt to reconnect has failed. The client tries again automatically. If the event has no listener, the error
+   * goes to the error handler.
    */
   connectError: [error: Error];
   recordingSignal: [signal: RecordingSignalEvent];

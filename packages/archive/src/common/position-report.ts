@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What an archive says about a recording to a client that waits for a position. All fields are of the same moment. */
+/**
+ * The state of a recording, as the archive reports it to a client that waits for a position. All fields are read at the
+ * same moment.
+ */
 export interface PositionReport {
   /** The recorded or the durable position, whichever the client asked for. */
   readonly position: number;

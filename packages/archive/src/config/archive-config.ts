@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * All settings of the archive: the groups together, the rules between settings, and the values that follow from others.
+ * Combines all groups of the archive's settings, checks the rules between settings, and computes the derived values.
  *
  * @source aeron-archive/Archive.Context
  */
@@ -32,8 +32,8 @@ export const archiveSettings = joinSettings(
 );
 
 /**
- * The settings that a user may give. Each setting has the property and the environment variable of Java Aeron as
- * well.
+ * The settings that a user may give as options. Each setting can also be given by the same property and environment
+ * variable as in Java Aeron.
  */
 export type ArchiveSettingsOptions = SettingsOptions<typeof archiveSettings>;
 
@@ -128,7 +128,7 @@ function recordingEventsProblem({ recordingEventsEnabled, recordingEventsChannel
   return typeof uri === 'string' ? uri : undefined;
 }
 
-/** @returns a description of the fault, if the channel can't be parsed. */
+/** Parses a channel. @returns the URI, or the error message if the channel can't be parsed. */
 function parsed(channel: string): ChannelUri | string {
   try {
     return ChannelUri.parse(channel);

@@ -11,7 +11,7 @@ import {
 } from '@aeron/core/internal';
 import type { threadSettings } from './thread-settings.ts';
 
-/** A thread is named by its agent. The conductor's thread has all agents, except in DEDICATED mode. */
+/** Each thread is named after its agent. Except in DEDICATED mode, all agents run in the conductor's thread. */
 export type ArchiveThread = 'conductor' | 'recorder' | 'replayer';
 
 type ThreadConfig = SettingsConfig<typeof threadSettings>;
@@ -36,7 +36,7 @@ export function threadIdleStrategy(thread: ArchiveThread, config: ThreadConfig, 
   return isDefaultBackoff && use === 'owner' ? new BackoffIdleStrategy(OWN_THREAD_BACKOFF, strategy.alias) : strategy;
 }
 
-/** The longest park of a conductor that nothing wakes, as is the case with a Java or C driver. */
+/** The longest time for which the conductor parks if it gets no wake-up signals. Java and C drivers send none. */
 const UNWOKEN_PARK_NS = 20_000_000;
 
 /** The longest time for which an idle conductor parks. Its timers may be late by that much. */

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Names of the archive's threads, as tools of the operating system and Java Aeron's users know them. */
+/**
+ * The names of the archive's threads, which tools of the operating system display. They are the same as in Java Aeron.
+ */
 import type { ArchiveConfig } from './archive-config.ts';
 
 const CONDUCTOR = { classic: 'archive-conductor', new: 'aeron-ar-cnd' } as const;

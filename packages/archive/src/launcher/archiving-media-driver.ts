@@ -44,9 +44,10 @@ export class ArchivingMediaDriver implements AsyncDisposable {
   }
 
   /**
-   * Launches both. They serve clients when the promise resolves.
+   * Launches a media driver and an archive. The promise resolves when both can serve clients.
    *
-   * @throws AeronError as `MediaDriver.launch` and `Archive.launch`; then neither of them runs.
+   * @throws AeronError as `MediaDriver.launch` and `Archive.launch`. After an error, neither the driver nor the archive
+   * runs.
    */
   static async launch(options: ArchivingMediaDriverOptions = {}): Promise<ArchivingMediaDriver> {
     const { MediaDriver } = await import('@aeron/driver');
@@ -144,7 +145,7 @@ export class ArchivingMediaDriver implements AsyncDisposable {
   }
 }
 
-// Settings rows: what the program aeron-archive takes besides the settings of the archive and of the media driver.
+// The settings that the program aeron-archive accepts in addition to those of the archive and of the media driver.
 
 export const launcherSettings = settingsTable(
   {

@@ -86,7 +86,7 @@ export class NextSegment {
     return this.#file;
   }
 
-  /** Closes and deletes the file, if the recording ends before it needs one. */
+  /** Closes and deletes the prepared file. Call it if the recording ends before it needs the next segment. */
   discard(): void {
     const { isDeleted } = this;
     this.#file.close();

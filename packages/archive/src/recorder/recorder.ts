@@ -36,11 +36,11 @@ const COMMANDS_PER_CYCLE = 10;
  * second.
  */
 const WATCH_INTERVAL_NS = 100_000_000;
-/** The interval for the same checks while nothing is written. */
+/** The interval for checking disk space and segment files while nothing is written. */
 const QUIET_WATCH_INTERVAL_NS = 500_000_000;
 /**
- * While frames keep coming, one duty cycle goes on writing for this long. The rest of a duty cycle takes half as long
- * as a short write, so ending the cycle after every write would noticeably delay the next write.
+ * While frames keep coming, one duty cycle goes on writing for this long. The other work of a duty cycle takes half as
+ * long as a short write. So ending the cycle after every write would noticeably delay the next write.
  */
 const BUSY_CYCLE_NS = 500_000;
 /**
@@ -67,7 +67,10 @@ export interface RecorderQueues {
   readonly replies: AgentOutbox<RecorderReply>;
 }
 
-/** One recording, from its start or a request for a sync, until its last sync. Each has a job of its own. */
+/**
+ * The recorder's state for one recording. The state is created when the recording starts or a sync is requested for it,
+ * and is kept until the last sync has ended. Each recording has its own job.
+ */
 interface Recording {
   readonly sync: RecordingSync;
   readonly job: Job;
@@ -263,7 +266,7 @@ export class Recorder implements Agent {
     }
   }
 
-  /** Writes no more. A session that waits for its syncs ends after the last one. */
+  /** Stops writing the session's recording. If the session is waiting for syncs, it ends after the last of them. */
   #stop(session: RecordingSession): void {
     session.sync.onStopped();
     if (!session.awaitsSync) {
@@ -271,7 +274,7 @@ export class Recorder implements Agent {
     }
   }
 
-  /** Removes what a failed write or sync has left after the end. */
+  /** Removes the data that a failed write or sync has left beyond the end of the recording. */
   #discardTail({ sync, position }: RecordingSession): void {
     try {
       if (sync.writtenPosition > position) {
@@ -405,8 +408,8 @@ export class Recorder implements Agent {
   }
 
   /**
-   * Warns when space has become low, and when it has recovered. `isShort` says that a recording lacks room for its next
-   * segment.
+   * Reports when disk space has become low, and again when there is enough space. `isShort` is true if a recording
+   * lacks room for its next segment.
    */
   #watchSpace({ isShort = false, hasWriteFailed = false }): void {
     const { config, files } = this.#dependencies;

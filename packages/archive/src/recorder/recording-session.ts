@@ -57,7 +57,10 @@ const END_CHECK_INTERVAL_NS = 50_000;
  * image, so no earlier check is needed.
  */
 const IMAGE_CHECK_DELAY_NS = 20_000_000;
-/** A recording that waits for its syncs holds back the publisher when it is this many bytes ahead of them. */
+/**
+ * The most bytes that may be written but not yet synced, for a recording that waits for its syncs. Beyond this limit,
+ * the recording holds back the publisher.
+ */
 const MAX_UNSYNCED_LENGTH = 64 * 1024 * 1024;
 
 /** The dependencies that all recordings share. */
@@ -169,7 +172,7 @@ export class RecordingSession {
     this.publishPosition(endNs);
     this.isEnded = !this.#subscriberPosition.set(writer.position, endNs);
     if ((offset ^ (offset + length)) >= this.#stepLength) {
-      this.#consumed.signal(); // only after the subscriber position has passed the block
+      this.#consumed.signal(); // This signal must come after the subscriber position was moved past the block.
     }
     this.writtenNs = endNs;
     fileIo?.add(writtenLength, endNs - startNs);
@@ -246,8 +249,8 @@ export interface SegmentDependencies {
   /** Java Aeron's payload checksum. It takes the place of the frame checksum in data frames. */
   readonly checksum: Checksum | undefined;
   /**
-   * Returns a buffer that holds the longest write. Checksums are stored in a copy of the frames, because term memory
-   * must not be changed.
+   * Returns a buffer that is large enough for the longest write. Checksums are stored in a copy of the frames, because
+   * term memory must not be changed.
    */
   readonly copyBuffer: () => AtomicBuffer;
 }

@@ -56,7 +56,10 @@ export class RecordingSync {
    * The open segment of the recording session, while there is one. A sync uses it instead of opening the file again.
    */
   segment: OpenSegment | undefined;
-  /** No message ends between this position and the written one, so nobody waits for a sync of those bytes. */
+  /**
+   * The position from which on only fragments of an incomplete message were written, up to `writtenPosition`. No
+   * message ends in that range, so nobody waits for a sync of those bytes.
+   */
   fragmentsPosition = Number.POSITIVE_INFINITY;
   readonly #dependencies: SyncDependencies;
   /** The commit file. It stays open from the write of a confirmation until the sync of that confirmation. */
@@ -250,7 +253,7 @@ export class RecordingSync {
     if ((error as { readonly code?: unknown }).code !== 'ENOENT' || this.#syncLevel > 0) {
       throw error;
     }
-    this.#syncedPosition = this.#syncEnd; // purged before it was synced
+    this.#syncedPosition = this.#syncEnd; // The segment was purged before it was synced, so skip it.
     return 1;
   }
 
@@ -309,7 +312,8 @@ export class RecordingSync {
     }
     this.#commitFile ??= files.open(commitFilePath(directory, this.recording.recordingId), 'open-or-create');
     try {
-      this.#notedPosition = Math.max(this.#notedPosition, position); // before the write, which may fail halfway
+      // Note the position before the write, because a write that fails halfway may still have stored it.
+      this.#notedPosition = Math.max(this.#notedPosition, position);
       this.#commitFile.write(0, putConfirmation(sector, { ...protection, position }), 0, SECTOR_LENGTH);
       return sync?.(this.#commitFile);
     } finally {

@@ -13,7 +13,10 @@ import { AtomicBuffer } from '@aeron/core/internal';
 import type { SegmentReader } from '../storage/segment-store.ts';
 import type { StartReplayCommand } from './replayer-commands.ts';
 
-/** The search reads this many bytes at a time. Every data frame is shorter, so one read finds its header. */
+/**
+ * The search reads this many bytes at a time. Every data frame is shorter than this, so one read is enough to find the
+ * frame's header.
+ */
 const READ_LENGTH = 64 * 1024;
 /**
  * The search gives up after this many bytes, because other replays have to wait for it. Only a padding frame can be

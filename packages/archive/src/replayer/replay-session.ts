@@ -393,7 +393,10 @@ export class FreshPages {
   readonly #termsLength: number;
   /** From this position on, the log reuses its pages. */
   readonly #endPosition: number;
-  /** Undefined after a failure. The replay then works with page faults. */
+  /**
+   * The open log file. Undefined after opening or writing it has failed. The replay then goes on, but causes page
+   * faults.
+   */
   #file: OpenFile | undefined;
 
   /** @param position the position of the first frame that will be written to the log. */
@@ -421,7 +424,8 @@ export class FreshPages {
         this.#file.write((position + done) % this.#termsLength, ZEROS, 0, Math.min(ZEROS.length, length - done));
       }
     } catch {
-      this.close(); // a file that is backed by huge pages does not support writes
+      // A file that is backed by huge pages does not support writes. So ignore the error, and stop using the file.
+      this.close();
       return;
     }
     for (let done = 0; done < length; done += FAULT_LENGTH) {

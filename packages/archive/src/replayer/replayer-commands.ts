@@ -22,8 +22,9 @@ export interface StartReplayCommand {
    */
   readonly replayLimit: number;
   /**
-   * The limit for reading the recording: its stop position, or a counter. That is `rec-pos` of a live recording, or the
-   * counter of a bounded replay. When the counter is closed, its last value becomes the end of the replay.
+   * The limit for reading the recording: either its stop position or a counter. The counter is `rec-pos` for a live
+   * recording, or the limit counter of a bounded replay. When the counter is closed, its last value becomes the end of
+   * the replay.
    */
   readonly readLimit: number | CounterReference;
   /** Path of the publication's log. */

@@ -30,7 +30,10 @@ export interface ArchiveDependencies extends ServerDependencies {
    * mode.
    */
   readonly authorisationService?: AuthorisationService;
-  /** The invoker of a media driver in the same thread that is also in INVOKER mode. Needs INVOKER mode. */
+  /**
+   * The invoker of a media driver that runs in the same thread. Both the driver and the archive must be in INVOKER
+   * mode.
+   */
   readonly driverAgentInvoker?: ClientDependencies['driverAgentInvoker'];
   /** Access to the operating system; by default through Node. Needs `callingThread` or INVOKER mode. */
   readonly platform?: Platform;

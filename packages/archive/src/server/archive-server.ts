@@ -214,7 +214,8 @@ function release({ markFile, errors, servedDirectory, storage, aeron }: Resource
   try {
     storage.catalog.close();
   } catch (error) {
-    errors.onError(toError(error)); // the next start repairs what did not reach the disk
+    // Only report the error and go on closing. The next start repairs whatever did not reach the disk.
+    errors.onError(toError(error));
   }
   void aeron.close();
   errors.close();

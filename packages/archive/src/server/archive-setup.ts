@@ -32,7 +32,7 @@ export interface ArchiveSetup extends ArchiveSecurity {
   /** The way in which the conductor shares its thread. Left out in INVOKER mode. */
   readonly threadUse?: ThreadUse;
   readonly hooks: ArchiveHooks;
-  /** The invoker of a media driver that runs in the same thread and only when it is invoked. */
+  /** The invoker of a media driver in the same thread. Such a driver does work only when this invoker is called. */
   readonly driverAgentInvoker: ClientDependencies['driverAgentInvoker'];
   /** Aborts the start of the archive. */
   readonly signal: AbortSignal | undefined;

@@ -95,8 +95,8 @@ export function hasOwnVersion(files: Files, { archiveDirectoryName, protectRecor
 }
 
 /**
- * Replaces the catalog and any commit files that can't be read. Their content is not lost, because the catalog and the
- * commit files can be restored from each other.
+ * Replaces each unreadable file among the catalog and the commit files. The content of such a file is not lost, because
+ * the catalog and the commit files can be restored from each other.
  */
 function replaceUnreadableFiles(files: Files, directory: string, notice: ArchiveHooks['notice']): void {
   const commitFilePaths = listCommitFiles(files, directory).map((recordingId) =>

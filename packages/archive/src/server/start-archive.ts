@@ -42,7 +42,10 @@ export async function startArchive(setup: ArchiveSetup, callingThread: ThreadUse
   return callingThread === undefined ? startInOwnThread(setup) : startInCallingThread(setup, callingThread);
 }
 
-/** Runs the archive in the calling thread: its conductor alone, if recorder and replayer have threads of their own. */
+/**
+ * Runs the archive in the calling thread. If recorder and replayer have threads of their own, only the conductor runs
+ * in the calling thread.
+ */
 export async function startInCallingThread(
   setup: ArchiveSetup,
   use: ThreadUse,

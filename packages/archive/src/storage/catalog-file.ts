@@ -145,7 +145,10 @@ export class CatalogFile {
     }
   }
 
-  /** Blocks until the changes are on the disk, whatever the sync level. Changes made with `never` may be missing. */
+  /**
+   * Blocks until the changes are on the disk, whatever the sync level. This guarantee does not cover changes that were
+   * made with the `CatalogSync` value `never`.
+   */
   makeDurable(): void {
     if (this.#durableCount < this.#changeCount) {
       this.#syncContent();
@@ -213,10 +216,10 @@ export class CatalogFile {
   }
 
   /**
-   * Computes a file length that has room for `length` bytes. It starts from the current length, and grows it by half as
-   * often as needed.
+   * Computes a file length that has room for `length` bytes. The current length is increased by 50% repeatedly, until
+   * it is enough.
    *
-   * @throws AeronError INSUFFICIENT_CAPACITY if the longest file has no room.
+   * @throws AeronError INSUFFICIENT_CAPACITY if `length` exceeds the maximum length of the file.
    */
   capacityFor(length: number): number {
     if (length > MAX_CAPACITY) {
@@ -229,7 +232,10 @@ export class CatalogFile {
     return capacity;
   }
 
-  /** Replaces everything. After a crash the file has either the old or the new content. Then call `syncName`. */
+  /**
+   * Replaces the whole content of the file. Call `syncName` afterwards. If a crash interrupts the replacement, the file
+   * has either the old or the new content.
+   */
   replace(content: AtomicBuffer): void {
     const newPath = writeReplacement(this.#files, this.#path, content.bytes);
     const file = this.#files.open(newPath, 'read-write');

@@ -252,7 +252,7 @@ export class Catalog {
     }
   }
 
-  /** The recovery mark of a recording. Undefined if only the Java archive has written it. */
+  /** The recovery mark of a recording. Undefined if only the Java archive has written the recording's entry. */
   recoveryMark(recordingId: number): RecoveryMark | undefined {
     const entry = this.#entryOf(recordingId);
     return entry && readRecoveryMark(this.#file.content, entry);

@@ -11,7 +11,10 @@ import {
   readCommitFile,
 } from './commit-file.ts';
 
-/** A file of more bytes than this is replaced when its recording stops. */
+/**
+ * If a commit file is longer than this many bytes when its recording stops, it is replaced by a new file that holds
+ * only the latest record.
+ */
 const MAX_FILE_LENGTH = 256 * 1024;
 
 export class CommitRecords {
@@ -81,7 +84,12 @@ export class CommitRecords {
     this.#files.deleteTree(commitFilePath(this.#directory, recordingId));
   }
 
-  /** Syncs the record of a recording in the background. @returns whether that is done. @throws Error of the disk. */
+  /**
+   * Syncs the record of a recording in the background.
+   *
+   * @returns whether the record is on the disk.
+   * @throws Error of the file system if the sync has failed.
+   */
   pollDurable(recordingId: number): boolean {
     const record = this.get(recordingId);
     if (record === undefined || this.#durable.has(record)) {

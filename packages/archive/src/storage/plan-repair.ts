@@ -27,7 +27,10 @@ const RESTORED_FIRST_GENERATION = 2;
 
 const wasActive = ({ descriptor }: CommonInfo): boolean => descriptor.stopPosition === NULL_POSITION;
 
-/** Each row gives the stop position, or undefined if it does not apply. */
+/**
+ * The rules that decide where a recording ends. Each rule returns the stop position, or undefined if the rule does not
+ * apply to the recording.
+ */
 const END_ROWS = {
   ACTIVE: (info) => (wasActive(info) ? info.intactPosition : undefined),
   // The catalog reached the disk before the last frames did.
@@ -72,7 +75,7 @@ export interface PlainPlan extends End {
    * The data from here to the stop position is written again and synced, because a killed archive has not synced it.
    */
   readonly rewritePosition: number | undefined;
-  /** Whether the catalog may then note that the whole recording is on the disk. */
+  /** Whether the catalog may note, after the repair, that the whole recording is on the disk. */
   readonly isDurable: boolean;
   /** Whether the segment files may have data after the stop position. */
   readonly mayHaveRemains: boolean;

@@ -47,7 +47,7 @@ export interface PlainInfo extends CommonInfo {
 
 /** What the catalog and the commit file say about a protected recording. */
 export interface RestartInfo extends Pick<CommonInfo, 'mayHaveMissingBlocks'> {
-  /** Whether nothing beyond the durable position was ever confirmed. */
+  /** Whether it is certain that no data beyond the durable position was ever confirmed. */
   readonly isDurablePositionExact: boolean;
   /** The state of the confirmation in the commit file. */
   readonly confirmation: 'intact' | 'blank' | 'damaged';
@@ -70,7 +70,7 @@ export interface ProtectedInfo extends CommonInfo, RestartInfo, Omit<CommitRecor
    * knows it. Such a frame shows that these files are outdated.
    */
   readonly laterFramePosition: number | undefined;
-  /** The first confirmed segment file that is missing or cut. */
+  /** The first segment file that should hold confirmed data, but is missing or too short. */
   readonly shortSegment: { readonly range: VerifiedRange; readonly isLast: boolean } | undefined;
 }
 
@@ -105,8 +105,9 @@ export function inspectProtected(store: SegmentStore, record: CommitRecord, rest
   const isTailTorn = mayBeTorn && tail.problem !== undefined && isTorn(store, record, tail);
   const endPosition = wasActive || isTailTorn ? tail.position : descriptor.stopPosition;
   // Look for a frame after the end of the recording. Normally only a frame with an unknown, later epoch counts, because
-  // a frame with a known epoch is left over from a truncation. The exception is that the overruled copy of the entry
-  // reaches past this end. That copy may be the newer one, so a frame of any epoch may have been confirmed.
+  // a frame with a known epoch is left over from a truncation. There is one exception: the catalog and the commit file
+  // disagreed about the entry, and the overruled copy reaches past this end. That copy may be the newer one, so a frame
+  // of any epoch may have been confirmed.
   const otherStop = restart.overruled?.stopPosition ?? endPosition;
   const minEpoch = otherStop === NULL_POSITION || otherStop > endPosition ? 1 : generation + 1;
   const hasLaterFrame = hasEpoch(store, record, endPosition, minEpoch, generation + LATER_EPOCHS);
@@ -230,7 +231,7 @@ function isDoubtful(frame: FrameCursor, checksum: Checksum | undefined): boolean
     : !hasValidChecksum(checksum, frame.buffer, frame.offset, alignFrame(frame.frameLength));
 }
 
-/** Whether this frame has only zeros in a page after the one with its header. */
+/** Whether the frame's bytes in some page are all zeros. The page that holds the frame's header is not checked. */
 function hasZeroPage({ buffer, offset, frameLength, fileOffset }: FrameCursor): boolean {
   const end = offset + frameLength;
   for (let start = offset + PAGE_LENGTH - (fileOffset % PAGE_LENGTH); start < end; start += PAGE_LENGTH) {

@@ -49,7 +49,9 @@ export function bootTag(bootId: string | undefined): number {
 }
 
 /**
- * Reads the recovery mark of an entry. If the check does not match, the returned mark has boot 0.
+ * Reads the recovery mark of a catalog entry. If the mark's check value does not match the entry, the returned mark has
+ * `boot` 0 and `durablePosition` 0.
+ *
  * @returns undefined if the entry has no mark, because only Java Aeron has written the recording.
  */
 export function readRecoveryMark(content: AtomicBuffer, { offset }: CatalogEntry): RecoveryMark | undefined {

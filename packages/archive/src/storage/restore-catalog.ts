@@ -26,8 +26,8 @@ const CHANNEL_FIELDS = ['strippedChannel', 'originalChannel'] as const;
 /** A commit file as it was found, before it was restored. */
 export interface FoundCommitFile extends CommitFileContent {
   /**
-   * The copy of the entry that lost against the other copy. It is set only if that copy is intact, and describes a
-   * different extension of the recording.
+   * The catalog and the commit file each hold a copy of the recording's entry. If both copies are intact but describe
+   * different extensions of the recording, this is the copy that was not chosen. Otherwise it is undefined.
    */
   readonly overruled?: RecordingDescriptor | undefined;
 }
@@ -100,7 +100,10 @@ function overruledCopy(
   return mark.generation > record.generation ? record.descriptor : entry;
 }
 
-/** The commit record, with its durable position raised to the position that the recorder has confirmed since. */
+/**
+ * Returns the commit record. If the recorder has confirmed a later position since the record was written, the durable
+ * position in the result is raised to that position.
+ */
 function confirmedRecord({ record, confirmation }: CommitFileContent): CommitRecord | undefined {
   const isActive = record?.descriptor.stopPosition === NULL_POSITION;
   return isActive && confirmation !== undefined && confirmation.epoch === record.spans.at(-1)?.maxEpoch
@@ -154,7 +157,7 @@ function recordFromCatalog(
 ): CommitRecord {
   const same = isSameExtension(descriptor, old) ? old : undefined;
   // Keep the epochs unchanged if possible, because the stored confirmation counts only while its epoch matches the last
-  // span. It is needed again if this start of the archive is interrupted.
+  // span. The confirmation is needed again if this start of the archive is interrupted.
   const hasAllEpochs = same !== undefined && descriptor.startPosition >= same.descriptor.startPosition;
   const spans = hasAllEpochs
     ? same.spans

@@ -32,8 +32,8 @@ const POSITION_OFFSET = 8;
 const FILE_TIME_ERROR_MS = 1000;
 
 /**
- * The most bytes of entries in one answer to another archive. They fit into one message even at the shortest term
- * length.
+ * The maximum length in bytes of the index entries in one answer to another archive. An answer of this length fits into
+ * one message even at the shortest term length.
  */
 const MAX_READ_LENGTH = 500 * ENTRY_LENGTH;
 

@@ -70,7 +70,11 @@ export function termStartOf({ startPosition, termBufferLength }: FrameInfo, posi
   return Math.max(startPosition, position - (position % termBufferLength));
 }
 
-/** @returns the number of stream bytes that one read has shown to be intact, or the flaw of the first frame. */
+/**
+ * Verifies the frames that one read yields.
+ *
+ * @returns the number of stream bytes that are intact, or the flaw if the first frame has one.
+ */
 function verifyBlock(reader: SegmentReader, verifier: FrameVerifier, position: number, to: number): number | Flaw {
   const length = reader.read(position, buffer.bytes, 0, Math.min(buffer.capacity, to - position + FRAME_ROOM));
   const cut = { problem: 'the segment file is too short', isUnwritten: false };

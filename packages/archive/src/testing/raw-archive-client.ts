@@ -116,7 +116,7 @@ export class RawArchiveClient {
     return new RawArchiveClient(stage, aeron, { requests, responses });
   }
 
-  /** Connects with the old request, as aeron-go does. @returns the first response. */
+  /** Connects with the older `ConnectRequest` message, as aeron-go does. @returns the first response. */
   sendPlainConnect(correlationId: number | bigint): Promise<ControlResponseFields> {
     const response = { responseStreamId: this.#responses.streamId, responseChannel: RESPONSE_CHANNEL };
     this.send('ConnectRequest', { correlationId, version: PROTOCOL_VERSION, ...response });

@@ -28,7 +28,7 @@ export interface ArchiveToolOptions extends RetentionLimits {
 }
 
 interface CommandRow extends CommandInfo {
-  /** @returns false, or a promise of it, if errors were found. */
+  /** Runs the command. @returns false, or a promise that resolves to false, if errors were found. */
   readonly run: (call: ArchiveToolCall, args: readonly string[], options: ArchiveToolOptions) => unknown;
 }
 

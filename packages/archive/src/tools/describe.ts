@@ -137,7 +137,10 @@ export function sbeText(row: SbeTextRow, fields: object): string {
 
 // `errors`: prints the error log of the archive, and that of its media driver.
 
-/** @throws AeronError if the media driver has left no file. The archive's errors are printed nevertheless. */
+/**
+ * @throws AeronError if the CnC file of the media driver is missing. The archive's errors are still printed in that
+ * case.
+ */
 export function printErrors(call: ArchiveToolCall): void {
   const { header, errorLog } = readOwner(call);
   call.print(`Archive error log:\n${formatErrorLog(errorLog).text}`, {

@@ -148,7 +148,10 @@ class Verifier {
     return problem && `(recordingId=${recordingId}, file=${file}) ERR: ${problem}`;
   }
 
-  /** Finds the end of the frames in the last segment. Asks before a frame is cut off that may be incomplete. */
+  /**
+   * Finds the end of the frames in the last segment. If a frame may be incomplete, it asks the user before cutting that
+   * frame off.
+   */
   async #computeStopPosition(recording: RecordingDescriptor): Promise<number> {
     const { recordingId, startPosition, stopPosition } = recording;
     const lastBase = this.#segments.get(recordingId)?.at(-1);

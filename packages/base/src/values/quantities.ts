@@ -47,10 +47,10 @@ export const INT32_MAX = 2 ** 31 - 1;
 const INT64_LIMIT = 2 ** 63;
 
 /**
- * Reads a size as the settings have it, such as `64k`.
+ * Parses a size in the format of the settings: digits with an optional `k`, `m` or `g`, such as `64k`. The units are
+ * powers of 1024.
  *
- * @returns bytes; undefined unless `text` is digits with an optional `k`, `m` or `g` (of 1024), or if the value is
- * above 2^53.
+ * @returns the size in bytes; undefined if `text` has another format, or if the size is above 2^53.
  * @source agrona/SystemUtil
  */
 export function parseSize(text: string): number | undefined {

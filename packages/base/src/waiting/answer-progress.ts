@@ -18,7 +18,10 @@ interface Period {
 }
 
 export class AnswerProgress {
-  /** The periods, oldest first. Their sequence numbers rise. */
+  /**
+   * The periods in which answers have arrived, oldest first. Each period has a higher `sequence` than the one before
+   * it.
+   */
   readonly #periods: Period[] = [];
 
   /**

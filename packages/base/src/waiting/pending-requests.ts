@@ -14,8 +14,8 @@ import { type NanoClock, NS_PER_MS } from './time.ts';
 const CLOSE_LIMIT = 3;
 /**
  * A query is not sent to the next leader if it has waited this long while the last leader was still connected. Such a
- * query may have blocked the service. The value is above the 5 s for which the stream to a dead leader stays connected,
- * and below the 10 s or more for which a leader with a blocked service lives on.
+ * query may have blocked the service. The value lies between two times. The stream to a dead leader stays connected for
+ * 5 s, and a leader whose service is blocked keeps running for at least 10 s.
  */
 const SUSPECT_AFTER_NS = 7e9;
 
@@ -69,7 +69,7 @@ interface PendingRequestsDependencies<Outgoing, Incoming> {
   readonly clock: NanoClock;
   readonly keyOf: ((message: Incoming) => RequestKey | undefined) | undefined;
   readonly onError: (error: Error) => void;
-  /** @returns a negative number if the message has to wait. */
+  /** Tries to send a message. @returns a negative number if the message can't be sent yet. */
   offer(message: Outgoing, isQuery: boolean): number;
   /** The last time at which the stream to the leader was connected. */
   leaderSeenNs(): number;
@@ -306,7 +306,10 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
     request.onSent?.();
   };
 
-  /** The requests for the next message: `first`, and if `first` is an item, as many of the following items as fit. */
+  /**
+   * Returns the requests that go into the next message: `first`, and as many of the following requests as fit. Only
+   * items, which are requests with an `itemLength` above 0, can share a message.
+   */
   #sharingMessage(first: PendingRequest): PendingRequest[] {
     const requests = [first];
     let room = first.itemLength > 0 ? (this.envelope?.maxListLength ?? 0) - first.itemLength : 0;
@@ -374,7 +377,10 @@ class PendingRequest implements PendingCall {
   readonly isPatient: boolean;
   /** Bytes, or an item of a list that the envelope packs. */
   readonly message: unknown;
-  /** For an item, the upper bound of its packed length. 0 for bytes. */
+  /**
+   * If `message` is an item that the envelope packs into a list, this is the upper bound of its packed length. It is 0
+   * if `message` is bytes.
+   */
   readonly itemLength: number;
   readonly match: RequestKey | ((message: never) => boolean);
   readonly isRepeatable: boolean;

@@ -571,8 +571,8 @@ export class Aeron extends EventEmitter<AeronEvents> {
   }
 
   /**
-   * Runs an async call, and lets the event loop turn when that is due. Otherwise a loop that retries a call that fails
-   * at once would block the event loop.
+   * Runs an async call, and yields to the event loop from time to time. Without that, an application that keeps
+   * retrying an immediately failing call would block the event loop.
    */
   #call<T>(call: () => Promise<T>): Promise<T> {
     return this.waits.turns.pass(call());

@@ -116,7 +116,7 @@ export interface WritablePublication {
   readonly maxMessageLength: number;
   /** Publishes a message without waiting. @returns the position after the message, or a negative result. */
   offer(message: Uint8Array, offset: number, length: number): number;
-  /** Publishes a message and waits until flow control allows it. */
+  /** Waits until flow control allows the message to be published, and then publishes it. */
   offerAsync(message: Uint8Array, options?: { signal?: AbortSignal; timeoutMs?: number }): Promise<number>;
   /** Waits until the receivers have what was published. The stream only finishes after that. */
   flush?(options?: { signal?: AbortSignal; timeoutMs?: number }): Promise<void>;

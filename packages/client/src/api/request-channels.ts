@@ -19,7 +19,10 @@ export interface RequestChannels {
   /** Channel for requests: `aeron:ipc`, or `aeron:udp?endpoint=…` with an address of the responder. */
   readonly requestChannel: string;
   readonly requestStreamId: number;
-  /** Channel for responses. Required for UDP: `aeron:udp?control=…` with another address of the responder. */
+  /**
+   * The channel for responses. It is required for UDP, as `aeron:udp?control=…` with an address of the responder that
+   * differs from the one in `requestChannel`.
+   */
   readonly responseChannel?: string;
   readonly responseStreamId: number;
 }

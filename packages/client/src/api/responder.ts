@@ -95,7 +95,8 @@ export class Responder {
     handler: RequestHandler,
     options: ResponderOptions,
   ): Promise<Responder> {
-    // Validate the option now. Otherwise a typing error would show only at the first slow response.
+    // Validate `sendTimeoutMs` now. Otherwise an invalid value would be noticed only at the first response that has to
+    // wait.
     millisecondsOf('sendTimeoutMs', options.sendTimeoutMs);
     checkRequestChannels(channels);
     const created: { responder?: Responder } = {};
@@ -185,7 +186,8 @@ export class Responder {
 
   /**
    * Runs the handler for a request, and sends the response.
-   * @returns a promise that never rejects; undefined if the handler has already ended.
+   *
+   * @returns undefined if the handler has finished synchronously. Otherwise a promise that never rejects.
    */
   #respond(request: Message): Promise<void> | undefined {
     let result: ReturnType<RequestHandler>;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Counts the responses of a responder that wait for flow control. From these counts it decides which requesters are not
- * read for now, so that their requests stay in their logs.
+ * Counts the responses that a responder can't send yet because of flow control. The counts decide from which requesters
+ * the responder reads no requests for now. Unread requests stay in the requesters' logs.
  */
 import { AtomicBuffer } from '@aeron/core';
 import type { AwaitableMessage } from '../publication/offer-queue.ts';

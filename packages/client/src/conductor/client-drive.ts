@@ -100,8 +100,8 @@ class LoopDrive implements ClientDrive {
   }
 
   /**
-   * Chooses the idle strategy. It also stops keeping the process alive once the driver has answered the last awaited
-   * command.
+   * Chooses the idle strategy. Once the driver has answered the last awaited command, this method also allows the
+   * process to exit again, unless the client holds the process open anyway.
    */
   #strategy(idle: IdleStrategy): IdleStrategy {
     const isAwaited = this.#agent.commands.isAwaited;

@@ -36,8 +36,8 @@ export type PublicationErrorFrameHandler = (frame: PublicationErrorFrame) => voi
 /** Options that are functions or objects, and so can't come from the environment. */
 export interface ClientDependencies {
   /**
-   * Receives errors that do not occur during a call of the application. By default they are printed to standard error.
-   * Unlike Java Aeron, the client never ends the process, not even when the driver is gone.
+   * Receives errors that occur in the background, outside of any call that the application makes. By default they are
+   * printed to standard error. Unlike Java Aeron, the client never ends the process, not even when the driver is gone.
    */
   readonly errorHandler?: ErrorHandler;
   /**

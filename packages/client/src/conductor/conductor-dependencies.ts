@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The conductor as the classes around it see it: the dependencies that they share. */
+/**
+ * The dependencies that the conductor shares with its helper classes. The conductor itself implements this interface.
+ */
 
 import type { DriverVersions } from '@aeron/codecs/internal';
 import type { CountersReader } from '@aeron/core';

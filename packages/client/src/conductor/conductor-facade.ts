@@ -173,7 +173,8 @@ export class ConductorFacade implements PublicationConductor, SubscriptionConduc
   }
 
   /**
-   * Checks that the driver knows the current numbers of the commands.
+   * Checks that the driver uses the current command type ids. Aeron has renumbered some commands.
+   *
    * @throws AeronError CONTROL_PROTOCOL if the driver is so old that it would mistake the command for a different one.
    */
   #checkDriverVersion(purpose: string): void {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Waits until the connected receivers of a publication have what was offered: for `flush`, for closing, and when the
- * program has reached its end. See ADR 176.
+ * Waits until the connected receivers of a publication have received everything that was offered. The client waits like
+ * this in `flush`, when it closes, and when the program is about to exit. See ADR 176.
  */
 import { type DeliveryState, DRIVER_COUNTERS, NO_CHANNEL_STATUS_ID, Receipts } from '@aeron/codecs/internal';
 import { AeronError, NULL_COUNTER_ID } from '@aeron/core';
@@ -27,9 +27,9 @@ export class Deliveries {
   readonly #conductor: ConductorDependencies;
   readonly #isDriverGone: () => boolean;
   /**
-   * The publications whose delivery closing waits for. A publication that was added without a promise, as by
-   * `asyncAddPublication`, is left out by default. Such publications belong to protocols that have their own
-   * acknowledgements.
+   * The publications for which a close waits until their messages are delivered. A publication that was added without a
+   * promise, for example by `asyncAddPublication`, is left out by default. Such publications belong to protocols that
+   * have their own acknowledgements.
    */
   readonly #included = new Set<Publication>();
   readonly #running = new Set<Promise<void>>();

@@ -47,7 +47,7 @@ export interface PendingCommand {
   readonly name: ClientCommandName;
   /** Channel in the command; empty for commands without one. */
   readonly channel: string;
-  /** Settles the promise of `request`; undefined for a command of `send`. */
+  /** Settles the promise that `request` has returned. Undefined if the command was sent with `send`. */
   readonly waiter: Waiter | undefined;
   /** Whether the command removes something that the driver may never have added. If so, a refusal is not an error. */
   readonly isWithdrawal: boolean;
@@ -99,7 +99,7 @@ export class DriverCommands {
     return this.#waiterCount > 0;
   }
 
-  /** The earliest time at which a request may expire, so that `rejectExpired` must be called. */
+  /** The earliest time at which a request may expire. `rejectExpired` must be called at that time. */
   get nextDeadlineNs(): number {
     return this.#waiterCount === 0 ? Number.POSITIVE_INFINITY : this.#nextDeadlineNs;
   }

@@ -109,7 +109,8 @@ export class Liveness {
 
   /**
    * Looks for the heartbeat counter if the client has none yet. The client writes its thread id into that counter's
-   * key. This method is called after each message of the driver, so that the driver learns the thread id at once.
+   * reference id. This method is called after each message of the driver, so that the driver learns the thread id at
+   * once.
    */
   findHeartbeat(): void {
     if (this.#heartbeat === undefined) {

@@ -114,7 +114,8 @@ export class Registrations {
     } else if (this.#cancel(registrationId, ['ADD_COUNTER'])) {
       this.#conductor.commands.send('REMOVE_COUNTER', { registrationId }, true);
     } else {
-      this.#cancel(registrationId, ['ADD_STATIC_COUNTER']); // static counters stay at the driver
+      // The driver never frees a static counter, so no REMOVE_COUNTER is sent.
+      this.#cancel(registrationId, ['ADD_STATIC_COUNTER']);
     }
   }
 

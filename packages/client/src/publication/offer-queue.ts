@@ -104,8 +104,8 @@ export class OfferQueue {
   }
 
   /**
-   * Retries the pending offers synchronously. It is for an owner of the queue that knows by itself when an offer may
-   * succeed.
+   * Retries the pending offers synchronously. Call it if you know, without a signal from the driver, that an offer may
+   * succeed now.
    */
   retry(): void {
     this.#waiter.runNow();

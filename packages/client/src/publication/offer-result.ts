@@ -66,8 +66,8 @@ export function errorString(position: number): string {
 }
 
 /**
- * Whether the same offer can succeed later: not connected, back-pressured, or administrative action. False for a
- * position.
+ * Whether a failed offer can succeed if it is repeated later. That is so for NOT_CONNECTED, BACK_PRESSURED and
+ * ADMIN_ACTION. Returns false for a stream position, which means that the offer succeeded.
  */
 export function isRetryable(position: number): boolean {
   return position === BACK_PRESSURED || position === ADMIN_ACTION || position === NOT_CONNECTED;

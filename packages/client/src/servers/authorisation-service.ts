@@ -234,8 +234,8 @@ export class Authentication {
 
   /**
    * Refuses the client if a method has returned an Error, or if a method that receives credentials has returned
-   * `false`. The other methods may return `false`, because they may pass on the result of `challenge`, where it only
-   * means "not yet".
+   * `false`. A `false` from any other method is not a refusal. Such a method may just pass on the result of
+   * `challenge`, where `false` means that the challenge was not sent yet.
    */
   #checkResult(method: keyof Authenticator, result: unknown): void {
     if (result instanceof Error) {

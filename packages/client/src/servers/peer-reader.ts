@@ -27,7 +27,8 @@ import type { Subscription } from '../subscription/subscription.ts';
  */
 const FEW_IMAGES = 16;
 /**
- * How long an idle peer is skipped, for each of its images. It is about 25 times the cost of polling an empty image.
+ * An idle peer is skipped for this time multiplied by the number of its images. The value is about 25 times the cost of
+ * polling an empty image.
  */
 const REST_PER_IMAGE_NS = 5000;
 const MAX_REST_NS = 1_000_000;
@@ -247,9 +248,7 @@ class PeerAssembler {
   /** The images that have lost a message. No later message of these images may be delivered. */
   readonly #broken = new Set<Image>();
 
-  /**
-   * @param quotas counts the capacity of the buffers.
-   */
+  /** @param quotas the per-peer limits against which the capacity of the assembly buffers is counted. */
   constructor(delegate: ControlledFragmentHandler, quotas: PeerQuotas, onError: ErrorHandler) {
     this.#delegate = delegate;
     this.#quotas = quotas;
@@ -360,8 +359,9 @@ class PeerAssembler {
   }
 
   /**
-   * Frees memory. It first frees the buffers that hold no message. If that is not enough, it refuses the images with
-   * the largest buffers of the peers that hold the most. @cold
+   * Frees memory, starting with the buffers that hold no message. If that is not enough, it refuses images one by one.
+   * Each time, it picks the peer that holds the most memory, and refuses that peer's image with the largest buffer.
+   * @cold
    */
   #makeRoom(): void {
     const quotas = this.#quotas;

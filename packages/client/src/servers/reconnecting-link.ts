@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The reconnect logic that the clients of archive and cluster share. It makes one attempt to connect after another. If
- * the client has an Aeron client of its own that has lost its media driver, it also replaces that Aeron client.
+ * The reconnect logic that archive clients and cluster clients share. It repeats attempts to connect, one at a time. If
+ * the client has created its own Aeron client, and that Aeron client loses its media driver, the link also creates a
+ * new Aeron client.
  */
 import { toError } from '@aeron/core/internal';
 import { Aeron } from '../api/aeron.ts';

@@ -15,7 +15,7 @@ import { Waiter, waitUntil } from '../waiting/waiter.ts';
  * slows down.
  */
 const EAGER_ROUNDS = 100;
-/** The interval for retries, and for a subscription whose publisher wakes nobody. */
+/** The interval between retries. A subscription whose publisher sends no wake-ups is also polled at this interval. */
 const RETRY_INTERVAL_MS = 20;
 /**
  * The longest pause between two polls. The application can make requests directly on a session, without telling the
@@ -40,7 +40,7 @@ export interface Polled {
   readonly aeron: Aeron;
   /** @returns the work count. */
   poll(): number;
-  /** Whether somebody waits for a result. Only then the process stays alive. */
+  /** Whether a caller is waiting for a result. Polling keeps the process alive only while this is true. */
   readonly isAwaited: boolean;
   /**
    * Whether only messages on the client's subscription can end its waits. If so, other signals cause no poll, which
@@ -96,8 +96,8 @@ export class SessionRunner {
     const { clock } = this.#config.platform;
     const timeout = { clock, deadlineNs: clock.nanoTime() + timeoutMs * NS_PER_MS, error: timeoutError };
     let probeAgain = (): void => undefined;
-    // The wait has no job of its own, and probes only after each poll. So an answer that has already arrived is always
-    // seen before the deadline is checked.
+    // The schedule does not run this wait as a separate job. Instead, `probe` is called only after each poll. So an
+    // answer that has already arrived is always seen before the deadline is checked.
     const afterNextPoll = {
       idled: (callback: () => void): boolean => {
         probeAgain = callback;
@@ -141,7 +141,7 @@ export class SessionRunner {
         // the waiter needs another poll before it sleeps
       }
     } catch (error) {
-      this.wake(); // a listener of the application has thrown
+      this.wake(); // A listener of the application has thrown. Schedule another poll, so that polling goes on.
       throw error;
     }
   }
@@ -214,9 +214,9 @@ function invokeAgents(aeron: Aeron, { agentInvoker }: SessionRunnerConfig): void
 }
 
 /**
- * Calls `step` until it returns something: after each event of the driver, and once per millisecond.
+ * Calls `step` after each event of the driver and once per millisecond, until `step` returns a value.
  *
- * @returns what it returned. Rejects with what it threw, or with the reason of the signal.
+ * @returns that value. Rejects with the error that `step` throws, or with the reason of the signal.
  */
 export function pollUntil<T>(
   aeron: Aeron,
@@ -258,7 +258,7 @@ export function untilConnected<Session>(
       return session;
     }
     if (step !== connecting.step) {
-      return probe(); // the next step may not have to wait
+      return probe(); // Poll again at once, because the new step may be able to finish without waiting.
     }
     waiter.wakeAt(pollTimeNs(config.platform.clock.nanoTime(), connecting.nextPollNs));
     return undefined;

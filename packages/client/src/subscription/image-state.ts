@@ -76,7 +76,10 @@ export abstract class ImageState {
   readonly correlationId: number;
   /** Address of the publisher as `ip:port`, or `aeron:ipc`. */
   readonly sourceIdentity: string;
-  /** The identity of the publisher: the name of its security key, or else its address, or the local client. */
+  /**
+   * The identity of the publisher. For a remote publisher, it is the name of its security key, or its address if it has
+   * no key. For a local publisher, it identifies the client.
+   */
   readonly identity: Identity;
   /** Stream position at which this subscription has started to read. */
   readonly joinPosition: number;
@@ -173,7 +176,10 @@ export abstract class ImageState {
     return this.closed ? this.#wasRevoked : isPublicationRevoked(this.logBuffers.metadata);
   }
 
-  /** Bytes that were published or claimed and not read yet. 0 when closed. */
+  /**
+   * The number of unread bytes. It includes bytes that a publisher has claimed but not committed yet. 0 when the image
+   * is closed.
+   */
   get lag(): number {
     return this.closed ? 0 : lagAt(this.logBuffers, this.position);
   }
@@ -274,7 +280,7 @@ export interface NamedImage {
   readonly filePath: string;
 }
 
-/** A frame is shorter than its header or longer than the rest of its term. */
+/** Creates the error for a frame that is shorter than its header, or longer than the rest of its term. */
 export function corruptFrame(image: NamedImage, termOffset: number, frameLength: number): AeronError {
   return new AeronError(
     'LOG_BUFFER_CORRUPT',
@@ -283,7 +289,9 @@ export function corruptFrame(image: NamedImage, termOffset: number, frameLength:
   );
 }
 
-/** A subscriber position is negative, beyond the last possible one, or not aligned to a frame. */
+/**
+ * Creates the error for a subscriber position that is negative, too large for the stream, or not aligned to a frame.
+ */
 export function corruptPosition(image: NamedImage, position: number): AeronError {
   return new AeronError(
     'LOG_BUFFER_CORRUPT',

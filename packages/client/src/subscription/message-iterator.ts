@@ -31,8 +31,8 @@ export interface MessagesOptions {
   /** Ends the iteration, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal;
   /**
-   * Ends the iteration when all publishers have ended and everything was read. It rejects with IMAGE_LOST if one of
-   * them has gone without ending its stream. By default the iteration waits for new publishers and ends when the
+   * Ends the iteration when all publishers have ended and everything was read. The iteration rejects with IMAGE_LOST if
+   * a publisher has gone without ending its stream. By default the iteration waits for new publishers and ends when the
    * subscription or the client closes.
    */
   readonly endOnDisconnect?: boolean;

@@ -69,7 +69,7 @@ export class Polling {
       this.#resolve = resolve;
       this.#reject = reject;
     });
-    // The application may ignore this promise, so the error is also reported.
+    // The application may ignore this promise, so a rejection is also passed to the client's error handler.
     this.finished.catch((error: unknown) => error === conductor.closeReason || conductor.reportError(error));
     if (options.signal?.aborted) {
       this.stop();

@@ -282,7 +282,7 @@ export class Subscription {
   }
 
   /**
-   * Bytes of all images that were published and not read yet.
+   * The number of bytes that have been published but not read yet, summed over all images.
    *
    * @cold
    */

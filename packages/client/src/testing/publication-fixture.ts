@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * For tests: publications over a log in memory, and a reader in place of subscriber and driver. It assembles the
- * messages, clears what was read, and raises the flow-control limit.
+ * For tests: publications over a log in memory, and a reader that stands in for the subscriber and the driver. The
+ * reader assembles the messages, clears what was read, and raises the flow-control limit.
  */
 import { LogBufferType, putIsConnected } from '@aeron/codecs/internal';
 import { ConcurrentPublication } from '../publication/concurrent-publication.ts';

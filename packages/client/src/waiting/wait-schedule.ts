@@ -39,8 +39,8 @@ export class WaitSchedule {
   readonly #sleeper = new Sleeper();
   readonly #watches = new WatchSet(this.#sleeper);
   /**
-   * The agent that runs the client has its own watch on each wait queue. This set has one function for each such watch,
-   * which moves the watch to the right job after a source's `agentJob` has changed.
+   * One function for each watch that the client's agent has on a wait queue. After the `agentJob` of a source has
+   * changed, the function moves its watch to the job that must be woken now.
    */
   readonly #agentRoutes = new Set<(changed: WakeSource) => void>();
   readonly #timer: DeadlineTimer;
@@ -218,7 +218,7 @@ export class WaitSchedule {
       this.schedule.doWork();
       this.#hasThrown = false;
     } finally {
-      // Jobs are left over if a listener of the application has thrown.
+      // If a listener of the application has thrown, some jobs have not run. Another turn is requested for them below.
       this.#isInPass = false;
       if ((this.#wantsHeldTurn || this.#hasThrown) && this.schedule.isDue) {
         this.#requestTurn(true);

@@ -113,7 +113,7 @@ export class Waiter {
   set source(source: WakeSource) {
     if (source !== this.#source) {
       if (source.waits !== this.#source.waits) {
-        this.cancel(); // the job belongs to the schedule of the other client
+        this.cancel(); // The new source belongs to another client, so cancel the job in the old client's schedule.
       }
       this.#source = source;
       this.#version = NO_VERSION;
@@ -195,7 +195,10 @@ export class Waiter {
     return false;
   }
 
-  /** Schedules `callback` for the end of a pause. The source does not end the pause, but `wake` does. */
+  /**
+   * Schedules `callback` to run after `delayMs`. A signal of the wake source does not end this pause early, but a call
+   * of `wake` does.
+   */
   pause(callback: () => void, delayMs: number): void {
     this.#source.waits.visitAfter(this.#suspend(callback, 'polling'), delayMs);
   }
@@ -257,7 +260,10 @@ export class Waiter {
     }
   }
 
-  /** Drops the scheduled callback and the deadline, and leaves the schedule. The waiter can be used again. */
+  /**
+   * Drops the scheduled callback and the deadline, and removes the waiter from the schedule. The waiter can be used
+   * again.
+   */
   cancel(): void {
     const job = this.#job;
     this.#callback = undefined;
@@ -382,8 +388,8 @@ export function waitUntil<T>(
   });
 }
 
-// Waits on the event loop until a condition of a resource holds. If the application normally runs the client's duty
-// cycles, the wait runs one per millisecond.
+// Waits on the event loop until a condition of a resource holds. If the client's duty cycles are normally run by the
+// application, the wait itself runs one duty cycle per millisecond.
 
 /** Options of a wait. */
 export interface EventWaitOptions {

@@ -42,8 +42,8 @@ export interface ClusterBackupEvents {
   /** The backup has copied everything that its source had at the last query. */
   caughtUp: [logPosition: number];
   /**
-   * The backup has lost its source, or has found none. It tries again after the cool-down. Each election causes this
-   * too.
+   * The backup has lost its source, or has found none. The backup tries again after the cool-down. Every election in
+   * the cluster also causes this event.
    */
   possibleFailure: [error: Error];
 }

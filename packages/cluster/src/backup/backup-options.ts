@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The options of `ClusterBackup.launch`: the settings, and the options that are code. */
+/** The options of `ClusterBackup.launch`: the settings, plus options whose values are objects or functions. */
 import type { ArchiveClientOptions } from '@aeron/archive';
 import { type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client/low-level';
 import { ChannelUri, defaultAeronDirectory } from '@aeron/codecs/internal';

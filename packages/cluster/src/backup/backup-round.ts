@@ -36,7 +36,7 @@ import { withEndpoint } from './backup-options.ts';
 import { type BackupSource, connectToSource, findSource } from './find-source.ts';
 import { type RecordedLog, resumePosition } from './resume-position.ts';
 
-/** The interval at which a silent source is asked for more data. */
+/** The interval at which the backup asks its source how far the log is recorded, to notice a copy that has stalled. */
 const CHECK_INTERVAL_NS = 1_000_000_000;
 const NO_TIMESTAMP = -1;
 /** The channel and stream on which the backup replays its own snapshots, to read their lists of files. */

@@ -135,7 +135,7 @@ export interface BackupQuery {
   /** The channel to the member's consensus endpoint. */
   readonly channel: string;
   readonly streamId: number;
-  /** Receives the answer. The query polls it, and drops all other messages. */
+  /** The subscription on which the answer arrives. The query polls this subscription, and drops all other messages. */
   readonly subscription: Subscription;
   /** The channel on which the member reaches `subscription`. */
   readonly responseChannel: string;

@@ -20,7 +20,10 @@ export interface RecordedLog {
   readonly recordingId: number;
 }
 
-/** @throws AeronError if the source does not continue the copy. */
+/**
+ * Returns the position from which the backup continues to copy the log.
+ * @throws AeronError if the source's log is not a continuation of the backup's copy.
+ */
 export function* resumePosition(
   dependencies: BackupDependencies,
   copy: RecordedLog,

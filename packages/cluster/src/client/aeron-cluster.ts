@@ -358,8 +358,8 @@ export class AeronCluster {
   }
 
   /**
-   * Follows the leader, and ends the session if that takes too long. Call it only if you read `egressSubscription`
-   * yourself.
+   * Advances the switch to a new leader, and ends the session if the switch takes too long. Call it only if you read
+   * `egressSubscription` yourself.
    */
   pollStateChanges(): number {
     const from = this.state;
@@ -543,9 +543,9 @@ export class AeronCluster {
   }
 
   /**
-   * Returns whether this session may send the keep-alives to all members. One session does so on behalf of all sessions
-   * that its Aeron client has with this cluster, because hundreds of sessions would fill the media driver with their
-   * publications.
+   * Returns whether this session may send the keep-alives to all members. Only one session sends them, on behalf of all
+   * sessions that its Aeron client has with this cluster. Otherwise hundreds of sessions would fill the media driver
+   * with their publications.
    */
   #tryBeCaller(nowNs: number): boolean {
     const other = this.#siblings.caller ?? this;

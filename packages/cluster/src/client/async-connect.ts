@@ -332,7 +332,7 @@ export class AsyncConnect {
   }
 }
 
-/** Reads messages up to the next answer to any request of this attempt, and no further. */
+/** Reads the egress, and stops at the next message that answers a request of this connect attempt. */
 class AnswerReader {
   readonly #subscription: Subscription;
   readonly #assembler: ControlledFragmentAssembler;

@@ -112,8 +112,8 @@ export class ClientPoller {
       keyOf,
       onError: config.errorHandler,
       offer: (message, isQuery) => this.link.offer(message, isQuery),
-      // A query that may have blocked a leader is not sent again, and this time helps to recognise such a query. A
-      // query to a standby never runs on a leader, so it is always sent again.
+      // A query that may have blocked a leader is not sent again. Such a query is recognised by how long it had waited
+      // at `leaderSeenNs`. A query to a standby never runs on a leader, so it is always sent again.
       leaderSeenNs: () => (config.settings.readsStandby ? Number.NEGATIVE_INFINITY : this.link.leaderSeenNs),
       obstacle: () => this.#obstacle(),
       maxLength: () => this.link.maxMessageLength,
@@ -255,7 +255,8 @@ export class ClientPoller {
     await this.link.closeOwnAeron();
   }
 
-  // `SessionRunner` uses the members from here to `subscription`. Its interface `Polled` describes them.
+  // The methods and properties from here to `subscription` are for `SessionRunner`. The interface `Polled` describes
+  // them.
 
   poll(): number {
     this.#isPollDue = false;

@@ -66,6 +66,9 @@ export interface ClusterRequestOptions extends ClusterWaitOptions {
    * old leader then ends in a TIMEOUT.
    */
   readonly isRepeatable?: boolean | undefined;
-  /** Called each time the message was sent. A request that fails without such a call has certainly not been handled. */
+  /**
+   * Called each time the message has been sent. If a request fails and this callback was never called, the cluster has
+   * certainly not handled the request.
+   */
   readonly onSent?: (() => void) | undefined;
 }

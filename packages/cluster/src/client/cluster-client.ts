@@ -33,8 +33,8 @@ import { connectTurnsOf } from './connect-turns.ts';
 import type { ClusterMessage } from './egress-stream.ts';
 
 /**
- * A client for the event loop. It follows the leader, keeps its session alive, and opens another session if that is
- * lost.
+ * A cluster client that runs in the event loop. It follows the leader, keeps its session alive, and opens a new session
+ * if the current one is lost.
  */
 export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   /** The options in force. */
@@ -183,9 +183,9 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
 
   /**
    * Like a repeatable `request`, for a message that only reads. The query sees the effect of every message that the
-   * cluster has answered, and of every message that this session has sent. The leader gives it to `onQuery` of the
-   * service, and the log does not grow. A cluster that can't do that, such as a Java cluster, takes it as an ordinary
-   * message. Its answer can come after those of later requests.
+   * cluster has answered, and of every message that this session has sent. The leader passes the query to the service's
+   * `onQuery`, and the log does not grow. A cluster that can't do that, such as a Java cluster, treats the query as an
+   * ordinary message. The answer to a query can arrive after the answers to later requests.
    *
    * @throws as `request`.
    */
@@ -311,9 +311,10 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * Ends the session, and the Aeron client if the application has not supplied it. Pending requests fail. Idempotent.
+   * Ends the session. Also closes the Aeron client, unless the application has supplied that client. Pending requests
+   * fail. Idempotent.
    *
-   * It first waits until all unanswered messages have reached the leader's machine. If that takes longer than
+   * The call first waits until all unanswered messages have reached the leader's machine. If that takes longer than
    * `closeTimeoutNs` of the Aeron client, the error handler gets NOT_DELIVERED.
    */
   close(): Promise<void> {

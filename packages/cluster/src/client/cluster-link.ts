@@ -17,8 +17,8 @@ import type { ClusterMessage, EgressListener } from './egress-stream.ts';
 import { KnownCluster } from './known-cluster.ts';
 
 /**
- * The first pause before reconnecting after a service has closed the session. The pause doubles each time, as long as
- * the sessions last less than the longest pause.
+ * The first pause before reconnecting after a service has closed the session. The pause doubles after each further
+ * session that lasts less than `LONGEST_BACK_OFF_NS`.
  */
 const FIRST_BACK_OFF_NS = 200_000_000;
 const LONGEST_BACK_OFF_NS = 10e9;

@@ -15,7 +15,7 @@ export function endpointsProblem(list: string): string | undefined {
   return malformed === undefined ? undefined : `expected a list such as 0=host:port,1=host:port, found "${malformed}"`;
 }
 
-/** Reads the list. Entries that are not of this form are left out. */
+/** Parses a list such as `0=host:port,1=host:port`. Entries of any other form are left out. */
 export function parseEndpoints(list: string): IngressEndpoints {
   const endpoints = new Map<number, string>();
   for (const entry of list.split(',')) {

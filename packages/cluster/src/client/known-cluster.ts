@@ -14,8 +14,8 @@ import { parseEndpoints } from './ingress-endpoints.ts';
  */
 const SILENCE_BEFORE_CHANGE_NS = 20e9;
 /**
- * A member's ingress port is this much higher than the port of its address. The address itself is the member's reply
- * endpoint.
+ * A member's address is the `host:port` of its reply endpoint. The member's ingress port is higher than that port by
+ * this offset.
  */
 const INGRESS_PORT_OFFSET = 2;
 

@@ -47,8 +47,8 @@ export class MemberIngress {
   }
 
   /**
-   * The time at which `poll` must be called even if no wake-up arrives. It is in the past while the driver is adding
-   * the publication.
+   * The time at which `poll` must be called even if no wake-up arrives. While the driver is adding the publication,
+   * this time is in the past, so `poll` is due at once.
    */
   get nextPollNs(): number {
     return this.#publication === undefined ? this.#retryAtNs : Number.POSITIVE_INFINITY;

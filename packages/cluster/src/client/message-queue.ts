@@ -18,7 +18,7 @@ interface Request {
 type Next = Promise<IteratorResult<ClusterMessage, undefined>>;
 type OnTaken = (result: Next) => Next;
 
-/** The queues of all loops over one client. Each gets every message. */
+/** The queues of all `for await` loops over one client's messages. Each queue gets every message. */
 export class MessageQueues {
   readonly #queues = new Set<MessageQueue>();
   readonly #onTaken: OnTaken;
@@ -86,9 +86,9 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
   #failure: { readonly reason: unknown } | undefined;
 
   /**
-   * @param onEnd is called when the loop ends.
-   * @param onTaken is called when the loop asks for a message, so that the queue may have room again. It gets the
-   * promise of that message, and returns the promise that the loop awaits.
+   * @param onEnd is called when the `for await` loop ends.
+   * @param onTaken is called when the loop asks for a message, because the queue may then have room again. The callback
+   * gets the promise of that message, and returns the promise that the loop awaits.
    */
   constructor(onEnd: (queue: MessageQueue) => void, onTaken: OnTaken) {
     this.#onEnd = onEnd;
@@ -99,7 +99,10 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
     return this.#messages.length >= CAPACITY;
   }
 
-  /** Whether the queue is too full even to read ahead for an answer. */
+  /**
+   * Whether the queue has reached its higher limit. That limit applies while a request is pending, when the client
+   * reads ahead to find the answer.
+   */
   get isAtLimit(): boolean {
     return this.#messages.length >= READ_AHEAD_COUNT || (this.isFull && this.#length >= READ_AHEAD_LENGTH);
   }

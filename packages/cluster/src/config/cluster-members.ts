@@ -120,7 +120,10 @@ export function boundEndpoints(member: ClusterMember): string[] {
     .filter((endpoint) => endpoint !== '' && !endpoint.endsWith(':0'));
 }
 
-/** @returns why no other machine can send to this endpoint, or undefined. A name may still fail to resolve. */
+/**
+ * @returns the reason why other machines can't send to this endpoint, or undefined if it looks valid. A host name that
+ * looks valid may still fail to resolve.
+ */
 export function endpointProblem(endpoint: string): string | undefined {
   const [, host = '', port = ''] = ENDPOINT.exec(endpoint) ?? [];
   if (!/^[1-9]/.test(port) || Number(port) > MAX_PORT) {

@@ -36,8 +36,8 @@ export const consensusModuleSettings = joinSettings(
 );
 
 /**
- * The settings that a user may give. Each setting has the property and the environment variable of Java Aeron as
- * well.
+ * The settings that a user may give as options. Each setting can also be given by the same property or environment
+ * variable as in Java Aeron.
  */
 export type ConsensusModuleSettingsOptions = SettingsOptions<typeof consensusModuleSettings>;
 

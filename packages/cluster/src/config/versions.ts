@@ -38,8 +38,8 @@ export function hasOtherRules(
 }
 
 /**
- * Adds the application version validator to the settings. It is `given`, or else comes from the module that the
- * settings name.
+ * Adds the application version validator to the settings. The validator is the argument `given`. If that argument is
+ * undefined, the validator comes from the module that the settings name.
  */
 export async function withAppVersionValidator<
   Config extends { readonly appVersionValidatorModule?: string | undefined },

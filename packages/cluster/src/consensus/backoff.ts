@@ -7,8 +7,8 @@ const MOST_PAUSE_DOUBLINGS = 16;
 /** After a leader has failed, it stays the last choice for leadership for this many heartbeat timeouts. */
 const DEGRADED_TIMEOUTS = 6;
 /**
- * Leadership may be transferred back to a member that has just failed as leader. For this many heartbeat timeouts, that
- * member then keeps leading even if its disk is slow.
+ * Leadership may be transferred back to a member that has just failed as leader. That member then keeps leading for
+ * this many heartbeat timeouts, even if its disk is slow.
  */
 const LAST_RESORT_TIMEOUTS = 60;
 

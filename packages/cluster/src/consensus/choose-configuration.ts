@@ -6,7 +6,7 @@ import { replaces, votersOf } from './configuration.ts';
 export interface Hearer {
   readonly memberId: number;
   readonly configuration: MemberConfiguration;
-  /** The latest term of which the member has committed an entry, or -1. */
+  /** The latest term that has an entry which this member has committed, or -1. */
   readonly committedTermId: number;
   /** Whether the member runs at these endpoints. */
   isAt(endpoints: string): boolean;
@@ -67,15 +67,15 @@ function compareChanges(own: Hearer, { configuration: heard, isCommitted }: Hear
   if (isFinal && heard.nextMemberId < configuration.nextMemberId) {
     return 'keep';
   }
-  // A sole voter makes every change of the members itself. If it hears of a later change, it has forgotten that change,
-  // so its disk has reverted to an older state. Its own term ids prove nothing here, however high they are, because it
-  // has elected itself alone since then.
+  // A sole voter makes every change of the members itself. So if it hears of a later change, it must have forgotten
+  // that change: its disk has reverted to an older state. Its own term ids prove nothing here, however high they are,
+  // because it has won its elections alone since the disk reverted.
   if (isFinal && isLater && votersOf(configuration, memberId).otherIds.length === 0) {
     return 'fork';
   }
-  // This member has committed an entry in a later term than the sender's change, so its own configuration is final, and
-  // it normally keeps it. But if the sender's change is newer and committed, this member must once have known it. Its
-  // disk has then reverted to an older state.
+  // This member has committed an entry in a term after the sender's change. So this member's configuration is final,
+  // and is normally kept. But if the sender's change is newer than that configuration and is committed, this member
+  // must once have known the change. In that case, this member's disk has reverted to an older state.
   if (isFinal && heard.changeTermId < committedTermId) {
     return isLater && isCommitted ? 'fork' : 'keep';
   }

@@ -41,7 +41,7 @@ export interface ConsensusView {
   readonly moduleState: ModuleState;
   readonly leaderMemberId: number;
   readonly leadershipTermId: number;
-  /** A quorum has the log up to here. Services read no further. Never goes back. */
+  /** A quorum has the log up to this position, and services read no further. The position never decreases. */
   readonly commitPosition: number;
   /** End of this member's log. */
   readonly recordedPosition: number;

@@ -52,7 +52,10 @@ export interface StoreTerm {
   readonly configuration?: Configuration;
 }
 
-/** Synced. Replaces the configuration. Later messages pass only to and from members that have the same one. */
+/**
+ * Synced. Replaces the configuration. From then on, this member exchanges messages only with members that have the same
+ * configuration.
+ */
 export interface StoreConfiguration {
   readonly type: 'storeConfiguration';
   readonly configuration: Configuration;
@@ -104,8 +107,8 @@ export interface ReplayLog {
 }
 
 /**
- * Log operation. Starts the recording of the own log publication and lets the services read it from `position`. Ends
- * with `logJoined`.
+ * Log operation. Starts recording this member's log publication, and lets the services read the log from `position`.
+ * Ends with `logJoined`.
  */
 export interface JoinLogAsLeader {
   readonly type: 'joinLogAsLeader';
@@ -188,7 +191,7 @@ export interface ElectionStateChanged {
   readonly reason: string;
 }
 
-/** The member gives up its leader, or its own leadership. This goes to the error log and the event log. */
+/** The member gives up its leader, or its own leadership. The effect is reported in the error log and the event log. */
 export interface ElectionStarted {
   readonly type: 'electionStarted';
   /** Whether the election is part of a leadership transfer, and so is no cause for a warning. */

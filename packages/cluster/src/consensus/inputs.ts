@@ -14,7 +14,9 @@ import type { Configuration } from './configuration.ts';
 import type { DiskLevel } from './disk-levels.ts';
 import type { MemberMessage } from './messages.ts';
 
-/** Only time has passed. The adapter sends a tick in each duty cycle, or at least every 10 ms. */
+/**
+ * Only time has passed. The adapter sends a tick each millisecond. The ticks of an idle member can be further apart.
+ */
 export interface Tick {
   readonly type: 'tick';
 }
@@ -29,7 +31,7 @@ export interface LogProgress {
   readonly polledPosition: number;
 }
 
-/** The leader has appended entries up to here. The adapter says so with the next tick. */
+/** The leader has appended entries up to `publishedPosition`. The adapter sends this input with the next tick. */
 export interface LogAppended {
   readonly type: 'logAppended';
   readonly publishedPosition: number;
@@ -47,7 +49,7 @@ export interface LocalStatus {
   readonly hasSnapshotAdvanced: boolean;
   /** End of what a leader has appended. Its archive may not have all of it yet. */
   readonly publishedPosition: number;
-  /** A follower that catches up receives the live log as well as the replay. */
+  /** Whether a follower that is catching up already receives the live log as well as the replay. */
   readonly receivesLiveLog: boolean;
 }
 
@@ -63,7 +65,10 @@ export interface LogPublicationOpened {
   readonly logSessionId: number;
 }
 
-/** `replicateLog` has copied the log up to `position` and goes on. Keeps the leader informed. */
+/**
+ * `replicateLog` has copied the log up to `position`, and is still copying. The rules use this input to keep the leader
+ * informed.
+ */
 export interface ReplicationProgress {
   readonly type: 'replicationProgress';
   readonly position: number;

@@ -23,9 +23,9 @@ export function identifyPeer({ peers }: Member, input: Input): void {
 }
 
 /**
- * In a cluster with Java members, leaves the leader when a candidate asks for votes in a later term. Members of this
- * implementation normally stay with a live leader. Java members leave it, so in a mixed cluster all members do the
- * same.
+ * In a cluster with Java members, makes this member leave its leader when a candidate asks for votes in a later term.
+ * Members of this implementation normally stay with a live leader, but Java members do not. In a mixed cluster, all
+ * members behave like Java members.
  */
 export function joinMixedBallot(member: Member, { candidateMemberId, candidateTermId }: RequestVote): void {
   if (member.peers.hasJava) {
@@ -72,10 +72,11 @@ export function termToReport({ asFollower, log, peers }: Member, hasJoined: bool
 }
 
 /**
- * Skips an empty term that a Java leader has named. The term may be a filler, and a stored filler could be mistaken for
- * the real term with that id. So the member does not store the term, and only asks which term follows it.
+ * Skips an empty term that a Java leader has named. The term may be a filler, which is a placeholder for a term that
+ * the leader never had. A stored filler could be mistaken for the real term with that id. So the member does not store
+ * the term, and only asks which term follows it.
  *
- * @returns whether the next term of the message was skipped.
+ * @returns whether the term that the message names as `nextLeadershipTermId` was skipped.
  */
 export function skipFiller(member: Member, message: NewLeadershipTerm): boolean {
   const { leaderMemberId, leadershipTermId, nextLeadershipTermId: termId } = message;

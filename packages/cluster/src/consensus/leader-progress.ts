@@ -32,7 +32,8 @@ export function watchLeadership(member: Member, { hasHeardClient, publishedPosit
   if (publishedPosition <= log.commitPosition && !lagsInSnapshot(member)) {
     member.onProgress();
   }
-  // Only an active leader reads the messages of clients, so in other states their silence means nothing.
+  // Only an active leader reads the messages of clients. In any other state, it means nothing that the leader hears no
+  // client.
   if (hasHeardClient || module.state !== 'ACTIVE') {
     leader.missedClients.reset();
   }
@@ -45,8 +46,8 @@ export function watchLeadership(member: Member, { hasHeardClient, publishedPosit
     leader.transferAtMs = nowMs + settings.electionTimeoutMs;
   } else if (nowMs >= leader.transferAtMs) {
     leader.transferAtMs = nowMs + 2 * transferTimeoutMs(member);
-    // If clients have missed the leader for a whole heartbeat timeout, any follower that they reach may take over, even
-    // a degraded one. Slow service is better than none.
+    // If clients have reached only followers for a whole heartbeat timeout, a follower that they reach may take over,
+    // even a degraded one. Slow service is better than none.
     const { durationMs, followerId } = leader.missedClients;
     const transfereeId = durationMs >= settings.leaderHeartbeatTimeoutMs ? followerId : NULL_VALUE;
     transferToFitFollower(member, publishedPosition, weakness, transfereeId);
@@ -112,7 +113,7 @@ export function onFollowerPosition(member: Member, follower: Progress, position:
 
 /**
  * Whether a degraded member should delay its campaign. Such a member often has the longest log, and would win again. So
- * it waits for a limited time, as long as another member can win.
+ * it waits if another member can win, but only for a limited time.
  */
 export function defersToOthers(member: Member): boolean {
   const { asElector, detector, log, nowMs, peers, settings } = member;

@@ -86,7 +86,11 @@ export const LEADER_READY: StateRules = {
   termEventAppended: (member) => member.completeElection(),
 };
 
-/** Sends heartbeats while the leader waits, or the others would start an election. @returns whether it still leads. */
+/**
+ * Sends heartbeats while the leader waits. Without heartbeats, the other members would start an election.
+ *
+ * @returns whether this member still leads.
+ */
 function keepLeading(member: Member): boolean {
   if (!checkQuorum(member, member.settings.leaderHeartbeatTimeoutMs)) {
     return false;

@@ -41,7 +41,8 @@ export const leadershipTransferRules: Handlers = {
     onLeadershipTransfer(member, message);
     leaveEndedTerm(member);
   },
-  // Progress is checked as well as ticks, because the ticks of a follower in a steady term can be 100 ms apart.
+  // `leaveEndedTerm` runs on log progress as well as on ticks, because the ticks of a follower in a steady term can be
+  // 100 ms apart.
   logProgress: leaveEndedTerm,
   tick: (member) => {
     awaitTransferee(member);
@@ -58,8 +59,8 @@ export function transfereeId({ nowMs, announcedTransfer }: Member): number {
 
 /**
  * Whether the member must wait for the transferee before it campaigns itself. The former leader waits one leader
- * timeout longer than the others, so that it does not win again. The others may need that time to wait for a silent
- * member before they campaign.
+ * timeout longer than the other members, so that it does not win again. The extra time is needed because the other
+ * members may wait that long for a silent member before they campaign.
  */
 export function defersToTransferee(member: Member): boolean {
   const { detector, memberId, nowMs, announcedTransfer } = member;
@@ -164,8 +165,9 @@ function configurationHeard(member: Member, { configuration }: ConfigurationHear
     }
     return;
   }
-  // A follower that the leader has told about this change does not start an election yet, but first reads its term to
-  // the end. The log keeps arriving, because a leader never removes itself with a change.
+  // If the leader has told this follower about the change, the follower does not start an election yet. It first reads
+  // the log of the term to its end. The log keeps arriving, because a leader never makes a change that removes the
+  // leader itself.
   const { leadershipTermId } = announcedTransfer?.message ?? {};
   const isExpected =
     role.name === 'FOLLOWER' &&

@@ -110,8 +110,8 @@ export function confirmedByQuorum({ asLeader, log }: Member): number {
 }
 
 /**
- * Reports that the quorum which the leader still hears has confirmed less than the commit position. It reports once for
- * each commit position. The commit position itself never falls.
+ * Reports when the quorum position has fallen below the commit position, counting only the voters that the leader still
+ * hears. This is reported once for each commit position. The commit position itself never falls.
  */
 function reportLaggingQuorum({ asLeader, effects, log, nowMs, peers }: Member, timeoutMs: number): void {
   const { commitPosition } = log;
@@ -228,7 +228,7 @@ function onAppendPosition(member: Member, { flags, followerMemberId, leadershipT
     stopCatchup(member, follower);
     member.send(followerMemberId, { type: 'StopCatchup', leadershipTermId, followerMemberId });
   } else if (follower.hasJoined && !isCatchingUp && !member.peers.get(followerMemberId).isJava) {
-    stopCatchup(member, follower); // it has merged with the live log
+    stopCatchup(member, follower); // the follower's catch-up has merged with the live log
   }
 }
 

@@ -28,11 +28,12 @@ export function withoutFillers(terms: readonly (LogTerm & { readonly timestamp: 
 }
 
 /**
- * The timestamp for a new term. It always differs from the last term's timestamp, because the last term would otherwise
- * look like a filler.
+ * The timestamp for a new term. It always differs from the last term's timestamp. Otherwise the last term would look
+ * like a filler (see `withoutFillers`).
  */
 export function termTimestamp(time: number, lastTimestamp: number | undefined): number {
-  // The step is scaled, because a time in nanoseconds is beyond 2^53, where adding 1 would not change it.
+  // The increment grows with the time, because a time in nanoseconds exceeds 2^53, and adding 1 would not change such a
+  // number.
   return time === lastTimestamp ? time + Math.max(1, Math.ceil(time * Number.EPSILON)) : time;
 }
 

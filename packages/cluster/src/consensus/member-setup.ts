@@ -50,6 +50,9 @@ export interface RecoveredState {
    * confirmed.
    */
   readonly isRejoining?: boolean;
-  /** The member has already waited for the members that are silent. */
+  /**
+   * Whether the member has already waited for silent members during its start. If so, its first canvass does not wait
+   * longer for them.
+   */
   readonly hasAwaitedMembers?: boolean;
 }

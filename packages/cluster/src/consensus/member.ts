@@ -328,7 +328,7 @@ export class Votes {
     return this.#termId;
   }
 
-  /** The member that got the vote in `termId`; -1 after a restart. */
+  /** The member for which this member has voted in `termId`; -1 after a restart. */
   get memberId(): number {
     return this.#memberId;
   }
@@ -374,9 +374,12 @@ class LogState {
   readonly terms: ReadonlyLogTerms;
   /** The position up to which the log is recorded. */
   appendPosition: number;
-  /** The member knows that its log is committed up to here. Never falls. */
+  /** The member knows that its log is committed up to this position. The position never decreases. */
   quorumPosition: number;
-  /** The module has applied the log up to this position, and the services may apply it up to here. Never falls. */
+  /**
+   * The module has applied the log up to this position, and the services may apply it just as far. The position never
+   * decreases.
+   */
   commitPosition: number;
   /** A `closeLog` is running, so the end of the log is not known. */
   isClosing = false;

@@ -67,7 +67,7 @@ export interface Vote {
 /** "I lead this term, and this is how you get there from the end of your log." */
 export interface NewLeadershipTerm {
   readonly type: 'NewLeadershipTerm';
-  /** Term in the log of the leader to which the next three fields refer: usually the last term of the receiver. */
+  /** The term in the leader's log to which the next three fields refer. It is usually the receiver's last term. */
   readonly logLeadershipTermId: number;
   /** The term that follows `logLeadershipTermId` in the leader's log, or -1 if there is none. */
   readonly nextLeadershipTermId: number;
@@ -142,7 +142,7 @@ export interface TerminationAck {
   readonly memberId: number;
 }
 
-/** "My term ends here, and this member campaigns next." Java Aeron ignores it. */
+/** "My term ends here, and the transferee campaigns next." Java Aeron ignores this message. */
 export interface LeadershipTransfer {
   readonly type: 'LeadershipTransfer';
   readonly leadershipTermId: number;

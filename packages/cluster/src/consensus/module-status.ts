@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The state of the consensus module. A leader rolls a change back if its entry is never committed. */
+/**
+ * The state of the consensus module. If a log entry has changed the state, and that entry is never committed, the
+ * leader undoes the change.
+ */
 import type { Effect } from './effects.ts';
 import type { ControlAction } from './inputs.ts';
 import { NULL_VALUE } from './messages.ts';

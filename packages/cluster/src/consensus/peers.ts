@@ -7,7 +7,7 @@ export class Peer {
   readonly memberId: number;
   /** End of its log, as reported in this election. */
   log: LogEnd | undefined;
-  /** End of its log, as last reported in any election since this member started. */
+  /** The end of the peer's log, as the peer last reported it in any election since this member started. */
   lastLog: LogEnd | undefined;
   /** Whether it is known to run Java Aeron. See consensus/java-peers.ts. */
   isJava = false;

@@ -80,7 +80,9 @@ export interface DiskInfo {
    * unless both are known.
    */
   readonly logOrigins?: { readonly stored: string; readonly found: string } | undefined;
-  /** The newest intact starting point; undefined if there is none. The details below are about the log after it. */
+  /**
+   * The newest intact starting point; undefined if there is none. The fields below describe the log after that point.
+   */
   readonly base: RecoveryBase | undefined;
   /** The starting points that are newer than `base`, each with the reason why it is unusable. */
   readonly unusable: readonly { readonly logPosition: number; readonly reason: string }[];
@@ -194,8 +196,8 @@ export function judgeDisk(info: DiskInfo): Verdict {
 
 /**
  * Finds the terms for which the record and the log differ. A difference is harmless if the term was just not stored
- * yet. That happens in backups and Java members, which copy the log before they store its terms, and which are
- * recognised by having no commit position.
+ * yet. That happens in backups and Java members, because they copy the log before they store its terms. Their disks can
+ * be recognised by the missing commit position.
  */
 function otherTerms({ commitPosition, terms }: DiskInfo) {
   return terms.flatMap(({ stored, logged = stored }) => {

@@ -53,8 +53,8 @@ type Identity = Pick<DiskReport, 'diskId' | 'incarnationId'>;
 
 const EMPTY: OwnDisk = { kind: 'EMPTY', logEnd: undefined, commitPosition: 0 };
 /**
- * The length of one turn of `isTurnToLeave`. It is longer than the time between two checks of a member, so that no
- * member misses its turn.
+ * The length of one turn of `isTurnToLeave`. A member checks periodically whether it is its turn. The turn is longer
+ * than the time between two such checks, so that no member misses its turn.
  */
 const TURN_MS = 1500;
 const ID_LIMIT = 2 ** 48;
@@ -119,8 +119,8 @@ export function planRejoin(settings: Settings, probeResult: ProbeResult, own = E
     own.kind !== 'EMPTY' ||
     leadershipTermId !== NULL_VALUE ||
     disks.some((disk) => disk.logPosition > 0 || disk.hasLostData);
-  // A new cluster needs answers from all members, because a silent member may have the data, for example when a cluster
-  // grows.
+  // If the cluster looks new, all members must answer, because a silent member may have the data. That happens, for
+  // example, when a cluster grows.
   const knowsPromises = isComplete || (isRejoining && knowsLatestTerm(settings, probeResult));
   const mayDiscard =
     own.kind === 'OUTDATED'
@@ -197,7 +197,10 @@ function covers(disks: readonly PeerDisk[], position: number, end: LogEnd): bool
   return snapshot !== undefined && (position >= end.logPosition || snapshot.leadershipTermId > end.logLeadershipTermId);
 }
 
-/** Whether the intact members have all that this member knows to be committed, or may have helped to commit. */
+/**
+ * Whether the intact members have every entry that this member knows to be committed, and every entry that it may have
+ * helped to commit.
+ */
 function hasIntactCopy(
   { memberIds }: Settings,
   probeResult: ProbeResult,
@@ -228,9 +231,9 @@ function knowsLatestTerm(settings: Settings, { disks, hasJavaMember, waitedMs }:
 }
 
 /**
- * Chooses the position of the snapshots to install: the newest ones from which all answering members have the log. In a
- * cluster with Java members, it chooses the oldest such snapshots. Java members can't install snapshots, so this member
- * must have the log that they need in case it leads later.
+ * Chooses the position of the snapshots to install. Snapshots qualify if all answering members have the log from their
+ * position on, and normally the newest are chosen. In a cluster with Java members, the oldest are chosen. Java members
+ * can't install snapshots, so this member must have the log that they need in case it leads later.
  */
 function chooseStart({ disks, hasJavaMember }: ProbeResult): number | undefined {
   const earliest = Math.max(0, ...disks.map(({ logStartPosition }) => logStartPosition));

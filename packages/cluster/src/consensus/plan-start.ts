@@ -31,7 +31,7 @@ export interface IncarnationOrigin {
   /** The ids of the disks that have begun the incarnation. The list is empty until the incarnation has begun. */
   readonly initialDiskIds: readonly number[];
   /**
-   * The end of the restored log. It is set only if the restored members have new addresses, so that the original
+   * The end of the restored log. It is set only if the restored members have new addresses. In that case, the original
    * cluster may still be running.
    */
   readonly copiedPosition?: number | undefined;
@@ -51,8 +51,8 @@ export interface StartRecord {
   /** Only in the directory of a backup: the members of the cluster that it copies. */
   readonly backedUpConfiguration?: MemberConfiguration | undefined;
   /**
-   * The address of a member of another cluster that contacted this member before it had an incarnation. It is stored so
-   * that the member still refuses to bootstrap after a restart.
+   * The address of a member of another cluster, if that member made contact before this member had an incarnation. The
+   * address is stored so that this member still refuses to bootstrap after a restart.
    */
   readonly stranger?: string | undefined;
 }
@@ -68,7 +68,7 @@ export interface StartSettings {
   readonly join: readonly string[];
   readonly member: ClusterMember;
   readonly members: readonly ClusterMember[];
-  /** With `ids`, the members may know each other under different endpoints. */
+  /** The setting `membersCheck`. If its value is `ids`, the members may know each other under different endpoints. */
   readonly membersCheck: string;
 }
 
@@ -78,9 +78,9 @@ export type Identity =
   | { readonly action: 'join' };
 
 /**
- * Decides which member starts, and with which configuration. The settings decide until the directory belongs to a
- * cluster, and always in a cluster with Java members. Otherwise the settings give only the address of this member, and
- * the addresses of initial members that have never moved.
+ * Decides which member id this process starts as, and with which configuration. The settings determine both until the
+ * directory belongs to a cluster, and always in a cluster with Java members. In all other cases, the settings give only
+ * the address of this member, and the addresses of initial members that have never moved.
  */
 export function identify(settings: StartSettings, record: StartRecord): Identity | Refusal {
   const { configuration: stored, incarnationId = NO_INCARNATION } = record;
@@ -113,8 +113,8 @@ export function identify(settings: StartSettings, record: StartRecord): Identity
 }
 
 /**
- * Refuses a directory that belongs to another member. If two members had copies of the same disk, its votes and entries
- * would count twice, and those of the replaced disk not at all.
+ * Refuses a directory that belongs to another member. If two members had copies of the same disk, the votes and entries
+ * on that disk would count twice. Those on the disk that the copy has replaced would not count at all.
  */
 export function ownerRefusal(foundMemberId: number | undefined, memberId: number): Refusal | undefined {
   return foundMemberId === undefined || foundMemberId === memberId
@@ -124,8 +124,8 @@ export function ownerRefusal(foundMemberId: number | undefined, memberId: number
 
 function identifyInitialMember({ member, members }: StartSettings, record: StartRecord): Identity | Refusal {
   const { termId = NULL_VALUE, members: lastMembers = [] } = record.configuration ?? {};
-  // The settings must not list fewer members than before. Those members would have a quorum of their own, and would
-  // begin a second incarnation.
+  // The settings must not list fewer members than before. The listed members would have a quorum of their own, and
+  // would begin a second incarnation.
   const fewer = refuse('FEWER_MEMBERS', `memberCount=${members.length} lastMemberCount=${lastMembers.length}`);
   return (
     ownerRefusal(record.memberId, member.id) ??
@@ -206,10 +206,10 @@ export interface StartInfo extends StartRecord, StoredMembership {
   readonly diskId: number;
   /** The id for an incarnation that this member begins. */
   readonly randomId: number;
-  /** What the disk lacks, if other members are to supply it. */
+  /** The way in which the disk lacks data. It is set only if other members are to supply that data. */
   readonly missingData: RepairCause['kind'] | undefined;
   readonly isRejoinEnabled: boolean;
-  /** Whether the member has listened for `aeron.cluster.bootstrap.delay`. */
+  /** Whether the member has listened for an existing cluster for the time that `aeron.cluster.bootstrap.delay` sets. */
   readonly hasListened: boolean;
   /** Whether the voters that run have had time to answer. */
   readonly hasWaited: boolean;
@@ -270,8 +270,9 @@ const NEW_INCARNATION_ROWS = {
     const runs = info.disks.filter((disk) => disk.incarnationId === incarnationId).length >= quorumOf(info);
     return incarnationId !== undefined && runs && { action: info.isRejoinEnabled ? 'repair' : 'join', incarnationId };
   },
-  // Other members have begun an incarnation from the same backup. If a quorum of the disks that are now ready took no
-  // part in that, the incarnation comes from an earlier restore, and the member refuses to start. Otherwise it waits.
+  // Other members have begun an incarnation from the same backup. If enough ready disks for a quorum took no part in
+  // beginning it, the incarnation comes from an earlier restore, and the member refuses to start. Otherwise the member
+  // waits.
   EARLIER_RESTORE: (info) => {
     const [begun] = begunFromSource(info);
     const left = readyDiskIds(info).filter((diskId) => begun !== undefined && !counts(begun, diskId));
@@ -283,8 +284,9 @@ const NEW_INCARNATION_ROWS = {
     const { askingIds, configuration, disks, hasWaited, memberId, origin, randomId } = info;
     const { ids } = votersOf(configuration, memberId);
     const initialDiskIds = readyDiskIds(info);
-    // A voter that has just asked for this member's disk, and is now silent, may be busy storing an incarnation id that
-    // it has chosen. It still counts when the lowest id is determined, so that no second incarnation id is chosen.
+    // A voter may have just asked what is on this member's disk, and then have fallen silent. That voter may be busy
+    // storing an incarnation id that it has chosen. So it still counts in the search for the lowest member id, which
+    // keeps this member from choosing a second incarnation id.
     const silentIds = askingIds.filter((id) => !disks.some((disk) => disk.memberId === id));
     const restoredIds = disks.filter((disk) => disk.sourceId === origin?.sourceId).map((disk) => disk.memberId);
     const isFirst = [...silentIds, ...restoredIds].every((id) => id > memberId);
@@ -302,9 +304,9 @@ const NO_INCARNATION_ROWS = {
     info.disks.some(({ incarnationId }) => incarnationId !== NO_INCARNATION) &&
     withIncarnation(info, 'join', info.diskId),
   LISTENING: ({ hasListened, incarnationId }) => incarnationId === undefined && !hasListened && WAIT,
-  // Another cluster has contacted this member. The member waits before it refuses, because a member named in its
-  // settings may still answer. This row is skipped if the member has learnt of a change of the members, because it then
-  // waits for the new voters.
+  // Another cluster has contacted this member. The member waits before it refuses to start, because one of the members
+  // in its settings may still answer. This row is skipped if the member has learnt that the membership has changed,
+  // because the member then waits for the new voters.
   CLAIMED: ({ configuration, hasWaited, incarnationId, stranger }) =>
     incarnationId === undefined &&
     stranger !== undefined &&
@@ -343,8 +345,8 @@ export function mayBootstrap(record: StartRecord): boolean {
 
 /**
  * Whether the existing incarnation may have lost a quorum of its disks. That is the case if this disk is new, and the
- * new disks together are enough for a quorum. A disk counts as new until its repair has caught up. The exception is
- * when the leader of the latest term still runs, because that leader has all entries.
+ * new disks together are enough for a quorum. A disk that is being repaired counts as new until it has caught up. But
+ * it does not count if the leader of the latest term still runs, because that leader has all entries.
  */
 function hasLostMajority(info: StartInfo): boolean {
   const { configuration, diskId, disks, hasJavaMember, incarnationId, missingData, leadershipTermId, memberId } = info;
@@ -395,7 +397,7 @@ function quorumOf({ configuration, memberId }: StartInfo): number {
   return votersOf(configuration, memberId).quorum;
 }
 
-/** The members that have begun an incarnation from the same source as this one. */
+/** The members that have begun an incarnation from the same restored data as this member has. */
 function begunFromSource({ disks, origin }: StartInfo): HeardDisk[] {
   return disks.filter(
     ({ incarnationId, sourceId }) => incarnationId !== NO_INCARNATION && sourceId === origin?.sourceId,

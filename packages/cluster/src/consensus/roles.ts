@@ -113,7 +113,7 @@ export class Leader {
   isReplaying = false;
   /** An `appendTermEvent` is running. */
   isAppendingTerm = false;
-  /** The leader appends nothing, and waits for a transferee to catch up. */
+  /** Set during a leadership transfer, while the leader appends nothing and waits for a transferee to catch up. */
   pendingTransfer: PendingTransfer | undefined;
   /** The time of the next attempt to transfer leadership because another member would lead better. */
   transferAtMs: number | undefined;
@@ -134,11 +134,14 @@ export class Leader {
 // stays where it is when all members are slow, or when clients reach no member. See ADR 100.
 
 /**
- * An entry is late if the leader's disk needs this many times as long for it as the followers do, including the
- * network.
+ * An entry counts as late if the leader takes this many times as long as the followers to record it. The followers'
+ * time includes the network.
  */
 const LATE_FACTOR = 3;
-/** An entry is late only if the leader is also this much slower. A smaller difference is not worth an election. */
+/**
+ * An entry is late only if the leader's disk also takes at least this much longer than the followers do. A smaller
+ * difference is not worth an election.
+ */
 const LATE_MIN_MS = 25;
 const PERIOD_MS = 5000;
 const MIN_LATE_COUNT = 3;

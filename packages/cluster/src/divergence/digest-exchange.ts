@@ -39,7 +39,7 @@ export class DigestExchange {
    * this flag to the other members.
    */
   isRebuilding = false;
-  /** It is set to true whenever this member has a new digest. */
+  /** Whether this member has a new digest that it has not yet sent to the other members. */
   hasUnsentDigest = false;
   readonly #memberId: number;
   #voters: Voters;
@@ -194,7 +194,7 @@ export class Comparison {
   others: readonly MemberDigest[] = [];
   /** Members that have not answered. */
   readonly awaited = new Set<number>();
-  /** Whether a member has answered without a digest that confirms or contradicts this one. */
+  /** Whether a member has answered, but its answer neither confirms nor contradicts this member's digest. */
   hasAbstention = false;
   isDisputed = false;
   /** Whether a majority of the voters has the same digest. */

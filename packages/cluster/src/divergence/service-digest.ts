@@ -3,7 +3,10 @@
  * Hashes of what a service has done since its last snapshot, and the rules by which members vote on them. See ADR 67.
  */
 
-/** The fields are explained in the layout of the message. */
+/**
+ * The hashes that the members compare for one service. The fields are explained in
+ * tools/codegen/tables/cluster/digest.layout.ts.
+ */
 export interface ServiceDigest {
   readonly serviceId: number;
   readonly appVersion: number;

@@ -56,7 +56,10 @@ export interface ClusterMarkFileInfo extends Pick<MarkFileOptions, 'notice' | 's
 
 /** Bytes before the error log. */
 const HEADER_LENGTH = 8192;
-/** Page size of mark files. It suits all platforms: a longer page only wastes the end of the file. */
+/**
+ * The page size of mark files: a file's length is rounded up to a multiple of it. This size suits all platforms. Where
+ * the system's pages are longer, only some space at the end of the file is wasted.
+ */
 export const FILE_PAGE_SIZE = 4096;
 /** The offset of the lock mark, which comes after all header fields of Java Aeron. */
 const LOCK_MARK_OFFSET = 120;
@@ -143,7 +146,10 @@ function layoutFrom(offset: number): MarkFileLayout {
   };
 }
 
-/** @returns the layout if it is the old one. @throws AeronError if another component or release owns the file. */
+/**
+ * @returns the file's layout if it has the layout of old Java releases, and otherwise undefined.
+ * @throws AeronError if another component or an incompatible release owns the file.
+ */
 function checkExisting(buffer: AtomicBuffer, component: ClusterComponent): MarkFileLayout | undefined {
   const layout = existingLayout(buffer);
   const headerOffset = layout.version - MARK_FILE_HEADER_VERSION_OFFSET;

@@ -214,8 +214,8 @@ function* addDamageOf(reader: FileBlockReader, stretch: Stretch, damaged: Stretc
   let checksum = stretch.previousChecksum;
   let runStart = stretch.from;
   /**
-   * Checks the file's checksum at position `to` against the `expected` one, which the following data gives. If they
-   * differ, the run before `to` is from another incarnation.
+   * Compares the file's checksum at position `to` with `expected`, which is the checksum that the data after `to`
+   * requires. If they differ, the run of blocks before `to` is from another incarnation.
    */
   const expect = (to: number, expected: number | undefined): void => {
     if (runStart < to && differ(checksum, expected)) {

@@ -54,7 +54,11 @@ function checkOf(seed: number, length: number, checksum: number): number {
   return mix(mix(seed, length), checksum) >>> 0;
 }
 
-/** Fills in the header of the block that follows a prefix. @returns its checksum. */
+/**
+ * Fills in the header of a new block that is appended after the file prefix `after`.
+ *
+ * @returns the checksum of the new block.
+ */
 export function writeHeader(
   header: DataView,
   nameHash: number,
@@ -112,7 +116,7 @@ export class FileWindow {
       : undefined;
   }
 
-  /** As `headerAt`, but the whole block must be here and intact. */
+  /** Like `headerAt`, but the whole block must lie within this window and be intact. */
   blockAt(position: number, limit: number): FileBlockHeader | undefined {
     const header = this.headerAt(position, Math.min(limit, this.to));
     if (header === undefined) {

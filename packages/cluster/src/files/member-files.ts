@@ -64,7 +64,10 @@ interface PlannedChange {
 export interface MemberFilesOptions {
   /** Whether other voters, if there are any, can replace what is lost. */
   readonly canRepair: boolean;
-  /** Decides which member starts, or returns undefined if that is not known yet. Backups and tools omit this option. */
+  /**
+   * Decides the id and the configuration with which the member starts. It returns undefined if they are not known yet.
+   * Backups and tools omit this option.
+   */
   readonly identify?: (found: MemberRecord) => StoredMembership | undefined;
   /** The term that old releases kept in the mark file. It is used if the directory has no node state. */
   readonly initialTermId?: number;
@@ -155,7 +158,8 @@ export class MemberFiles {
       }
     } catch (error) {
       this.#closeCommitFile();
-      this.#commitFile = 'failed'; // the log has the entries, so the member goes on
+      // The member can continue without the stored commit position, because the log still has the entries.
+      this.#commitFile = 'failed';
       this.#onError(toError(error));
     }
   }
@@ -193,8 +197,8 @@ export class MemberFiles {
   }
 
   /**
-   * Like `recordingLog.sync`, but it does not block the thread. If another change comes meanwhile, that change blocks
-   * until it has completed this one.
+   * Like `recordingLog.sync`, but it does not block the thread. If another change is made meanwhile, that call first
+   * completes the background change, and blocks the thread to do so.
    *
    * @throws Error of the disk.
    */

@@ -278,7 +278,8 @@ export function encodeRecord({ recordingLog, ...fields }: MemberRecord): Uint8Ar
 }
 
 /**
- * Encodes the commit position for a record of the given generation. In a record of any other generation, it is ignored.
+ * Encodes the commit position for a record of the given generation. The encoded position is ignored if it is found in a
+ * record of any other generation.
  *
  * @returns the bytes to write directly after the format headers. They are valid until the next call.
  */

@@ -172,7 +172,10 @@ export function latestSnapshots(entries: readonly RecordingLogEntry[]): Snapshot
   return snapshotSets(snapshots, Math.max(CONSENSUS_MODULE_ID, ...ids) + 1).at(-1);
 }
 
-/** Selects the set for a backup query: the newest one up to the position, otherwise the oldest one. */
+/**
+ * Selects the snapshot set for a backup query: the newest set at or before `logPosition`. If there is no such set, it
+ * selects the oldest set.
+ */
 export function snapshotsForQuery(
   entries: readonly RecordingLogEntry[],
   serviceCount: number,

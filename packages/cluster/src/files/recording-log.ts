@@ -59,7 +59,7 @@ export class RecordingLog {
     this.#stored = readAll(file);
   }
 
-  /** All entries, also invalid ones, in the order of use. See `compareEntries`. */
+  /** All entries, including the invalid ones, sorted by `compareEntries`. */
   get entries(): readonly RecordingLogEntry[] {
     return this.#stored.map(({ entry }) => entry);
   }
@@ -320,7 +320,7 @@ export interface IndexedEntry extends RecordingLogEntry {
 }
 
 /**
- * The entries in the order of use. It changes nothing.
+ * Reads the entries of recording.log, sorted by `compareEntries`. It does not change the file.
  *
  * @throws AeronError FILE_ACCESS if the file is missing or damaged.
  */

@@ -4,7 +4,7 @@
  *
  *     service-files/SERVICE_ID/NAME.dat         the blocks
  *                              NAME.unverified  it may be damaged, so a start verifies it
- *                              NAME.needed      the service can't go on without a damaged block of it
+ *                              NAME.needed      the service needs a block of that file that is damaged
  *                              reported         where other members have found damage in these files
  */
 import { DAMAGE_REPORTS_NAME } from '@aeron/archive/internal';
@@ -128,7 +128,10 @@ export function formatFileList(listed: readonly ListedFile[]): string[] {
   return entries;
 }
 
-/** Adds the files of an entry to the earlier ones. @throws AeronError SNAPSHOT_UNUSABLE; FORMAT_TOO_NEW. */
+/**
+ * Parses one entry of a snapshot's file list, and adds its files to `listed`.
+ * @throws AeronError SNAPSHOT_UNUSABLE; FORMAT_TOO_NEW.
+ */
 export function parseFileList(entry: string, listed: ListedFile[]): void {
   const [version = '', ...lines] = entry.split('\n');
   const refusal = (problem: string, line: string): AeronError =>

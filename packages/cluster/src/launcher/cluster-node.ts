@@ -62,7 +62,10 @@ export interface ClusterNodeOptions {
   /** The parts to run in this process. A part that is left out runs in another process. */
   readonly parts: readonly NodePart[];
   readonly sources: NodeSources;
-  /** Modules of the services; several get the ids 0, 1, and so on. If there is none, the settings name one. */
+  /**
+   * The modules of the services. If there are several, the services get the ids 0, 1, and so on. If the list is empty,
+   * the module comes from the settings.
+   */
   readonly serviceModules: readonly string[];
   /** URL of bin/service-thread. */
   readonly serviceThreadModule: string;
@@ -72,8 +75,8 @@ export interface ClusterNodeOptions {
   /** Ends the wait of a new member for its cluster. */
   readonly signal?: AbortSignal;
   /**
-   * Each start of the consensus module first waits for this function. Services in another thread need it, because they
-   * must restart together with the module.
+   * This function is called and awaited before each start of the consensus module. It is needed for services in another
+   * thread, because they must restart together with the module.
    */
   readonly beforeModuleStart?: () => Promise<void>;
 }
@@ -102,7 +105,8 @@ export async function launchNode(options: ClusterNodeOptions): Promise<RunningNo
   closed.catch(() => undefined); // the caller may attach its handler later
   let transfer: Promise<void> | undefined;
   const prepareClose = async (): Promise<void> => {
-    // On a follower, `transfer` stays undefined. So `close` still transfers leadership if the member leads by then.
+    // On a follower, `transfer` stays undefined. So a later `close` tries again, and transfers leadership if the member
+    // has become the leader by then.
     transfer ??= closing ?? node.transferLeadership();
     await transfer;
   };
@@ -113,7 +117,7 @@ class NodeLauncher {
   readonly #options: ClusterNodeOptions;
   readonly #sources: NodeSources;
   readonly #platform: ThreadPlatform;
-  /** Whether this thread invokes the driver. Then datagrams wake it up. */
+  /** Whether this thread invokes the driver. If so, incoming datagrams wake the thread. */
   readonly #invokesDriver: boolean;
   readonly #invokesArchive: boolean;
   readonly #agent: NodeAgent;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The check that `aeron-cluster` offers to container engines before the start. */
+/** The command `aeron-cluster config doctor`, with which a container engine can check a node before starting it. */
 
 import { EXIT_FAILURE, nodePlatform } from '@aeron/core/internal';
 import type { ProgramCall } from '@aeron/core/program';

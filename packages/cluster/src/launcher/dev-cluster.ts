@@ -18,7 +18,7 @@ export interface DevClusterOptions {
   readonly directory: string;
   /** The program that runs one node, and its arguments. */
   readonly program: readonly string[];
-  /** Properties for all nodes, besides those that are planned here. */
+  /** Properties for all nodes, in addition to those that the development cluster sets itself. */
   readonly properties: Readonly<Record<string, string | undefined>>;
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly print: (line: string) => void;

@@ -18,7 +18,12 @@ import { OwnedDirectory } from '@aeron/driver/internal';
 import { launchNode, type RunningNode } from './cluster-node.ts';
 import type { NodeSources } from './node-defaults.ts';
 
-/** @param beforeModuleStart must not reject. @throws ConfigurationError in a bundle; what the parts throw. */
+/**
+ * Starts a node in its own thread.
+ *
+ * @param beforeModuleStart must not reject.
+ * @throws ConfigurationError if a bundle lacks the thread's script; whatever the node's parts throw.
+ */
 export async function startNodeThread(
   sources: NodeSources,
   onError: ErrorHandler,

@@ -21,7 +21,10 @@ export function planMembers(hosts: readonly string[], basePort = DEFAULT_BASE_PO
 
 export const DEFAULT_ADDRESS = `localhost:${DEFAULT_BASE_PORT}`;
 
-/** Whether a peer is `host:port`, which is then its reply endpoint. Otherwise it is a list of endpoints. */
+/**
+ * Whether a peer is given as a single `host:port` address, and not as a list of endpoints. Such an address is also the
+ * peer's reply endpoint.
+ */
 export function isAddress(peer: string): boolean {
   return !String(peer).includes(',');
 }

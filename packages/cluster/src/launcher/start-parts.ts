@@ -22,7 +22,8 @@ export async function startParts(starts: readonly (() => Promise<Part>)[]): Prom
     try {
       parts.push(await Promise.race([starting, firstEnd(parts)]));
     } catch (error) {
-      // The part may still finish its start, and is closed then. Its errors are dropped: the caller gets the first one.
+      // The part that was starting may still finish its start, and is then closed. Its errors are dropped, because the
+      // caller gets the first error.
       void starting.then(
         (part) => part.close().catch(() => undefined),
         () => undefined,

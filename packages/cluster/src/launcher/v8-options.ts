@@ -3,8 +3,8 @@
 import v8 from 'node:v8';
 
 /**
- * A small heap may grow by this much. With a lower limit, it would be collected so often that throughput drops by a
- * tenth.
+ * A small heap may grow by this percentage between two full garbage collections. With a lower limit, the collections
+ * would be so frequent that throughput would drop by a tenth.
  */
 const SMALL_GROWTH_PERCENT = 200;
 const LARGE_GROWTH_PERCENT = 30;
@@ -52,7 +52,7 @@ export function optimiseEarly(): void {
   }
 }
 
-/** Whether this is Node, and it was started without the option. */
+/** Whether the runtime is Node, and the process was started without this option. */
 function isFree(option: string): boolean {
   const nameOf = (text: string): string | undefined => text.replaceAll('_', '-').split('=')[0];
   const isNode = !('deno' in process.versions || 'bun' in process.versions);

@@ -149,7 +149,8 @@ export class ActiveMember {
     this.#leaderWork = new LeaderWork(sessions);
     this.#reserve = new StorageReserve(log, { view, admission: clients.admission, trySnapshot });
 
-    // What drives those parts: the effects of the rules, periodic work, and the messages of members and services.
+    // The following objects drive the parts above. They handle the effects of the rules, the periodic work, and the
+    // messages of members and services.
     const status = new StatusDisplay(log, view);
     const nodeControl = new NodeControl(shared, started.archive);
     const { maintenance } = this;
@@ -219,7 +220,8 @@ export class ActiveMember {
       trySnapshot,
       releaseAnswers: (serviceId, logPosition) => {
         if (state.timers.expiries.knowsPositions && !serviceLink.send('ReleaseAnswers', { serviceId, logPosition })) {
-          // The message is queued for later, because the stream may be full of queries.
+          // The send has failed, which can happen when the stream is full of queries. So the message is queued for
+          // later.
           serviceLink.post('ReleaseAnswers', { serviceId, logPosition });
         }
       },
@@ -324,8 +326,8 @@ export class ActiveMember {
     workCount += this.#queries.poll(nowNs, this.#clients.admission);
     this.#clients.admission.checkDelay(nowNs);
     const sentCount = this.#links.sendDue(nowNs);
-    // The job runs again if it has done work, or if a follower's new position lets it read entries that were committed
-    // meanwhile.
+    // The job runs again if it has done work. On a follower, it also runs again if the new recorded position lets the
+    // follower read entries that were committed meanwhile.
     if (workCount > 0 || (progressCount > 0 && !isAppending && reader.isBefore(view.pollLimit))) {
       this.schedule.advanceJob.wake();
     }

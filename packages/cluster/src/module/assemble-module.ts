@@ -89,8 +89,8 @@ export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleS
         files.deleteTree(`${clusterDirectoryName}/${name}`);
       }
     }
-    // A removed member must not start. Its old state could repair a member that has lost its disk, and the two would
-    // form a second cluster.
+    // A removed member must not start. A member that has lost its disk could copy the removed member's old state, and
+    // the two would form a second cluster.
     if (isRemoved(files, clusterDirectoryName)) {
       throw refusalError(refuse('REMOVED', ''), clusterDirectoryName);
     }

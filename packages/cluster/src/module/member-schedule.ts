@@ -20,7 +20,9 @@ const ADVANCE_STAGE = 2;
 export class MemberSchedule {
   /** The job that advances the member after the input jobs have run. */
   readonly advanceJob: Job;
-  /** Whether the member can stop polling, because all its work except heartbeats and timeouts wakes a job. */
+  /**
+   * Whether the member can stop polling. It can if any new work would wake a job, apart from heartbeats and timeouts.
+   */
   isSteady = false;
   readonly #now: CycleTime;
   readonly #slowJob: Job;

@@ -25,7 +25,7 @@ interface Dependencies {
 
 const keyOf = ({ serviceId, name }: Pick<PointFile, 'serviceId' | 'name'>): string => `${serviceId}/${name}`;
 
-/** @throws AeronError SNAPSHOT_UNUSABLE if no source has a range; BackupDiskError. */
+/** @throws AeronError SNAPSHOT_UNUSABLE if some range of a file is missing from all sources; BackupDiskError. */
 export function* copyFiles(
   dependencies: Dependencies,
   incarnation: string,
@@ -92,8 +92,9 @@ function* copyFile(
 }
 
 /**
- * Whether the known copy could be the beginning of the file. This checks only the lengths and the ranges that were
- * given up. The checksums of the blocks make the final decision later, but they can't check across such a range.
+ * Whether the known copy could be the beginning of the file. This function compares only the lengths, and the ranges
+ * that were given up. The block checksums make the final decision later, but they can't verify anything across a range
+ * that was given up.
  */
 function mayBeginWith(file: ListedFile, known: ListedFile): boolean {
   const isStillGivenUp = known.givenUp.every((old) =>
@@ -134,8 +135,8 @@ class FileWriter {
   /**
    * Begins a file.
    *
-   * @param earlier the parts of an earlier copy of this file. Cutting at the same positions gives the same parts, which
-   * repairs the older points that name them.
+   * @param earlier the parts of an earlier copy of this file. The new copy is cut into parts at the same positions, so
+   * that it yields the same parts. That repairs the older points that name those parts.
    */
   begin({ serviceId, length }: Omit<PointFile, 'parts'>, prefix: readonly Part[], earlier: readonly Part[]): void {
     this.parts = [...prefix];

@@ -76,7 +76,10 @@ export function* importMirror(mirror: Mirror, target: RestoreTarget): Task<void>
   }
 }
 
-/** Returns the stop position of a recording. After a crash it has none, and is read until its data ends. */
+/**
+ * Returns the stop position of a recording. After a crash, a recording has no stop position. The result is then
+ * Infinity, so that the recording is read until its data ends.
+ */
 function endOf({ stopPosition }: { readonly stopPosition: number }): number {
   return stopPosition < 0 ? Number.POSITIVE_INFINITY : stopPosition;
 }

@@ -72,7 +72,7 @@ export interface PointFile extends ListedFile {
 
 /** The files that a run has copied. An interrupted run leaves this list for the next run. */
 export interface CopiedFiles {
-  /** Tells clusters apart, and the incarnations of one cluster. */
+  /** Identifies both the cluster and its incarnation. */
   readonly incarnation: string;
   readonly files: readonly PointFile[];
 }
@@ -164,7 +164,7 @@ export function encodeManifest(content: CopiedFiles): Uint8Array {
   return Buffer.concat([FORMAT_HEADERS, Buffer.from(`${crc32(json)}\n${json}\n`)]);
 }
 
-/** @returns undefined if it is damaged. @throws AeronError FORMAT_TOO_NEW. */
+/** @returns undefined if the manifest is damaged. @throws AeronError FORMAT_TOO_NEW. */
 export function decodeManifest<Content extends CopiedFiles>(bytes: Uint8Array, path: string): Content | undefined {
   const [checksum, json = ''] = Buffer.from(behindFormatHeaders(FORMAT_HEADERS, bytes, path) ?? [])
     .toString()

@@ -144,8 +144,8 @@ export class PartStore {
   }
 
   /**
-   * Reads what is left of a part without verifying it, with zeros for the rest. It is meant for a reader that has finer
-   * checksums of its own.
+   * Reads a part without verifying it. Bytes that can't be read are zeros. This method is meant for a reader that has
+   * its own checksums for smaller ranges.
    */
   readUnverified({ name }: Part, position: number, target: Uint8Array): void {
     const path = this.#pathOf(name);
@@ -199,7 +199,10 @@ export class PartStore {
     return damaged;
   }
 
-  /** Sets or clears the mark of a damaged part. The mark informs later runs that would not read the part themselves. */
+  /**
+   * Marks a part as damaged, or removes that mark. Later runs learn of the damage from the mark, even if they do not
+   * read the part.
+   */
   mark({ name }: Part, isDamaged: boolean): void {
     const path = `${this.#pathOf(name)}.damaged`;
     try {
@@ -209,7 +212,7 @@ export class PartStore {
         deleteIfPresent(this.#files, path);
       }
     } catch {
-      // The backup is not writable. Then no run can continue it, so none needs the mark.
+      // The error is ignored. If the backup is not writable, no later run can add to it, so no run needs the mark.
     }
   }
 

@@ -32,7 +32,10 @@ export class ReplayCopy {
     this.#replay = length === 0 ? undefined : yield* openReplay(this.#archive, { ...target, onError });
   }
 
-  /** @returns the bytes that have arrived. @throws Error if the replay has ended early; what `onFrame` throws. */
+  /**
+   * @returns the number of bytes that have arrived.
+   * @throws Error if the replay has ended early. Errors of `onFrame` are passed on.
+   */
   poll(): number {
     const image = this.#replay?.image;
     if (image === undefined) {

@@ -39,8 +39,8 @@ const SILENCE_LIMIT_NS = 3e9;
 /** The most ids of replaced points that a manifest keeps. That covers more than an hour of a backup in follow mode. */
 const MAX_REPLACED_COUNT = 2000;
 /**
- * After this many failed attempts to copy the log between two points, the next attempt leaves that log out. The
- * member's log may be damaged there, and neither point needs that log for its restore.
+ * After this many failed attempts to copy the part of the log that lies between two points, the next attempt leaves
+ * that part out. The member's log may be damaged there, and both points can be restored without that part.
  */
 const MAX_FAILED_BRIDGE_COUNT = 2;
 
@@ -56,7 +56,10 @@ export interface TakerDependencies extends BackupPlan, QueryDependencies {
 export interface RunMemory {
   /** The id of the newest point of this run. It is the only point that the run may replace. */
   pointId: number | undefined;
-  /** How many attempts since that point have failed while copying the log before the member's snapshot. */
+  /**
+   * How many attempts since the point `pointId` have failed while they copied the log between that point and the
+   * member's snapshot.
+   */
   failedBridgeCount: number;
 }
 
@@ -127,7 +130,11 @@ export class PointTaker {
     return point;
   }
 
-  /** @param asks whether to look for a newer snapshot, and for missing parts. @returns the newest point. */
+  /**
+   * Takes the next restore point, and returns the newest point.
+   *
+   * @param asks whether to look for a newer snapshot, and for missing parts.
+   */
   *takeNext(asks: boolean): Task<RestorePoint> {
     if (asks) {
       const { endpoint, response: before } = this.#source;
@@ -275,7 +282,8 @@ export class PointTaker {
     const sources = new MemberSources(dependencies, this.#archive, this.#source, reader.fileLists);
     this.#fileSources = sources;
     try {
-      yield* this.#reachGoal(); // The log is finished first. On a slow link, it would make the reads of files time out.
+      // Finish copying the log first. On a slow link, a running copy of the log would make the reads of files time out.
+      yield* this.#reachGoal();
       return {
         snapshots,
         reader,
@@ -333,8 +341,8 @@ export class PointTaker {
     const log = this.#writer.recording(this.#stream, snapshots[0]?.logPosition ?? 0);
     yield* backup.parts.flush();
     yield* reader.readLog(log);
-    // No point is stored after an election, because the members may have changed between the terms. A point must never
-    // list fewer voters than have committed its log.
+    // No point is stored if an election has happened meanwhile, because the members may have changed between the terms.
+    // A point must never list fewer voters than the cluster had when it committed the point's log.
     if ((reader.terms.at(-1)?.leadershipTermId ?? Number.POSITIVE_INFINITY) > response.lastLeadershipTermId) {
       throw new AeronError('CLUSTER', 'the cluster has had an election meanwhile');
     }

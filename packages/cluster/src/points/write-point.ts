@@ -15,7 +15,10 @@ const BLOCK_LENGTH = 4096;
 /** The extra disk space for the catalog, the commit files and the record of the member. */
 const SPARE_LENGTH = 128 * 1024;
 const MAX_PENDING_COUNT = 8;
-/** The disk writes this much of a long file while the rest is copied. */
+/**
+ * A long file is synced each time that this many bytes have been written, so that the disk works while the rest is
+ * copied.
+ */
 const SYNC_LENGTH = 32 * 1024 * 1024;
 
 export interface PointTarget {
@@ -55,7 +58,11 @@ function recordingsLength({ log, snapshots }: RestorePoint): number {
   return [log, ...snapshots].reduce((sum, { startPosition, stopPosition }) => sum + stopPosition - startPosition, 0);
 }
 
-/** Ends when all is on the disk. @throws AeronError FILE_ACCESS if a part is damaged. */
+/**
+ * Writes the data of a restore point to the target directories. The task ends when all of that data is on the disk.
+ *
+ * @throws AeronError FILE_ACCESS if a part is damaged.
+ */
 export function* writePoint(
   store: PartStore,
   point: RestorePoint,

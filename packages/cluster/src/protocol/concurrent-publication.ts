@@ -3,7 +3,7 @@
 import type { Aeron, ConcurrentPublication } from '@aeron/client';
 import { PendingResource } from '@aeron/client/internal';
 
-/** Adds a publication that others on this media driver may share, without waiting. */
+/** Begins to add a publication, and does not wait. Other users of this media driver may share the publication. */
 export function addConcurrentPublication(
   aeron: Aeron,
   channel: string,

@@ -49,7 +49,10 @@ export interface MemberState {
   readonly silentMs: number;
   /** The bytes of committed log that the member lacked when it was last heard; -1 if the leader does not know. */
   readonly behindBytes: number;
-  /** The release that it last ran, with the commit, such as `0.1.0+1a2b3c4d5e`. Empty if the leader does not know. */
+  /**
+   * The release that the member last ran, with the commit, such as `0.1.0+1a2b3c4d5e`. Empty if the leader does not
+   * know.
+   */
   readonly build: string;
   /** The highest feature level that this build can run; 0 if the leader does not know. */
   readonly newestLevel: number;

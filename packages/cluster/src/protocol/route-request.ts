@@ -31,7 +31,11 @@ export function routeRequest<Context>(
   }
 }
 
-/** @returns a copy with an empty last field; undefined if anything else is wrong with the message. */
+/**
+ * Completes a request that lacks its last field.
+ *
+ * @returns a copy with an empty last field; undefined if anything else is wrong with the message.
+ */
 function withLastField(buffer: AtomicBuffer, offset: number, length: number): AtomicBuffer | undefined {
   const templateId = length < header.length ? undefined : header.templateId(buffer, offset);
   const row = [messages.AdminRequest, messages.BackupQuery].find((each) => each.templateId === templateId);

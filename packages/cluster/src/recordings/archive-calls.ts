@@ -65,7 +65,7 @@ export function* makeDurable(archive: ArchiveSession, recordingId: number, posit
   }
 }
 
-/** Makes a whole recording durable. Nothing may be added to it any more. */
+/** Makes a whole recording durable. Call it only when nothing more will be added to the recording. */
 export function* makeSnapshotDurable(archive: ArchiveSession, recordingId: number): Task<void> {
   yield* makeDurable(archive, recordingId, yield* snapshotLength(archive, recordingId));
 }
@@ -141,7 +141,10 @@ export function* withArchive<Result>(
   }
 }
 
-/** Runs a step of the start. If it fails on damage that arose after the verification, the member starts again. */
+/**
+ * Runs a task that is a part of the member's start. If the task fails, and the archive has found new damage meanwhile,
+ * the member restarts. Such damage arose after the recordings were verified.
+ */
 export function* restartOnDamage<Result>(archive: ArchiveSession, task: Task<Result>): Task<Result> {
   const known = JSON.stringify(yield* polling(archive, listDamage(archive)));
   try {

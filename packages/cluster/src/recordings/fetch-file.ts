@@ -28,7 +28,10 @@ export class SourcePool {
     this.#connectLimitNs = connectLimitNs;
   }
 
-  /** Polls the sources. Call it during long other work too, because an archive closes a session that is not read. */
+  /**
+   * Polls the sources. Call it also while other work takes long, because an archive closes a session whose responses
+   * are not read.
+   */
   poll(): void {
     for (const source of this.#askedNs.keys()) {
       source.poll();
@@ -164,7 +167,7 @@ export function* fetchFile(pool: SourcePool, wanted: FetchedFile, prefix: FilePr
   return result;
 }
 
-/** Delivers the blocks of a stretch that any source has intact. */
+/** Fetches a stretch of a file. It delivers each block of which at least one source has an intact copy. */
 export function fetchStretch(pool: SourcePool, wanted: FetchedFile, stretch: Stretch, onBytes: OnBytes): Task<Fetched> {
   return new StretchFetch(pool, wanted, stretch).run(onBytes);
 }
@@ -174,7 +177,7 @@ class StretchFetch {
   readonly #wanted: FetchedFile;
   readonly #stretch: Stretch;
   readonly #readers = new Map<FileSource, FileBlockReader>();
-  /** The sources that were told of their damage. Each then verifies its whole file. */
+  /** The sources that were told that their copy is damaged. Each such source then verifies its whole file. */
   readonly #told = new Set<FileSource>();
   /** The source that delivered the last blocks. It is asked first, because its next read is already under way. */
   #source: FileSource | undefined;
@@ -238,8 +241,8 @@ class StretchFetch {
   }
 
   /**
-   * Whether any source turns out to have blocks of another incarnation before the position. One sign of that is that
-   * the position lies inside a block of the source's copy.
+   * Whether any source turns out to have blocks of another incarnation before `position`. For example, a source has
+   * such blocks if `position` lies in the middle of a block in its copy.
    */
   *#isContradicted(position: number, problems: Map<FileSource, string>): Task<boolean> {
     for (const [source, reader] of this.#readers) {

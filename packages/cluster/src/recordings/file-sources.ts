@@ -8,7 +8,10 @@ import { readerOfPath } from '../files/file-block-reader.ts';
 import { filePath, serviceFilesDirectory, serviceFilesRoot, storedName } from '../files/service-file-list.ts';
 import type { CopySource } from './replicate.ts';
 
-/** The term length for the answers. The default is the shortest term length, which allows only 32 KiB in flight. */
+/**
+ * The term length for the archive's answers. Without it, the channel would use the shortest term length, which allows
+ * only 32 KiB in flight.
+ */
 const RESPONSE_TERM_LENGTH = '1m';
 /** The most polls of the session in one step. One poll reads about one chunk. */
 const POLLS_PER_STEP = 64;

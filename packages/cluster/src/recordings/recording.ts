@@ -28,7 +28,10 @@ export class Recording {
   #laterError: Error | undefined;
   #hasStopped = false;
 
-  /** Sends the request. @param recordingId the recording to extend. Without it, the archive creates one. */
+  /**
+   * Asks the archive to begin recording.
+   * @param recordingId the recording to extend. If it is not given, the archive creates a new recording.
+   */
   constructor(archive: ArchiveSession, { channel, streamId, sourceLocation }: RecordingSource, recordingId?: number) {
     const fields = { channel, streamId, sourceLocation: SourceLocation[sourceLocation], autoStop: true };
     const follower: Parameters<ArchiveSession['request']>[2] = {
@@ -144,7 +147,9 @@ export class Recording {
   }
 }
 
-/** Starts a new recording of a local publication. Ends when the archive receives it. */
+/**
+ * Starts a new recording of a local publication. The task ends once the archive is receiving the publication's stream.
+ */
 export function* recordPublication(archive: ArchiveSession, publication: ExclusivePublication): Task<Recording> {
   const channel = ChannelUri.addSessionId(publication.channel, publication.sessionId);
   const recording = new Recording(archive, { channel, streamId: publication.streamId, sourceLocation: 'LOCAL' });

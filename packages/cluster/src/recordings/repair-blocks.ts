@@ -11,13 +11,14 @@ import { type Fetched, type FetchedFile, fetchStretch, type SourcePool } from '.
 import type { FileSource } from './file-sources.ts';
 
 /**
- * The most fetched bytes of a stretch that are held in memory. Bytes beyond this length are fetched a second time.
+ * The limit for the fetched bytes of a stretch that are held in memory. Bytes beyond this length are fetched a second
+ * time.
  *
  * Nothing is written until the end of the stretch has shown that its blocks are from this incarnation, because wrong
  * blocks would look intact once written.
  */
 const HELD_LENGTH = 48 * 1024 ** 2;
-/** A member that can serve without a block waits this long for a source. */
+/** How long a member waits for a source to connect, if the member can run without the blocks that it is repairing. */
 export const CONNECT_LIMIT_NS = 2.5e9;
 
 interface RepairTarget extends FetchedFile {
@@ -33,7 +34,11 @@ export interface RepairResult extends Pick<Fetched, 'missing' | 'problems'> {
   readonly writtenLength: number;
 }
 
-/** Ends when what it has written is durable. @throws Error if the local disk fails. */
+/**
+ * Repairs the damaged stretches of a file. The task ends when the written blocks are durable.
+ *
+ * @throws Error if the local disk fails.
+ */
 export function* repairBlocks(pool: SourcePool, target: RepairTarget, damaged: readonly Stretch[]): Task<RepairResult> {
   const { directory, file, files } = target;
   const path = filePath(directory, file.name);
@@ -94,8 +99,8 @@ function* repairStretch(pool: SourcePool, target: RepairTarget, stretch: Stretch
 }
 
 /**
- * Fetches a stretch into memory. If a source of another incarnation has contributed, it fetches again without that
- * source.
+ * Fetches a stretch of a file into memory. If a source has delivered blocks of another incarnation, the stretch is
+ * fetched again without that source.
  */
 function* hold(pool: SourcePool, target: RepairTarget, stretch: Stretch) {
   for (const without: FileSource[] = []; ; ) {

@@ -51,7 +51,7 @@ const MESSAGES_PER_TERM = 8;
 /** An upper bound for the header and the fixed-length fields of any entry. */
 const MAX_FIXED_LENGTH = 128;
 
-/** A recording that should be the snapshot of this owner. */
+/** A recording that is expected to hold a snapshot of `owner`. */
 export interface SnapshotPlace extends ReplayPlace {
   readonly owner: keyof typeof TYPE_IDS;
 }

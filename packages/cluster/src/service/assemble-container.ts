@@ -341,7 +341,7 @@ class ServiceAgent implements Agent {
     return work;
   }
 
-  /** Whether all further work comes from the consensus module. */
+  /** Whether the container has nothing to do until the consensus module gives it more work. */
   get #isWaiting(): boolean {
     const { service, sessions, readers, link } = this.#dependencies;
     const isReading = this.#stepName === 'READ_LOG' && !this.#life.snapshots.isWriting && !this.#life.isBehind;

@@ -63,8 +63,8 @@ export class ClientSession {
   }
 
   /**
-   * The most bytes that `send` can take, with the session's header. Undefined unless this member has the stream to the
-   * client. It differs between the members, so only the answer to a query may depend on it.
+   * The most bytes that `send` can take, including the session's header. Undefined unless this member has the stream to
+   * the client. The value differs between the members, so only the answer to a query may depend on it.
    */
   get maxMessageLength(): number | undefined {
     return this.#egress.maxMessageLength;
@@ -113,7 +113,10 @@ export class ClientSession {
   }
 }
 
-/** A session that the service closes waits this long for a client that reads nothing. */
+/**
+ * When the service closes a session, the client may still read its last messages. The session gives up if the client
+ * reads nothing for this long.
+ */
 const CLOSE_TIMEOUT_NS = 10e9;
 
 /**

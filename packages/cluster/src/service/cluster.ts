@@ -203,8 +203,9 @@ export class Cluster {
   }
 
   /**
-   * Schedules a timer, or moves it if there is one with this id. It comes to `onTimerEvent`, through the log.
-   * An event that the leader has already appended still comes after a move or a cancellation.
+   * Schedules a timer, or moves the timer that already has this id. When the timer expires, its event goes through the
+   * log to `onTimerEvent`. If the leader has already appended the event, it arrives even after the timer was moved or
+   * cancelled.
    *
    * @param correlationId any integer of 64 bits.
    * @param deadline cluster time, in the unit `timeUnit`.
@@ -224,8 +225,9 @@ export class Cluster {
   }
 
   /**
-   * Closes the session of a client, after what this service has sent to it. `onSessionClose` follows, through the log.
-   * Until then its messages still arrive: see `ClientSession.isClosing`. Idempotent.
+   * Closes the session of a client. The messages that this service has already sent to the client go out first.
+   * `onSessionClose` follows, through the log. Until then the client's messages still arrive: see
+   * `ClientSession.isClosing`. Idempotent.
    *
    * @throws AeronError INVALID_ARGUMENT if there is no such session; otherwise as `scheduleTimer`.
    */
@@ -251,8 +253,9 @@ export class Cluster {
   }
 
   /**
-   * Runs `act` at once, and in the same way as `onQuery`: only on the leader, and the members compare neither its
-   * answers nor its failure. So it must not change the state. Use it for a query that has come through the log.
+   * Runs `act` at once, under the same rules as `onQuery`. `act` runs only on the leader, and the members do not
+   * compare its answers or its failure. So `act` must not change the state. Use this method for a query that has come
+   * through the log.
    */
   asQuery(act: () => unknown): void {
     if (this.#state.role === 'LEADER') {
@@ -289,8 +292,10 @@ export class Cluster {
   }
 
   /**
-   * Adds a 32-bit hash of what the entry has changed to the digest that the members compare. Without it, they notice a
-   * different state only by different answers or snapshots. @throws as `scheduleTimer`.
+   * Adds a 32-bit hash to the digest that the members compare. Pass a hash of what the entry has changed. Without this
+   * call, the members notice that their states differ only when their answers or snapshots differ.
+   *
+   * @throws as `scheduleTimer`.
    * @internal
    */
   addToDigest(hash: number): void {

@@ -55,14 +55,14 @@ export interface StandbyQuery {
   /** The bytes of the query. They are unchecked: a client can send any bytes. */
   readonly data: Uint8Array;
   /**
-   * The age of the state: it includes everything that the cluster had committed this long before the query arrived. A
-   * value of 0 or less means that the state lacks nothing that the client can have seen elsewhere. The age is Infinity
-   * only if `mayWait` is false.
+   * The age of the service's state. The state includes everything that the cluster had committed `ageMs` before the
+   * query arrived. A value of 0 or less means that the state lacks nothing that the client can have seen elsewhere. The
+   * age is Infinity only if `mayWait` is false.
    */
   readonly ageMs: number;
   /**
    * Whether the service may postpone the query by returning `wait`. It is false if the client has too many waiting
-   * queries. The query is then the client's oldest, and the service gets no further chance to answer it.
+   * queries. In that case this query is the client's oldest, and this call is the service's last chance to answer it.
    */
   readonly mayWait: boolean;
 }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The options of `ClusteredServiceContainer.launch`: the settings, and the options that are code. */
+/**
+ * The options of `ClusteredServiceContainer.launch`: the settings, plus options whose values are objects or functions.
+ */
 import type { ClientDependencies } from '@aeron/client/low-level';
 import { ConfigurationError, type ErrorHandler, type ServerDependencies } from '@aeron/core';
 import { createConfigured, nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';

@@ -24,12 +24,15 @@ const AWAITED_WORK_NS = NS_PER_MS;
 const MAX_SESSION_COUNT = 256;
 
 /**
- * The price of a handler is the average duration of its calls. It is recomputed when the calls together reach one of
- * these two limits, so a single pause of the thread hardly changes it.
+ * The price of a handler is the average duration of its calls. The price is recomputed when the calls since the last
+ * computation reach this total duration or this count. So a single pause of the thread hardly changes the price.
  */
 const PRICE_WORK_NS = 20 * NS_PER_MS;
 const PRICE_CALL_COUNT = 256;
-/** The price is lowered early once at least this many calls have been far cheaper than the price, on average. */
+/**
+ * A handler's price is lowered early if the average duration of its recent calls is far below that price. The average
+ * must cover at least this many calls.
+ */
 const CHEAP_CALL_COUNT = 4;
 /**
  * A price below this value is reported as 0. For such cheap calls, the average cost of the session is a good enough

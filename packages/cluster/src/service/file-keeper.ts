@@ -54,7 +54,8 @@ const SCRUB_STEP_NS = 500e6;
 const SCRUB_PAUSE_NS = 60e9;
 const REPORT_INTERVAL_NS = 1e9;
 /**
- * Limits the checks that damage reports cause to 8 MiB per second, on average, because a reader's report may be false.
+ * A damage report makes the member verify a file. A reader's report may be false, so these verifications are limited to
+ * 8 MiB per second, on average.
  */
 const REPORT_NS_PER_BYTE = 1e9 / (8 * 1024 * 1024);
 
@@ -260,7 +261,10 @@ export class FileKeeper {
     return true;
   }
 
-  /** Removes at most one released file per call, because the file system needs some time to remove a long file. */
+  /**
+   * Removes a deleted file from the disk, once the consensus module has released it. Each call removes at most one
+   * file, because the file system needs some time to remove a long file.
+   */
   #removeReleased(): number {
     const { link, platform, serviceId } = this.#dependencies;
     const { deleted, directory } = this.store;

@@ -64,7 +64,8 @@ export class FileStore {
   /** The files with written bytes for which no sync has been started yet, oldest first. */
   readonly unsynced = new Set<StoredFile>();
   /**
-   * The files that are deleted but may still be on the disk. Each has the log position from which no snapshot lists it.
+   * The files that are deleted but may still be on the disk. Each entry has a log position: snapshots at or after that
+   * position don't list the file.
    */
   readonly deleted = new Map<string, { readonly logPosition: number; readonly file?: StoredFile }>();
   /** The files in which a write has discovered that the disk has lost data. `OnlineFileRepair` empties this set. */
@@ -153,8 +154,8 @@ export class FileStore {
         readAroundBadSectors(this.#opened(file), position, bytes.subarray(0, diskBytes));
       }
     } catch {
-      // The error is ignored here, because the zeros are detected as damage. The repair then reads the file again, and
-      // reports the error.
+      // The error is ignored here. The unread bytes stay zero, and are detected as damage. The repair then reads the
+      // file again, and reports the error.
     }
     if (diskBytes < length) {
       const start = position + diskBytes - file.writtenLength;
@@ -170,7 +171,7 @@ export class FileStore {
     this.isUsed = true;
   }
 
-  /** Writes the buffer of a file, and frees it. @returns false after a failure. */
+  /** Writes a file's buffer to the file, and frees the buffer. @returns false after a failure. */
   flush(file: StoredFile): boolean {
     const isWritten = this.#writeBuffer(file);
     if (isWritten) {

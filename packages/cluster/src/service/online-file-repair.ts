@@ -41,7 +41,8 @@ import type { DamageListener, FileDamage } from './service-files.ts';
 import type { ServiceTap } from './service-tap.ts';
 
 /**
- * Damage counts as being repaired for at most this long. Readers wait during that time, and then learn of the damage.
+ * The longest time for which damage has the status `isRepairing`. Readers wait during that time. If the damage remains,
+ * they are then told about it.
  */
 const FIRST_ATTEMPT_LIMIT_NS = 5e9;
 const SHORTEST_PAUSE_NS = 1.5e9;

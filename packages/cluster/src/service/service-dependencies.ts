@@ -38,7 +38,7 @@ export interface ServiceDependencies {
   readonly entries: LogEntries;
   readonly reader: LogReader;
   readonly readiness: Readiness;
-  /** These publish the durations of duty cycles and snapshots in counters. */
+  /** `cycleTracker` and `snapshotTracker` publish the durations of duty cycles and snapshots in counters. */
   readonly cycleTracker: DutyCycleTracker;
   readonly pauses: Pauses;
   readonly snapshotTracker: DutyCycleTracker;

@@ -82,8 +82,8 @@ const APPLIED_POSITION = 8176;
 const SKIPPED_POSITION = 8184;
 
 /**
- * Two log positions from all runs of this member: the highest of a fully applied entry, and the highest of a skipped
- * entry.
+ * The positions of the last entry that was fully applied, and of the last entry that was skipped. Both cover all runs
+ * of this member.
  */
 export interface PastEntries {
   readonly appliedPosition: number;
@@ -121,8 +121,8 @@ export class EntryProgress {
    * Notes that the service begins an entry.
    *
    * @returns false if the entry is to be skipped.
-   * @throws AgentTerminationError if the entry is to be skipped but this member has applied it before, because clients
-   * may have its answer.
+   * @throws AgentTerminationError if the entry is to be skipped, but this member has applied it before. Such an entry
+   * can't be skipped, because clients may already have its answer.
    */
   begin(logPosition: number): boolean {
     const { entry, markFile, skipPositions } = this.#dependencies;

@@ -15,8 +15,8 @@ export interface FileDamage {
    */
   readonly isRepairing: boolean;
   /**
-   * Whether another member may still have an intact copy, because the search has not ended, or has not reached all
-   * members.
+   * Whether another member may still have an intact copy. That is the case while the search for a copy is running, and
+   * if the search has not reached all members.
    */
   readonly mayHaveCopy: boolean;
   /** What is wrong, what each member has answered, and who could not be reached. */
@@ -46,10 +46,11 @@ export interface ServiceFilesDependencies {
 
 /**
  * Append-only files for state that is larger than memory. They are equal on all members, byte for byte. A snapshot
- * names them and does not copy them. Repairs, standbys and backups carry them.
+ * lists the files, and does not copy them. Repairs, standbys and backups do copy them.
  *
- * A file is a sequence of blocks, one for each append. Each has a checksum, and a damaged one is repaired from any
- * other member. A block takes `FILE_BLOCK_HEADER_BYTES` bytes more than were appended, and positions count those too.
+ * A file is a sequence of blocks, one for each append. Each block has a checksum, and a damaged block is repaired from
+ * any other member. A block is `FILE_BLOCK_HEADER_BYTES` bytes longer than the appended data, and positions include
+ * these header bytes.
  *
  * A name has 1 to 100 characters: ASCII letters, digits, `_`, `.` and `-`.
  */
@@ -162,9 +163,10 @@ export class ServiceFiles {
   }
 
   /**
-   * Tells about damage that this member has found. Like `scan`, it must never decide replicated state.
+   * Describes the damage that this member has found at a position of a file. As with `scan`, the replicated state must
+   * never depend on the result.
    *
-   * @returns undefined if the place is intact, repaired or given up.
+   * @returns undefined if the data at that position is intact, repaired or given up.
    */
   damageAt(name: string, position: number): FileDamage | undefined {
     return this.#dependencies.damage.damageAt(name, position);

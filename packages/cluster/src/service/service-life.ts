@@ -112,7 +112,8 @@ export class ServiceLife {
       failure = toError(error);
     }
     if (this.#dependencies.tap.termination !== undefined) {
-      // No failure is acknowledged here, because that would make the consensus module end permanently.
+      // The service throws without reporting a failed start to the consensus module, because such an acknowledgement
+      // would make the module end permanently.
       throw this.#dependencies.tap.termination;
     }
     link.postPosition(logPosition);
@@ -275,7 +276,7 @@ export class ServiceLife {
     this.#enterRole(role);
   }
 
-  /** Reads the log until it has ended, or up to where the next one begins. */
+  /** Reads the current log until it ends, or up to the position at which the next log to join begins. */
   *#read({ request, image }: JoinedLog): Task<void> {
     const { requests, state, sessions } = this.#dependencies;
     // New data need not wake the service, because an entry is of no use before it is committed.
@@ -304,7 +305,8 @@ export class ServiceLife {
     if (position >= endPosition || image.isClosed || image.isEndOfStream) {
       return true;
     }
-    // Stop waiting for committed entries that a lost leader no longer sends. The local archive has them.
+    // The leader may be gone before it has sent all committed entries on this image. The service stops waiting for
+    // those entries, because the local archive has them.
     const isBehind = position < (this.commitPosition?.get() ?? 0);
     return (
       this.#dependencies.requests.join !== undefined && isBehind && this.#dependencies.link.isFlushed && image.lag === 0

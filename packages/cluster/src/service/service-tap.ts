@@ -71,7 +71,8 @@ export class ServiceTap {
   }
 
   /**
-   * Wraps the writer of a claimed message, so that the message is recorded as an output, in place, after it is written.
+   * Wraps the writer of a claimed message. After the message is written, the wrapper records it as an output, directly
+   * from the claimed buffer.
    */
   claimWriter(kind: OutputKind, id: number, length: number, write: ClaimWriter): ClaimWriter {
     return (buffer, offset) => {

@@ -173,8 +173,8 @@ export class StandbyReaders {
   }
 
   /**
-   * Passes a query to the service. Before the first mark, a query that may wait is held back, because the state may be
-   * older than what the reader saw before a restart.
+   * Passes a query to the service. Until the service has reached its first `Mark`, the age of its state is unknown, and
+   * the state may be older than what the reader saw before a restart. So a query that may wait is held back until then.
    */
   #ask(reader: Reader, query: Query, mayWait: boolean): void {
     const { callbacks, service } = this.#dependencies;

@@ -8,7 +8,10 @@ import type { Voters } from '../consensus/configuration.ts';
 
 export const UNITS_PER_MS = { MILLIS: 1, MICROS: 1000, NANOS: NS_PER_MS } as const;
 
-/** Cluster time runs this much slower while it may be ahead of the wall clocks. It is the rate at which NTP slews. */
+/**
+ * The fraction by which cluster time is slowed while it may be ahead of the wall clocks. NTP slews a clock at the same
+ * rate.
+ */
 const SLEW_RATE = 0.0005;
 /**
  * A reading of a member's clock counts only for this long, because the clock may have been set since that member's last

@@ -154,11 +154,11 @@ function ends(expiry: Expiry, { deadline }: Timer, scheduledPosition = -1): bool
   return scheduledPosition < expiry.logPosition && Number(deadline) <= expiry.timestamp;
 }
 
-/** The committed events that a service may not have reached yet. */
+/** The committed timer events that a service may not have reached in the log yet. */
 class Expiries {
   /**
-   * The latest event of each timer id, in log order. One is enough, because it ends every timer that an earlier event
-   * would end.
+   * The latest timer event for each timer id, in log order. Earlier events are not kept, because the latest one ends
+   * every timer that they would end.
    */
   readonly #latest = new Map<bigint, Expiry>();
   readonly #servicePositions: number[];
@@ -167,7 +167,7 @@ class Expiries {
     this.#servicePositions = Array.from({ length: serviceCount }, () => -1);
   }
 
-  /** Whether all services tell their positions. Java services don't. */
+  /** Whether all services report their log positions. Java services don't. */
   get knowsPositions(): boolean {
     return !this.#servicePositions.includes(-1);
   }

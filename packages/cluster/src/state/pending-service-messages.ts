@@ -27,7 +27,7 @@ export interface PendingServiceMessagesState {
   readonly messages: readonly PendingServiceMessage[];
 }
 
-/** Messages that a leader appends per call, for each service. */
+/** The most messages of one service that a leader appends in one call of `append`. */
 const APPEND_LIMIT = 20;
 const SERVICE_ID_SHIFT = 56n;
 const SERVICE_ID_MASK = 0x7fn;

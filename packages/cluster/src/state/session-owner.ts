@@ -40,7 +40,8 @@ const KEYLESS_PARAMETER = 'keyless';
 
 /**
  * Returns a correlation id with 51 random bits.
- * @param mayBlock is stored in the lowest bit of the id, so that each later leader knows it too.
+ * @param mayBlock whether the client runs in an event loop that may block. The flag is stored in the lowest bit of the
+ * id, so that each later leader knows it too.
  */
 export function newSessionSecret(host: { randomInt32(): number }, mayBlock = false): number {
   const high = host.randomInt32() >>> HIGH_SHIFT;
@@ -130,7 +131,8 @@ export function mayContinue(
 
 export const GATEWAY_PARAMETER = 'relayed-by';
 /**
- * The start of a relayed session's channel. A Java member would really add this channel, so it must be valid and cheap.
+ * The prefix of a relayed session's channel. A Java member would really add a publication on this channel, so the
+ * channel must be valid and cheap.
  */
 const RELAYED_PREFIX = `aeron:ipc?term-length=64k|${GATEWAY_PARAMETER}=`;
 

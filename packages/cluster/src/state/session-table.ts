@@ -51,7 +51,7 @@ export class SessionTable {
   #nextId = 1;
   /** The next id as all members know it. It ignores refused requests and uncommitted sessions. */
   #committedNextId = 1;
-  /** Whether a session may be uncommitted. The flag avoids a scan of all sessions at each commit. */
+  /** Whether the table may contain an uncommitted session. The flag avoids a scan of all sessions at each commit. */
   #hasUncommitted = false;
   #stateChangeMs = Number.NEGATIVE_INFINITY;
 
@@ -109,7 +109,7 @@ export class SessionTable {
     return this.#direct.size + pendingCount - replacedCount < this.#limits.maxConcurrentSessions;
   }
 
-  /** The entry that opens the session was appended, or read. */
+  /** Adds a session. Call it when this member has appended or read the log entry that opens the session. */
   onOpened(session: SessionIdentity, nowMs: number): void {
     const { clusterSessionId } = session;
     this.#add({ ...session, closeReason: undefined, lastActivityMs: nowMs });

@@ -23,7 +23,7 @@ import { type ClusterMembership, isLeader, queryMembers } from './members.ts';
 import { archivePlacesOf } from './stored-log.ts';
 import { type ClusterToolCall, clusterToolSettings } from './tool-call.ts';
 
-/** The options of a {@link ClusterTool} that are code, not data. */
+/** The options of a {@link ClusterTool} whose values are objects or functions. */
 export interface ClusterToolDependencies {
   /** Takes the output of commands, line by line. By default it goes to standard output. */
   readonly print?: (line: string) => void;

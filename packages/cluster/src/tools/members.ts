@@ -202,7 +202,7 @@ function javaLine(membership: ClusterMembership): string {
   return fieldsText(passiveMembers.length === 0 ? fields : { ...fields, passiveMembers });
 }
 
-/** The constant fields are there for scripts that parse Java Aeron's output. */
+/** Formats one member. The fields with constant values exist only for scripts that parse Java Aeron's output. */
 function memberText(member: ClusterMemberStatus, leaderMemberId: number): string {
   const { memberId: id, leadershipTermId, logPosition, timeOfLastAppendNs, ...endpoints } = member;
   const texts = Object.entries({ ...endpoints, endpoints: Object.values(endpoints).join() });

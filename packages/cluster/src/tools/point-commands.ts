@@ -160,8 +160,8 @@ export function progressOf({ platform, printRefusal }: ClusterToolCall): Progres
 }
 
 /**
- * Runs a task, at full speed as long as it makes progress. After a `DISK_STEP` the task continues at once. While it
- * yields `IDLE`, the sleeps between its steps are longest.
+ * Runs a task to its end. The task runs at full speed as long as it makes progress, and continues at once after a
+ * `DISK_STEP`. Without progress, this function sleeps between the steps. It sleeps longer if the task yields `IDLE`.
  */
 export async function runPointTask<Result>(
   { platform: { scheduler }, signal }: ClusterToolCall,

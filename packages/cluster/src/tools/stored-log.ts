@@ -93,7 +93,7 @@ export class StoredLog {
   }
 
   /**
-   * Returns the newest start that is not after the position.
+   * Returns the newest starting point for a replay that is at or before the position.
    * @throws AeronError INVALID_ARGUMENT if the position is no longer retained.
    */
   startFor(logPosition: number): ReplayStart {
@@ -133,7 +133,10 @@ export function archiveDirectoryOf(files: Files, directory: string, named: strin
   return archivePlacesOf(files, directory, named).find((place) => storedRecordings(files, place));
 }
 
-/** Returns the starts and the log of a restore point, joined with earlier points as far back as the log has no gap. */
+/**
+ * Returns the log of a restore point, and the positions at which a replay can begin. Earlier points are included, as
+ * far back as the log has no gap.
+ */
 function logOfPoints(backup: BackupDirectory, pointId: number | undefined) {
   const last = choosePoint(backup, { pointId });
   const chain = [last];

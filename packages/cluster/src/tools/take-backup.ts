@@ -33,8 +33,8 @@ import { type ClusterToolCall, fail } from './tool-call.ts';
 const MAX_ATTEMPTS = 3;
 const USEFUL_ATTEMPT = 0.25;
 /**
- * With `--follow`, the backup stores the new log at most once a second. Each store adds a part, so the interval grows
- * with the number of parts since the snapshot. That keeps their number low.
+ * With `--follow`, the backup stores the new log at most once a second. Each store adds a part to the backup. To keep
+ * the number of parts low, the interval grows with the number of parts since the snapshot.
  */
 const MIN_STORE_INTERVAL_NS = 1e9;
 const STORE_INTERVAL_PER_PART_NS = 10e6;

@@ -82,7 +82,10 @@ export async function runTask<Result>(
   }
 }
 
-/** Runs a task that reads and writes files. It pauses only for syncs, and now and then for signals. */
+/**
+ * Runs a task that reads and writes files. The task pauses only to wait for syncs, and now and then to let the process
+ * handle signals.
+ */
 export async function runDiskTask<Result>({ platform, signal }: ClusterToolCall, task: Task<Result>): Promise<Result> {
   try {
     for (let step = task.next(), count = 1; ; step = task.next(), count++) {

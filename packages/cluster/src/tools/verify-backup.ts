@@ -40,7 +40,7 @@ export async function verifyBackup(call: ClusterToolCall, serviceModules: readon
   }
 }
 
-/** Reads each part once. @returns the number of points. @throws AeronError if one is damaged. */
+/** Reads each part once. @returns the number of points. @throws AeronError if a part or a manifest is damaged. */
 async function readParts(call: ClusterToolCall, backup: BackupDirectory): Promise<number> {
   const { pointId } = call.settings;
   const points = pointId === undefined ? backup.points : [choosePoint(backup, { pointId })];

@@ -85,7 +85,7 @@ export function isCncVersionCompatible(fileVersion: number): boolean {
   return majorVersion(fileVersion) === majorVersion(CNC_VERSION);
 }
 
-/** @throws AeronError CNC_VERSION unless the file can be read. */
+/** @throws AeronError CNC_VERSION if this release can't read a CnC file of the given version. */
 export function checkCncVersion(fileVersion: number): void {
   if (!isCncVersionCompatible(fileVersion)) {
     const versions = `app=${formatVersion(CNC_VERSION)} file=${formatVersion(fileVersion)}`;

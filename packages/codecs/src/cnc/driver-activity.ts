@@ -94,8 +94,8 @@ export async function mapExistingCncFile(
       awaited = { startTimestampMs, deadlineNs: platform.clock.nanoTime() + driverTimeoutMs * NS_PER_MS };
     }
     const isOverdue = platform.clock.nanoTime() > awaited.deadlineNs;
-    // If the state of the process is unknown, it counts as ended after the timeout, just as it would with a heartbeat
-    // that is too old.
+    // A process whose state is unknown counts as ended once the timeout has passed. The same rule applies to a driver
+    // whose heartbeat is too old.
     if (state === 'ended' || (state === 'unknown' && isOverdue)) {
       return undefined;
     }

@@ -110,7 +110,10 @@ interface RowOptions {
   readonly cut?: readonly string[];
 }
 
-/** @param doc when the event is logged. By default `body` and `text` contain all fields in order. */
+/**
+ * Defines a row of an event table. By default the options `body` and `text` contain all fields in order.
+ * @param doc a text that says when the event is logged.
+ */
 export function event<const F extends EventFields>(
   id: number,
   doc: string,

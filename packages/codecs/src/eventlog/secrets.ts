@@ -69,7 +69,10 @@ export function blankCredentials(buffer: AtomicBuffer, offset: number, length: n
   blank(buffer, at, end);
 }
 
-/** Overwrites the credentials in the frames of a datagram. @param length of the available part, in bytes. */
+/**
+ * Overwrites the credentials in the frames of a datagram.
+ * @param length the number of bytes of the datagram that are available in `buffer`.
+ */
 export function blankFrameSecrets(buffer: AtomicBuffer, offset: number, length: number): void {
   const end = offset + length;
   let at = offset;

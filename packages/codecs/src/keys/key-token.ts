@@ -21,9 +21,9 @@ const WEAK_KEYS = [
 ];
 
 /**
- * The Ed25519 key that checks the XEdDSA signatures of an X25519 key: y = (u - 1) / (u + 1), with the sign 0.
+ * Returns the Ed25519 key that checks the XEdDSA signatures of an X25519 key: y = (u - 1) / (u + 1), with the sign 0.
  *
- * @throws RangeError for a key that has no private key.
+ * @throws RangeError if the public key is one of `WEAK_KEYS`, for which no private key exists.
  */
 export function verifyingKeyOf(publicKey: Uint8Array): Uint8Array {
   const u = BigInt.asUintN(

@@ -101,7 +101,7 @@ export function handleEndOfTerm(log: PublicationLog, low: number, termId: number
     log.termId = termId;
     writePadding(log, termOffset, termLength - termOffset);
   } else if (termId !== log.termId) {
-    return ADMIN_ACTION; // the partition was reused since: another writer has rotated the log
+    return ADMIN_ACTION; // another writer has rotated the log meanwhile, and the partition holds a newer term
   }
   const termCount = (termId - log.initialTermId) | 0;
   if (termCount * termLength + termOffset + alignedLength >= log.maxPossiblePosition) {
@@ -158,8 +158,9 @@ export function tryAppendParts(
 }
 
 /**
- * Claims one frame for a payload of `length` bytes. The caller checks the length with `checkPayloadLength` before. Then
- * it writes the payload at `frameOffset` of `termBuffer`, and commits by storing the frame length with release order.
+ * Claims one frame for a payload of `length` bytes. Before this call, the caller must check the length with
+ * `checkPayloadLength`. After it, the caller writes the payload at `frameOffset` of `termBuffer`, and commits by
+ * storing the frame length with release order.
  *
  * @returns APPENDED, or a negative result.
  */

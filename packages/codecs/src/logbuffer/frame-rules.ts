@@ -56,8 +56,8 @@ export function isStatusMessageValid(statusMessage: StatusMessageFlyweight, term
 }
 
 /**
- * Whether the fixed fields of a status message are followed by a group tag or by nothing. Only flow control with group
- * tags needs this check; other data may follow for other purposes.
+ * Whether a status message ends either after its fixed fields or after a group tag. Only flow control with group tags
+ * needs this check. For other uses, a status message may carry other data after its fixed fields.
  */
 export function isGroupTagValid(statusMessage: StatusMessageFlyweight): boolean {
   const frameLength = statusMessage.frameLength;
@@ -97,7 +97,8 @@ function isTermOffsetValid(termOffset: number, termLength: number): boolean {
   return termOffset >= 0 && termOffset < termLength && (termOffset & FRAME_ALIGNMENT_MASK) === 0;
 }
 
-// The first check of every received datagram. No other field may be read before. Must not allocate.
+// The first check of every received datagram. No other code may read the datagram's fields before this check has
+// passed. The check must not allocate.
 
 const NOT_PROCESSED = 0x7fffffff;
 
@@ -124,7 +125,10 @@ export function isFrameValid(buffer: AtomicBuffer, offset: number, length: numbe
   return length >= minimumFrameLength(type) && frameLength <= length;
 }
 
-/** Minimum length of a frame of this type in bytes. Larger than any datagram for a type that is not processed. */
+/**
+ * Returns the minimum length of a frame of this type, in bytes. For a type that is not processed, the result is larger
+ * than any datagram.
+ */
 function minimumFrameLength(type: number): number {
   switch (type) {
     case FrameType.NAK:

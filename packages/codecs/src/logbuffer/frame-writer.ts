@@ -64,8 +64,8 @@ export function writeMessage(
   storeInt32Release(termBuffer.int32, frameOffset >> 2, frameLength);
 }
 
-// Writes a message as fragments. It first copies the log's registers to local variables, because the application's
-// supplier may change them by appending to the same publication.
+// Writes a message as fragments. The log's current term and offset are first copied to local variables, because the
+// application's `supplier` may change those fields by appending to the same publication.
 function writeFragments(
   log: PublicationLog,
   source: PayloadSource,
@@ -169,7 +169,10 @@ function supplyReservedValue(
 // do not read cache lines that are still being written. Until then, the negative length of that frame covers the whole
 // rest of the claim. So if the process dies, the driver pads all of that rest.
 
-/** The length of a group, which takes about 10 µs to write. Subscribers read one group while the next is written. */
+/**
+ * The payload bytes in one group of fragments. Writing a group takes about 10 µs. Subscribers read one group while the
+ * next is written.
+ */
 const GROUP_LENGTH = 64 * 1024;
 
 /** Writes into the claimed space. The caller has checked the range of `source`. */

@@ -3,7 +3,7 @@
 
 /** No subscriber is connected. */
 export const NOT_CONNECTED = -1;
-/** Flow control does not allow to publish, because a subscriber is too far behind. Try again later. */
+/** Flow control does not allow publishing, because a subscriber is too far behind. Try again later. */
 export const BACK_PRESSURED = -2;
 /** The log has moved on to the next term. Try again at once. */
 export const ADMIN_ACTION = -3;

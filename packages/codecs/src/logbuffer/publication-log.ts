@@ -20,7 +20,7 @@ import { initialTermId, isConnected, mtuLength } from './metadata.ts';
 import { BACK_PRESSURED, MAX_POSITION_EXCEEDED, NOT_CONNECTED } from './offer-result.ts';
 import { computeMaxPossiblePosition } from './position.ts';
 
-/** Longer messages use the slow path, which can copy a whole buffer by one block copy. */
+/** Messages with more bytes than this use the slow path, which can copy a whole buffer in one block copy. */
 const SHORT_LENGTH = 1024;
 const NO_LIMIT = new Int32Array(2);
 const NO_MEMORY = AtomicBuffer.allocate(0);
@@ -77,7 +77,7 @@ export class PublicationLog {
   /** Location of the publisher limit: memory and index of the low word. See window.ts. */
   limitWords: Int32Array = NO_LIMIT;
   limitWord = 0;
-  /** The two words of the limit when the window was opened. */
+  /** The low and the high word of the publisher limit, as they were when the window was opened. */
   limitLow = 0;
   limitHigh = 0;
   /** Term of the window, and index of its tail in the metadata. */

@@ -50,7 +50,10 @@ export class Receipts {
     return this.#metadata.getInt64Volatile(LOG_METADATA_CONFIRMED_POSITION_OFFSET);
   }
 
-  /** Makes the sender ask for receipts of all that is published now. Signal the log's `data` wait queue afterwards. */
+  /**
+   * Makes the sender ask the receivers to confirm everything that has been published so far. Signal the log's `data`
+   * wait queue after this call.
+   */
   request(): void {
     this.#metadata.getAndAddInt32(LOG_METADATA_RECEIPT_REQUEST_COUNT_OFFSET, 1);
   }

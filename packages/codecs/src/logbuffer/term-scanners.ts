@@ -37,7 +37,8 @@ export class TermScanner {
     const limit = Math.min(maxLength, capacity - offset);
     if (limit <= 0 || termBuffer.view.getInt32(offset, true) <= 0) {
       this.padding = 0;
-      // This is the usual result. A plain load suffices for it; an ordered load is needed only before a frame is read.
+      // Usually no frame is ready. A plain load of the length is enough to find that out. An ordered load is needed
+      // only before a frame is read.
       return 0;
     }
     let available = 0;

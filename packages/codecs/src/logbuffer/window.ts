@@ -29,9 +29,9 @@ export function shutWindow(log: PublicationLog): void {
 }
 
 /**
- * Opens the window for the term in the log's registers.
+ * Opens the window for the term that `log.termId` and `log.partitionIndex` name.
  *
- * @param limit the publisher limit in element 0, greater than the tail.
+ * @param limit an array whose element 0 holds the publisher limit. The limit must be greater than the tail.
  */
 export function openWindow(log: PublicationLog, limit: Float64Array): void {
   const position = limit[0] as number;

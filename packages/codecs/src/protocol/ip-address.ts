@@ -4,7 +4,7 @@
 export const IPV4_ADDRESS_LENGTH = 4;
 export const IPV6_ADDRESS_LENGTH = 16;
 
-/** `127.0.0.1` or `::1`. @throws RangeError unless there are 4 or 16 bytes. */
+/** Formats an IP address as text, such as `127.0.0.1` or `::1`. @throws RangeError unless there are 4 or 16 bytes. */
 export function formatIpAddress(bytes: Uint8Array, minGroupDigits = 1): string {
   if (bytes.length === IPV4_ADDRESS_LENGTH) {
     return bytes.join('.');

@@ -41,7 +41,7 @@ export interface SbeFlyweight {
   /**
    * Checks that all fields lie inside the message.
    *
-   * @param length bytes of the message as received, from where it was wrapped.
+   * @param length the number of received bytes, counted from the offset at which the message was wrapped.
    * @returns what is wrong, or undefined.
    */
   validate(length: number): string | undefined;

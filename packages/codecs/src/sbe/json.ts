@@ -35,8 +35,8 @@ const READERS = {
  */
 const MAX_PLAIN_EXPONENT = 128;
 /**
- * A group may have this many elements, or as many as the buffer has bytes. The limit is needed because elements of
- * length 0 are not bounded by the length of the message.
+ * A group may have this many elements, or as many as the buffer has bytes, whichever is more. The limit is needed
+ * because the length of the message does not bound the number of elements of length 0.
  */
 const MAX_EMPTY_ELEMENTS = 0xffff;
 

@@ -11,8 +11,10 @@ const FIRST_OWN_TEMPLATE_ID = 1000;
 const knownIds = new WeakMap<SbeSchema, ReadonlySet<number>>();
 
 /**
- * @returns an error if the message has one of our own template ids that this release does not know; otherwise
- * undefined.
+ * Detects a message from a newer release of this project. Its template id is in this project's own range, but this
+ * release does not know the id.
+ *
+ * @returns an error for such a message, and otherwise undefined.
  */
 export function newerMessage(
   schema: SbeSchema,

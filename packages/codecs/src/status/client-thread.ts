@@ -13,7 +13,10 @@ import { COUNTER_REFERENCE_ID_OFFSET, type CountersReader, counterOffset, type H
 
 const LOW_WORD = 0xffff_ffffn;
 
-/** Tells the driver in which thread a client runs. @param host of the client's thread. */
+/**
+ * Tells the driver in which thread a client runs.
+ * @param host the `Host` object of the client's thread.
+ */
 export function putClientThread(
   counters: CountersReader,
   heartbeatCounterId: number,
@@ -29,9 +32,9 @@ export function putClientThread(
 /**
  * Whether the thread of a client has ended.
  *
- * @param host of the driver.
- * @returns false also when the driver can't know: the client did not store its thread, or runs in another PID
- * namespace.
+ * @param host the host on which the driver runs.
+ * @returns true if the thread has ended. False if it still runs, or if the driver can't tell, because the client did
+ * not store its thread id or runs in another PID namespace.
  */
 export function hasClientThreadEnded(
   counters: CountersReader,

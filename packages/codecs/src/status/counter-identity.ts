@@ -84,8 +84,8 @@ export function channelCounter(row: RowsWithKey<'channel'>, channel: string): Co
 }
 
 /**
- * For the counter of a channel's local address. Once the channel is bound, the driver writes the address into the key
- * and appends it to the label: see {@link checkBoundAddress}.
+ * Returns the type id, key and label of the counter for a channel's local address. Once the channel is bound, the
+ * driver writes the address into the key and appends it to the label: see {@link checkBoundAddress}.
  *
  * @source aeron-client/LocalSocketAddressStatus
  */

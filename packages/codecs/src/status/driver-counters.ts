@@ -171,7 +171,7 @@ export const TRANSPORT_COUNTER_TYPE_RANGES = [
 /** The status values of a channel endpoint. @source aeron-client/ChannelEndpointStatus */
 export const ChannelEndpointStatus = { ERRORED: -1, INITIALIZING: 0, ACTIVE: 1, CLOSING: 2 } as const;
 
-/** Replaces the id of the status counter for channels without one: IPC and spies. */
+/** The value that is used as the status counter id of IPC and spy channels, which have no status counter. */
 export const NO_CHANNEL_STATUS_ID = -1;
 
 /** The name of a channel endpoint status. */

@@ -19,7 +19,7 @@ export interface LimitRow {
   readonly each?: LimitValue;
   /** The limit for all identities together. */
   readonly all?: LimitValue;
-  /** If it limits a rate: the time after which counting starts again. */
+  /** For a limit on a rate, the period after which counting starts again. */
   readonly periodMs?: number;
   /** What happens at the limit. */
   readonly doc: string;

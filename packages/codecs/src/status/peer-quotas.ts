@@ -81,9 +81,10 @@ export class PeerQuotas {
   }
 
   /**
-   * Takes one unit of a limit on a rate, which is a row with `periodMs`. The unit is released when the period ends.
+   * Takes one unit from a rate limit. A rate limit is a limit whose row has `periodMs`. The unit is released when the
+   * period ends.
    *
-   * @returns whether the limit allows it.
+   * @returns whether the limit allowed the unit to be taken.
    */
   spend(identity: string, nowMs: number): boolean {
     if (nowMs >= this.#periodEndMs) {
@@ -95,8 +96,8 @@ export class PeerQuotas {
   }
 
   /**
-   * Checks amounts that the caller has counted itself against the limits, and counts a refusal. The text of the refusal
-   * leaves out values that change, so that the error log stores it only once.
+   * Checks amounts against the limits, for a caller that keeps track of the amounts itself. A refusal is counted. The
+   * text of the refusal leaves out values that change, so that the error log stores the text only once.
    *
    * @param wanted the amount that the identity would hold afterwards.
    * @returns the text of the refusal; undefined if the limit allows the amounts.
@@ -115,8 +116,8 @@ export class PeerQuotas {
   }
 
   /**
-   * Takes an amount without checking the limit, for a cost that can't be refused any more. A negative amount releases
-   * it.
+   * Takes an amount without checking the limit, for a cost that can't be refused any more. Pass a negative amount to
+   * release what was taken.
    */
   take(identity: string, amount = 1): void {
     const held = this.heldBy(identity) + amount;

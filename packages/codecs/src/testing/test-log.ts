@@ -49,7 +49,10 @@ const PARAMETERS: LogParameters = {
   tether: true,
 };
 
-/** Parameters of a log with 64 KiB terms; `termId` follows `initialTermId` unless given. */
+/**
+ * Returns the parameters of a log with 64 KiB terms. If `changes` sets `initialTermId` but not `termId`, `termId` gets
+ * the same value.
+ */
 export function testParameters(changes: Partial<LogParameters> = {}): LogParameters {
   return { ...PARAMETERS, termId: changes.initialTermId ?? PARAMETERS.termId, ...changes };
 }
@@ -172,7 +175,7 @@ export function putMessage(target: AtomicBuffer, producer: number, sequence: num
   target.setMemory(HEADER_OF_MESSAGE, length - HEADER_OF_MESSAGE, (producer * 31 + sequence) & 0xff);
 }
 
-/** Checks a message of `putMessage`. @returns its writer. */
+/** Checks a message that `putMessage` has written. @returns the number of the producer that wrote it. */
 export function checkMessage(message: Uint8Array, expectedSequences: number[]): number {
   const view = new DataView(message.buffer, message.byteOffset, message.byteLength);
   const producer = view.getInt32(0, true);

@@ -171,7 +171,10 @@ export function int32Or<const W extends string>(word: W): ParameterKind<number |
   };
 }
 
-/** An id that the driver assigned (`min` or more), or the given word. */
+/**
+ * The kind of a parameter whose value is either the literal `word`, or an id that the driver has assigned. The id must
+ * be at least `min`.
+ */
 export function idOr<const W extends string>(word: W, min: number): ParameterKind<number | W> {
   const accept = (given: number | W) => {
     if (given === word) {

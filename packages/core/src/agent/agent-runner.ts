@@ -113,7 +113,7 @@ export class AgentRunner {
     return this.closed;
   }
 
-  /** Closes the agent before it returns, even from within a duty cycle. Idempotent. */
+  /** Closes the agent synchronously, even if called from within a duty cycle. Idempotent. */
   closeNow(): void {
     this.#isStopping = true;
     this.#loop?.scheduler.cancel(this.#handle);

@@ -69,7 +69,7 @@ function record(error: Error, { errorLog, print }: CountedErrorHandlerOptions): 
  * before closing the mark file.
  */
 export class ServerErrors extends CountedErrorHandler {
-  /** @param hooks `onError` is told of every error after it was logged; `notice` takes texts for people. */
+  /** @param hooks `onError` receives every error after it was logged. `notice` receives messages for the operator. */
   constructor(
     { errorLog }: Pick<MarkFile, 'errorLog'>,
     clock: Clock,

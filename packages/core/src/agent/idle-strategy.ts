@@ -112,7 +112,8 @@ export const ControllableIdle = { NOT_CONTROLLED: 0, NOOP: 1, BUSY_SPIN: 2, YIEL
 const CONTROLLABLE_PARK_NS = 1_000;
 
 /**
- * Follows a counter, so that an operator can change the strategy of a running agent. Parks by default.
+ * Idles in the way that the value of a counter selects, so that an operator can change the strategy of a running agent.
+ * Parks by default.
  *
  * @source agrona/ControllableIdleStrategy
  */

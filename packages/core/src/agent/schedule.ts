@@ -49,8 +49,8 @@ export interface JobOptions {
    */
   readonly repeats?: boolean;
   /**
-   * Set it if new work for the job, such as data on a socket, causes a wake-up only in threads with the idle strategy
-   * `wake`. In other threads, the job then polls.
+   * Set this if the job's work, such as data on a socket, can wake only a thread with the idle strategy `wake`. In a
+   * thread with any other idle strategy, the job then polls.
    */
   readonly needsWakeUps?: boolean;
   /** Whether the new job rests until it is woken, instead of being due at once; default false. */
@@ -72,7 +72,9 @@ export interface ScheduleDependencies {
 export interface ScheduleOptions {
   /** A cached clock that the schedule sets to the time of each pass. */
   readonly time?: CachedClock;
-  /** Gets the durations of the thread's duty cycles, without its long parks. */
+  /**
+   * The tracker to which the schedule reports the duration of each duty cycle, not counting the thread's long parks.
+   */
   readonly tracker?: DutyCycleTracker;
   /**
    * Receives the errors that jobs throw. Without this handler, an error ends the pass, and the next pass begins with
@@ -250,7 +252,10 @@ export class Schedule implements JobWork {
   /** The time of the current pass. */
   readonly now: CycleTime;
   readonly watches: WatchSet | undefined;
-  /** Set by the runner. Called when a job needs an earlier pass than the runner was told. */
+  /**
+   * A callback that the runner sets. The schedule calls it when a job needs a pass earlier than the schedule last told
+   * the runner.
+   */
   onWake: (() => void) | undefined = undefined;
   /** The runner sets this after a long park, so that the park is not measured as part of a duty cycle. */
   hasRested = true;

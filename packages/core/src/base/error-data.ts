@@ -91,7 +91,7 @@ function textOf(thrown: unknown, seen: Set<unknown>): string {
 function describe(error: Error): string {
   const frames = (error.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line));
   const code = 'code' in error ? ` [${String(error.code)}]` : '';
-  // Checks of error logs look for the word WARN, as Java Aeron writes it.
+  // Write the category as Java Aeron does, because code that checks error logs looks for the word WARN.
   const category = 'category' in error && error.category !== 'ERROR' ? `${String(error.category)} - ` : '';
   return `${error.name}${code}: ${category}${error.message}\n${frames.map((line) => `${line}\n`).join('')}`;
 }

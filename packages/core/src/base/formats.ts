@@ -44,9 +44,9 @@ export const FORMATS = {
 } as const satisfies Record<string, Format>;
 
 /**
- * The formats whose data lies within recordings, or whose positions are replicated state. Their format headers are not
- * stored with the data, but in the record of a member and in the manifest of a backup. A member that starts finds the
- * headers there before it writes anything.
+ * The formats whose data lies within recordings, or whose positions are replicated state. Their format headers are
+ * stored apart from the data: in the record of a member, and in the manifest of a backup. A starting member therefore
+ * finds the headers before it writes anything.
  */
 export const REPLICATED_FORMATS: readonly Format[] = [
   FORMATS.serviceFile,

@@ -248,7 +248,7 @@ export class AtomicBuffer implements Int64Views, CopyViews {
     storeInt64Release(this, (offset & ~7) === offset ? offset >> 3 : throwUnaligned(offset, 8), value);
   }
 
-  /** Store with release order, for a field with several writers. Slower, and allocates. */
+  /** Store with release order, for a field with several writers. It is slower than `putInt64Release`, and allocates. */
   putInt64Volatile(offset: number, value: number): void {
     storeInt64Volatile(this, (offset & ~7) === offset ? offset >> 3 : throwUnaligned(offset, 8), value);
   }

@@ -27,7 +27,7 @@ const NAN_EXPONENT = 0x7ff00000;
 const scratchFloat = new Float64Array(1);
 const scratchWords = new Int32Array(scratchFloat.buffer);
 
-/** Views of the same memory, which starts at a multiple of 8. */
+/** Several typed arrays over the same memory. The address of that memory must be a multiple of 8. */
 export interface Int64Views {
   readonly float64: Float64Array;
   readonly int32: Int32Array;
@@ -186,7 +186,7 @@ export function compareAndSetInt64(views: Int64Views, index: number, expected: n
   return compareExchange(views.bigInt64, index, before, toBigInt(value)) === before;
 }
 
-/** The largest int64 as a number, rounded up. It is converted back to the largest int64. */
+/** The largest int64, rounded up to the nearest JavaScript number. Writing this number stores the largest int64. */
 export const INT64_MAX_AS_NUMBER = 2 ** 63;
 
 const INT64_MAX = 0x7fffffffffffffffn;

@@ -224,8 +224,8 @@ export class ManyToOneRingBuffer {
   }
 
   /**
-   * Moves the tail by `required` bytes. If they do not fit before the end of the buffer, the rest of it becomes
-   * padding.
+   * Claims `required` bytes by moving the tail. If they do not fit before the end of the buffer, the space up to the
+   * end becomes padding.
    */
   private claim(required: number): number {
     const buffer = this.buffer;
@@ -281,7 +281,8 @@ export class ManyToOneRingBuffer {
     return -length;
   }
 
-  // Uses an exchange, not a store, so that a slow producer notices that its claim was unblocked.
+  // Releases a claimed record to the consumer. This uses a compare-and-set instead of a store, so that a slow producer
+  // notices if its claim was unblocked meanwhile.
   private release(recordOffset: number, length: number): void {
     if (!this.buffer.compareAndSetInt32(recordOffset, -length, length)) {
       throwNoClaim(recordOffset + RECORD_HEADER_LENGTH, this.buffer.getInt32(recordOffset));

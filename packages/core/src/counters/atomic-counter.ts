@@ -93,7 +93,7 @@ export class AtomicCounter {
     }
   }
 
-  /** As `getAndAddRelease`, but returns nothing, because V8 could allocate the result. */
+  /** As `getAndAddRelease`, but returns nothing, because V8 might allocate a returned number on the heap. */
   addRelease(delta: number): void {
     loadInt64VolatileCell(this.buffer, this.offset >> 3, current);
     current.value += delta;

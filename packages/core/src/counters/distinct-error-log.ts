@@ -171,9 +171,9 @@ export function formatErrorLog(errorLog: AtomicBuffer): ErrorLogReport {
 }
 
 /**
- * Path of the file for saved errors.
+ * Returns the path of the file to which errors are saved.
  *
- * @param prefix start of the path: that of a directory or a mark file.
+ * @param prefix the path of a directory or of a mark file. The time and `-error.log` are appended to it.
  * @param epochMs the current time.
  */
 export function savedErrorsPath(prefix: string, epochMs: number): string {

@@ -57,7 +57,8 @@ export function readCounter<T>(
     const result = read(counterId);
     return isStill(counters, counterId, registrationId) ? result : undefined;
   } catch (error) {
-    // A length from the key of another counter can make the read fail.
+    // If the id was reused during the read, the read may have failed on a length from the new counter's key. So the
+    // error is thrown only if the id still belongs to the same counter.
     if (isStill(counters, counterId, registrationId)) {
       throw error;
     }

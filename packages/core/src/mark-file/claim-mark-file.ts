@@ -29,7 +29,9 @@ const ERROR_LOG_MIN_LENGTH = 64 * 1024;
 export interface MarkFileOptions extends SaveErrorsOptions {
   readonly path: string;
   readonly layout: MarkFileLayout;
-  /** Bytes of the whole file with its error log. A longer file keeps its length. */
+  /**
+   * The length of the whole file in bytes, including its error log. An existing file that is longer is not shortened.
+   */
   readonly length: number;
   /** Writes the message header at the start of the file, and nothing else. */
   readonly writeMessageHeader: (buffer: AtomicBuffer) => void;
@@ -109,7 +111,10 @@ export async function claimMarkFile(platform: MarkFilePlatform, options: MarkFil
   }
 }
 
-/** Claims the mark file, and closes it if the start fails. The start must call `signalReady` at its end. */
+/**
+ * Claims the mark file and calls `start`. If `start` fails, the mark file is closed. `start` must call `signalReady` as
+ * its last step.
+ */
 export async function startWithMarkFile<T>(
   platform: MarkFilePlatform,
   options: MarkFileOptions,
@@ -207,7 +212,12 @@ function onFile<T>(action: string, path: string, work: () => T): T {
 
 const POLL_MS = 100;
 
-/** @returns whether we have the lock. @throws AeronError ACTIVE_MARK_FILE if another process has it. */
+/**
+ * Locks the file without waiting.
+ *
+ * @returns true if the file is locked now, and false if locks are not supported.
+ * @throws AeronError ACTIVE_MARK_FILE if another process has the lock.
+ */
 export function lockFile(file: OpenFile): boolean {
   const result = file.tryLock();
   if (result === 'busy') {

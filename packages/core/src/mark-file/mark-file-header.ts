@@ -9,7 +9,10 @@
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { INT64_MAX_AS_NUMBER } from '../buffer/int64.ts';
 
-/** Byte offsets in a mark file. Take them from the generated codecs; those of 64-bit fields must be multiples of 8. */
+/**
+ * The byte offsets of the fields in a mark file. Take the offsets from the generated codecs. The offset of a 64-bit
+ * field must be a multiple of 8.
+ */
 export interface MarkFileLayout {
   /** Semantic version, int32. 0 until the first start has completed. */
   readonly version: number;
@@ -71,7 +74,10 @@ export class MarkFileHeader {
     return activityMs <= 0 || nowMs - activityMs >= livenessTimeoutMs;
   }
 
-  /** Claims the file if its timestamp still is `expectedMs`. Atomic among all implementations. */
+  /**
+   * Claims the file if its timestamp is still `expectedMs`. The claim is atomic, even if a process of another Aeron
+   * implementation tries to claim the file too.
+   */
   tryClaim(expectedMs: number, nowMs: number): boolean {
     // The exchange uses BigInts, because a damaged timestamp may have more bits than a number holds.
     const { bigInt64 } = this.#buffer;

@@ -106,7 +106,7 @@ export function deleteUnfinished(files: Files, file: OpenFile): void {
       files.deleteFile(file.path);
     }
   } catch {
-    // The failure does no harm to this implementation, which can start with an unfinished mark file.
+    // The error is ignored, because this implementation can start even if an unfinished mark file is left.
   }
 }
 
@@ -115,7 +115,10 @@ export function deleteUnfinished(files: Files, file: OpenFile): void {
 //
 // @source agrona/MarkFile (ensureMarkFileLink), aeron-archive/ArchiveMarkFile, aeron-cluster/ClusterMarkFile
 
-/** Writes the link file, or deletes it if both directories are the same. */
+/**
+ * Writes the link file, which points to `markDirectory`. If that is the same as `directory`, no link is needed, and the
+ * link file is deleted.
+ */
 export function updateMarkFileLink(files: Files, linkPath: string, directory: string, markDirectory: string): void {
   const target = files.canonical(markDirectory);
   if (target !== files.canonical(directory)) {

@@ -13,7 +13,11 @@ import type { Files } from './platform.ts';
  */
 const UNREADABLE_CODES: ReadonlySet<unknown> = new Set(['ENOENT', 'ENOTDIR', 'EISDIR', 'EIO', 'EACCES', 'EPERM']);
 
-/** Reads the format headers of our files in a directory, which need not exist. @throws AeronError FORMAT_TOO_NEW. */
+/**
+ * Checks the format headers of this project's files in a directory. The directory need not exist.
+ *
+ * @throws AeronError FORMAT_TOO_NEW if a file has a newer format than this release can read.
+ */
 export function refuseNewerFiles(files: Files, directory: string): void {
   const formats: readonly Format[] = Object.values(FORMATS);
   const head = new Uint8Array(MAX_FORMAT_HEADERS_LENGTH);

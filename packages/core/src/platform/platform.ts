@@ -22,9 +22,9 @@ export interface Clock {
   nanoTime(): number;
   /**
    * Makes `nanoTime`, in all threads, leave out the periods in which the whole process was paused. The caller must then
-   * read `nanoTime` at least once a second. Absent if the clock has no such pauses.
+   * read `nanoTime` at least once a second. This method is absent if the clock has no such pauses.
    *
-   * @returns a function that ends the request.
+   * @returns a function that withdraws this request to leave out pauses.
    */
   leaveOutPauses?(): () => void;
   /** Like `nanoTime`, but includes the pauses that `nanoTime` leaves out. Absent if the clock has no such pauses. */
@@ -123,7 +123,7 @@ export interface Files {
   modifiedMs(path: string): number;
   /** The mode bits, such as 0o600. Undefined where the operating system has none. */
   permissions(path: string): number | undefined;
-  /** Whether it belongs to neither this user nor root. Absent where files have no owners. */
+  /** Whether the owner of the path is neither this user nor root. The method is absent where files have no owners. */
   isOfOtherUser?(path: string): boolean;
   /** Creates the directory and its missing parents. A no-op if it exists. */
   createDirectories(path: string): void;
@@ -154,7 +154,11 @@ export interface Files {
   open(path: string, mode: FileMode): OpenFile;
   /** Number of syncs that run in the background, started by this thread. */
   readonly pendingSyncCount: number;
-  /** Calls `listener` whenever such a sync has ended. @returns a function that removes the listener. */
+  /**
+   * Calls `listener` whenever a background sync that this thread started has ended.
+   *
+   * @returns a function that removes the listener.
+   */
   onSyncEnd(listener: () => void): () => void;
   /** Bytes that this process could still allocate on the file system of `path`, which need not exist. */
   usableSpace(path: string): number;
@@ -331,10 +335,11 @@ export interface DatagramSocket {
    */
   readonly burstLength: number;
   /**
-   * Delivers at most `limit` datagrams. Several datagrams that a bulk receiver got as one message count as one. If a
-   * poll stops below its limit and leaves datagrams behind, `onReadable` is called for them.
+   * Delivers at most `limit` datagrams. Several datagrams that a bulk receiver got as one joined message count as one.
+   * If a poll stops below its limit and leaves datagrams behind, `onReadable` is called for them.
    *
-   * @param onRun is offered such joined datagrams before `handler`. A socket need not call it.
+   * @param onRun may take a joined message as a whole. If it does not, `handler` gets the datagrams one by one. A
+   * socket need not call `onRun`.
    * @returns number of bytes received.
    */
   poll(handler: DatagramHandler, context: number, limit: number, onRun?: DatagramRunHandler): number;
@@ -429,7 +434,7 @@ export interface ThreadHandle {
   terminate(): Promise<void>;
 }
 
-/** A thread seen from inside: what a module gets that was started by `Threads.spawn`. */
+/** The interface that a module gets inside a thread that `Threads.spawn` has started. */
 export interface ThreadContext {
   /** A copy of the data given to `spawn`. */
   readonly data: unknown;
@@ -463,7 +468,7 @@ export interface Threads {
 /** Simulates an operating system that takes the core away from the thread of an agent. */
 export interface Lag {
   /**
-   * The schedule of an agent that has work calls this before each stage.
+   * While an agent has work, its schedule calls this method before each stage.
    *
    * @returns whether the agent must stop before that stage, until its next pass.
    */
@@ -510,8 +515,9 @@ export interface Host {
    */
   onExit(callback: () => void): () => void;
   /**
-   * Calls back when the event loop of this thread has nothing left to do. The callback may start more work; then it is
-   * called again after that. Absent where a program has no such end.
+   * Calls `callback` when the event loop of this thread has nothing left to do. If the callback starts more work, it is
+   * called again when that work is done. This method is absent on platforms where a program does not end by running out
+   * of work.
    *
    * @returns a function that removes the callback.
    */
@@ -540,8 +546,8 @@ export interface ThreadTimes {
 export interface ThreadWatch {
   times(): ThreadTimes;
   /**
-   * Returns the time spent in garbage collections during a period that began `agoNs` ago and lasted `durationNs`. A
-   * collection is known only after the event loop has turned.
+   * Returns the time spent in garbage collections during a period that began `agoNs` ago and lasted `durationNs`. The
+   * result includes a collection only once the event loop has run again after that collection.
    */
   collectingNs(agoNs: number, durationNs: number): number;
   close(): void;
@@ -567,7 +573,10 @@ export interface Diagnostics {
 
 /** The end of a wake pipe at which one thread sleeps. */
 export interface WakePipe {
-  /** Calls `listener` on the event loop after a wake-up. Several wake-ups can cause one call. Call it once. */
+  /**
+   * Calls `listener` on the event loop after a wake-up. Several wake-ups may be merged into one call of `listener`.
+   * Call `listen` only once.
+   */
   listen(listener: () => void): void;
   /** Sets whether listening keeps the process alive; default false. */
   holdProcess(isHeld: boolean): void;
@@ -597,7 +606,10 @@ export interface WakePipes {
   readonly fallbackIntervalMs: number;
   /** @returns false if the file system can't hold a wake pipe at this path. */
   create(path: string): boolean;
-  /** @returns undefined if another thread has claimed it, if access is denied, or if the path is no wake pipe. */
+  /**
+   * Claims the wake pipe at this path for the calling thread.
+   * @returns undefined if another thread has claimed the pipe, if access is denied, or if the path is not a wake pipe.
+   */
   claim(path: string): WakePipe | undefined;
   /** @returns undefined if access is denied, or if the path is no wake pipe. */
   open(path: string): WakePipeWriter | undefined;
@@ -615,9 +627,9 @@ export interface Aead {
   /** Writes `length + AEAD_TAG_LENGTH` bytes to `target` at `at`. Never use a counter twice. */
   encrypt(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array, at: number): void;
   /**
-   * Writes `length - AEAD_TAG_LENGTH` bytes to the start of `target`.
+   * Decrypts a message, and writes its `length - AEAD_TAG_LENGTH` bytes to the start of `target`.
    *
-   * @returns whether they are authentic. Otherwise do not read them.
+   * @returns whether the message is authentic. If it is not, do not read the written bytes.
    */
   decrypt(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array): boolean;
   /** Erases the key. Idempotent. */

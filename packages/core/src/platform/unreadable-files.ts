@@ -14,9 +14,9 @@ const READ_ATTEMPTS = 3;
 const NOISE = 0xff;
 
 /**
- * If a file has unreadable blocks, replaces it with a copy that has noise in those blocks. Use it only for files whose
- * readers verify and repair them. The old file stays as `<path>.unreadable`, so that its bad sectors are not used
- * again. A missing file is not an error.
+ * If a file has unreadable blocks, replaces the file with a copy that has filler bytes in those blocks. Use this
+ * function only for a file that is verified and repaired when it is read. The old file stays as `<path>.unreadable`, so
+ * that its bad sectors are not used again. A missing file is not an error.
  *
  * @returns a text for the operator if the file was replaced.
  * @throws Error of the file system.

@@ -9,7 +9,10 @@ const DOC_COLUMN = 32;
 export interface CommandInfo {
   /** The task that the command belongs to. It is a heading in the help text. */
   readonly group: string;
-  /** `<name>` is required, `[name]` is optional, and `[name...]` takes any number. */
+  /**
+   * The command's arguments. `<name>` is required, `[name]` is optional, and `[name...]` stands for any number of
+   * arguments.
+   */
   readonly usage?: string;
   readonly doc: string;
   /** The keys of the settings that the command reads. The options of all other settings are refused. See ADR 258. */

@@ -35,13 +35,13 @@ export interface Program<T extends SettingsTable = SettingsTable> extends Comman
    */
   readonly presets?: URL;
   /**
-   * True for a server. A server keeps running if nobody reads its output. It normally ends by a signal, so that counts
-   * as success.
+   * True for a server. A server keeps running even if nobody reads its output. A signal is the normal way to stop a
+   * server, so ending by a signal counts as success.
    */
   readonly isServer?: boolean;
   /**
-   * True for a server that reports nothing, so that its output is only a log. Every other program has the option
-   * `--json`.
+   * True for a server that prints only log messages and no results. Such a server has no option `--json`, which every
+   * other program has.
    */
   readonly onlyLogs?: boolean;
   /** @returns lines that tell the user what to do about an error, if the program knows more than its message says. */

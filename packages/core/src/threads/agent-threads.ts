@@ -47,10 +47,10 @@ export class AgentThreads {
   /**
    * Starts the threads, and resolves when all agents run.
    *
-   * @param plans in the order in which the threads are to be closed.
-   * @param onError takes the errors of the agents.
-   * @param notice takes their texts for the operator.
-   * @throws Error of the first agent that failed to start; the threads are closed then.
+   * @param plans one plan for each thread, in the order in which the threads are to be closed.
+   * @param onError receives the errors of the agents.
+   * @param notice receives the messages that the agents have for the operator.
+   * @throws Error of the first agent that failed to start. In that case the threads are closed.
    */
   static async start(
     platform: AgentPlatform,
@@ -62,7 +62,8 @@ export class AgentThreads {
     const starts = await Promise.allSettled(threads.#threads.map((thread) => thread.started));
     const failed = starts.find((start) => start.status === 'rejected');
     if (failed !== undefined) {
-      await threads.close().catch(() => undefined); // the first failure is thrown
+      // An error from closing is ignored, so that the caller gets the error of the failed start.
+      await threads.close().catch(() => undefined);
       throw toError(failed.reason);
     }
     return threads;

@@ -43,7 +43,7 @@ export function invokeServer(server: Server): InvokedServer {
   };
 }
 
-/** The server's agent, which also closes the server when it is closed. */
+/** Wraps the server's agent, so that closing the agent also closes the server. */
 function closingServer(server: Server, onClosed: () => void): Agent {
   const { agent } = server;
   return {

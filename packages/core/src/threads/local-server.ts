@@ -22,7 +22,8 @@ export async function runServer(server: Server, platform: ThreadPlatform, use: T
     const agent = runAgent(options, platform, use);
     return new LocalServer(server, agent, () => termination);
   } catch (error) {
-    await server.threads?.close().catch(() => undefined); // the first error is thrown
+    // An error from closing is ignored, because the original error is thrown below.
+    await server.threads?.close().catch(() => undefined);
     server.close();
     throw error;
   }
@@ -108,8 +109,8 @@ export class LocalServer implements RunningServer {
   }
 
   /**
-   * Releases the server's files, at most once. It can be called twice if the thread ends right after its server has
-   * closed.
+   * Releases the server's files. A second call does nothing. Such a call happens if the thread ends right after its
+   * server has closed.
    */
   #release(): void {
     if (!this.#isReleased) {

@@ -36,7 +36,7 @@ export interface RunningAgent {
   set keepAlive(keepAlive: boolean);
   /** Closes the agent. @returns `closed`. Idempotent. */
   close(): Promise<void>;
-  /** Closes the agent before it returns, even from within a duty cycle. Idempotent. */
+  /** Closes the agent synchronously, even if called from within a duty cycle. Idempotent. */
   closeNow(): void;
   /** Ends an idle time early. Call it when there is work for the agent. */
   wake(): void;
@@ -134,7 +134,7 @@ type AgentPlatform = Pick<Platform, 'datagrams' | 'names' | 'files'>;
 export class EventLoopUse {
   /** The platform for the agents. It does the same as the given one, and tracks what is in use. */
   readonly platform: Pick<Platform, 'datagrams' | 'names'>;
-  /** Called when a datagram arrives at a socket without waiting datagrams. */
+  /** Called when a datagram arrives at a socket whose receive queue was empty. */
   onReadable: () => void = () => undefined;
   readonly #platform: AgentPlatform;
   #sockets: DatagramSocket[] = [];

@@ -29,7 +29,10 @@ export interface ServerThread<Data, Message> {
 
 export interface StartedServer {
   readonly server: Pick<LocalServer, 'closed' | 'close' | 'closeNow'> & Partial<Pick<LocalServer, 'fail'>>;
-  /** Passes the work of the server on to others, when its owner asks for that. It must not reject. */
+  /**
+   * Lets the server pass its work on to other servers before it closes. It is called when the server's owner asks for
+   * that, and must not reject.
+   */
   readonly prepareClose?: () => Promise<void>;
   /** Plain data about the running server for its owner. */
   readonly info?: unknown;

@@ -18,11 +18,11 @@ export interface Server {
   readonly agent: Agent;
   readonly idleStrategy: IdleStrategy;
   /**
-   * Whether the agent's large work counts are numbers of bytes. If so, the idle strategy `wake` can detect a heavy
-   * load, and polls during it. Default false.
+   * Whether the agent counts the bytes that it moves as its work count. If so, the idle strategy `wake` can detect a
+   * heavy load, and polls while that load lasts. Default false.
    */
   readonly countsBytes?: boolean | undefined;
-  /** Running threads with the other agents. They are closed before `agent`. */
+  /** The threads that run the other agents. They have already started, and are closed before `agent`. */
   readonly threads?: AgentThreads | undefined;
   /** Takes the errors of the agents. Must not throw. */
   readonly onError: ErrorHandler;

@@ -29,7 +29,10 @@ export type FromThread =
 /** A message from the owner to the worker thread. */
 export type ToThread =
   | { readonly kind: 'close' }
-  /** Before `close`: the server passes its work on to others, and goes on running. It answers `prepared`. */
+  /**
+   * Sent before `close`. It asks the server to pass its work on to other servers, but to keep running. The server
+   * answers with `prepared`.
+   */
   | { readonly kind: 'prepare-close' }
   /** Closes the server because of an error outside of it. */
   | { readonly kind: 'fail'; readonly error: ErrorData }
@@ -45,7 +48,10 @@ export type ThreadRole = 'agent' | 'server';
  */
 export const CLOSE_TIMEOUT_MS: Readonly<Record<ThreadRole, number>> = { agent: 5000, server: 10_000 };
 
-/** A request from the server's thread to its owner, about a further thread. `id` identifies that further thread. */
+/**
+ * A request with which the server's thread asks its owner to start, message or terminate another thread. `id`
+ * identifies that other thread.
+ */
 export type ThreadRequest =
   | {
       readonly step: 'spawn';
@@ -57,7 +63,10 @@ export type ThreadRequest =
   | { readonly step: 'post'; readonly id: number; readonly message: unknown }
   | { readonly step: 'terminate'; readonly id: number };
 
-/** An event of a further thread, which the owner forwards to the server's thread. */
+/**
+ * An event of an additional thread that was spawned for a server. The thread that owns the server forwards the event to
+ * the server's thread.
+ */
 export type ThreadEvent =
   | { readonly step: 'message'; readonly id: number; readonly message: unknown }
   | { readonly step: 'error'; readonly id: number; readonly error: ErrorData }

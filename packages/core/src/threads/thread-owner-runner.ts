@@ -20,7 +20,10 @@ import type { Sleeper } from '../wake/sleeper.ts';
 const SLICE_NS = 20_000_000;
 /** The interval at which the event loop gets a turn while the agent is waiting for the event loop. */
 const EVENT_LOOP_SLICE_NS = 200_000;
-/** The shortest timer of an event loop. The thread is parked for shorter idle times. */
+/**
+ * The shortest timer of an event loop. For an idle time below this, the runner parks the thread instead of setting a
+ * timer.
+ */
 const TIMER_RESOLUTION_NS = 1_000_000;
 /**
  * Linux may sleep this much longer than requested. For an idle time below this slack, the runner gives the event loop a
@@ -107,14 +110,17 @@ export class ThreadOwnerRunner {
     return this.closed;
   }
 
-  /** Closes the agent before it returns, for a thread that is about to end. Idempotent. */
+  /** Closes the agent synchronously. Use it in a thread that is about to end. Idempotent. */
   closeNow(): void {
     this.#isStopping = true;
     this.#invoker.close();
     this.#settle.resolve();
   }
 
-  /** Ends an idle time on the event loop early. Call it when there is work for the agent. */
+  /**
+   * Resumes the agent early if it is idle and waiting for a timer of the event loop. Call it when there is work for the
+   * agent.
+   */
   wake(): void {
     if (this.#isParked) {
       this.#reschedule();
@@ -153,7 +159,7 @@ export class ThreadOwnerRunner {
         return answer;
       }
       if (workCount <= 0) {
-        return IDLE_YIELD; // sent datagrams leave, and awaited ones arrive, when the event loop turns
+        return IDLE_YIELD; // Yield, because datagrams are sent and received only while the event loop runs.
       }
     } while (this.#mayRun && clock.nanoTime() < endNs);
     return IDLE_YIELD;

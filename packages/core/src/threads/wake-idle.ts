@@ -103,8 +103,8 @@ export class WakeIdleStrategy implements IdleStrategy {
     }
     if (restNs !== REST_POLLING) {
       const longParkNs = Math.min(restNs, LONGEST_PARK_NS);
-      // An agent that shares its thread with the application can only park with a timer of the event loop. Its time is
-      // rounded up to whole ms, because a timer that fires before the deadline would find no work.
+      // An agent that shares its thread with the application can only park with a timer of the event loop. The park
+      // time is then rounded up to whole ms, because a timer that fires before the deadline would find no work.
       return maySpin ? longParkNs : Math.ceil(longParkNs / NS_PER_MS) * NS_PER_MS;
     }
     const parkNs = this.#parkNs;

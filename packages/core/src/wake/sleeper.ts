@@ -68,7 +68,11 @@ export class Sleeper {
     }
   }
 
-  /** From now on a signal writes to the wake pipe. @returns false if there are signals to take first. */
+  /**
+   * Marks this thread as asleep, so that later signals write to its wake pipe.
+   *
+   * @returns false if signals are pending. The caller must then call `takeSignals` first.
+   */
   fallAsleep(): boolean {
     return this.#claimedSlot?.file.fallAsleep(this.#claimedSlot.slot) ?? true;
   }
@@ -89,7 +93,7 @@ export class Sleeper {
     return Math.min(Math.max(this.#listeners.size / KEYS_PER_FALLBACK_INTERVAL, 1), MAX_FALLBACK_FACTOR);
   }
 
-  /** Fires all watches, for an owner that gives up its wake pipe. */
+  /** Fires all watches. The owner of this sleeper calls it when giving up the wake pipe. */
   fireAll(): void {
     for (const key of this.#listeners.keys()) {
       this.#fire(key);

@@ -25,9 +25,9 @@ const LOST_CORE_NS = 1_500_000;
  */
 const LOST_CORE_PAUSE_FACTOR = 50;
 /**
- * Each loss of the core adds to the time for which spinning should pause. Spinning really stops only while the
- * remaining time exceeds this duration. So one short loss, such as to the compiler or the garbage collector, causes no
- * pause.
+ * The amount of pause time that is forgiven. Each time that the thread loses its core, it owes a longer pause from
+ * spinning. The thread stops spinning only while it owes more than this amount. So one short loss, such as to the
+ * compiler or the garbage collector, causes no pause.
  */
 const FORGIVEN_PAUSE_NS = 400_000_000;
 const MAX_PAUSE_NS = 10_000_000_000;
@@ -38,7 +38,10 @@ export class Spin {
   #state: 'working' | 'spinning' | 'over' = 'over';
   #endNs = 0;
   #latestEndNs = 0;
-  /** The time at which all pauses for losses of the core would be over. */
+  /**
+   * Each time the thread loses its core during a spin, it owes a pause from spinning. This is the time at which all
+   * those pauses would be over.
+   */
   #paidOffNs = Number.NEGATIVE_INFINITY;
   #skipCount = 0;
   #skipsLeft = 0;

@@ -109,7 +109,7 @@ export class WaitQueue {
   }
 
   /**
-   * Asks for one wake-up. Poll once more afterwards.
+   * Asks for one wake-up. The caller must poll once more afterwards, because work may have arrived before this call.
    *
    * @returns the epoch, which is not negative; -1 if a producer does not signal.
    */

@@ -62,7 +62,12 @@ export class WakeFile implements WaitQueueFile {
     this.#words = new Int32Array(mapped.memory, mapped.memoryOffset, FILE_WORDS);
   }
 
-  /** @returns undefined if there can be no wake pipes here. @throws AeronError STORAGE_SPACE, FILE_ACCESS. */
+  /**
+   * Creates the wake file and the wake pipes in a driver's directory.
+   *
+   * @returns undefined if the platform or the file system does not support wake pipes.
+   * @throws AeronError STORAGE_SPACE, FILE_ACCESS.
+   */
   static create(platform: WakeFilePlatform, aeronDirectory: string): WakeFile | undefined {
     const directory = `${platform.files.canonical(aeronDirectory)}/${WAKE_DIRECTORY}`;
     platform.files.createDirectories(directory);
@@ -205,8 +210,8 @@ export function counterWaitQueue(file: WakeFile | undefined, counters: CountersR
 }
 
 /**
- * Returns the wait queue of a counter, and announces it. The counter's writer calls this, and must then signal each
- * change.
+ * Returns the wait queue of a counter, and marks it as announced, which tells consumers that they may sleep on it. The
+ * counter's writer calls this function, and must then signal each change.
  */
 export function announcedCounterWaitQueue(
   file: WakeFile | undefined,

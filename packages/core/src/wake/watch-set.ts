@@ -37,7 +37,8 @@ export class WatchSet {
   probe: Probe | undefined = undefined;
   readonly sleeper: Sleeper;
   /**
-   * Whether the thread idles by the strategy `wake`. Only then do sockets wake its jobs, and deadlines use their slack.
+   * Whether the thread uses the idle strategy `wake`. Only then do sockets wake the thread's jobs, and only then may a
+   * timer fire late by the slack given to `wakeAt`.
    */
   isWoken = false;
   /** Whether jobs arm their wait queues. If false, a job starts polling after its next signal. */

@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The media driver as a program. It runs until a signal or a permitted termination request. The process does nothing
- * else, so the agents own its thread.
+ * The media driver as a program. It runs until it receives a signal or a permitted termination request. The process
+ * does nothing else, so the agents have the main thread to themselves.
  *
  * @source aeron-driver/aeronmd
  */
@@ -43,7 +43,8 @@ void runProgram({
     // After an uncaught exception, the state of the driver is unknown. So the driver is closed as failed, which can
     // still be done cleanly.
     process.on('uncaughtException', (thrown: unknown) => {
-      driver.fail(toError(thrown)).catch(() => undefined); // `closed` rejects, too
+      // The rejection is ignored here, because `driver.closed` rejects with the same error.
+      driver.fail(toError(thrown)).catch(() => undefined);
     });
     const health = await answerDriverProbes(resolve().health, driver.aeronDirectoryName).catch(async (error) => {
       await driver.close();

@@ -12,7 +12,7 @@ export interface DroppedStream {
   readonly sessionId: number;
 }
 
-/** Reads such a warning back from an error log. @returns undefined for any other text. */
+/** Parses the `LONG_DATAGRAMS` warning from the text of an error log entry. @returns undefined for any other text. */
 export function parseLongDatagramsWarning(text: string): (DroppedStream & { readonly mtuLength: number }) | undefined {
   const [mtuLength, streamId, sessionId] = LONG_DATAGRAMS_PATTERN.exec(text)?.slice(1).map(Number) ?? [];
   return mtuLength === undefined ? undefined : { mtuLength, streamId: Number(streamId), sessionId: Number(sessionId) };

@@ -6,7 +6,7 @@
 import { AeronError, type DatagramSocket } from '@aeron/core/internal';
 import { type DroppedStream, LONG_DATAGRAMS } from './long-datagrams-text.ts';
 
-// A path that drops long datagrams without notice, which is called an MTU black hole.
+// This section is about MTU black holes: network paths that silently drop long datagrams.
 
 /** A datagram length that every IP path carries. With headers and encryption, it stays within 576 bytes. */
 export const SHORT_DATAGRAM_LENGTH = 512;
@@ -47,7 +47,11 @@ export class MulticastMembership {
     this.#channel = channel;
   }
 
-  /** Call it about once a second. @returns a warning when the interface has gone, and when it is back. */
+  /**
+   * Makes the sockets join the multicast group again if necessary. Call it about once a second.
+   *
+   * @returns a warning when the interface has gone, and another when the interface is back.
+   */
   renew(sockets: readonly DatagramSocket[]): AeronError | undefined {
     const wasMissing = this.#isMissing;
     try {

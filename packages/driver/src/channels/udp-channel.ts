@@ -8,8 +8,8 @@ import type { SocketAddress } from '@aeron/core/internal';
 export const DESTINATION_TIMEOUT_NS = 5_000_000_000;
 
 /**
- * How often a subscription renews its paths. A NAT forgets a path after 30 s or more without traffic, or when the NAT
- * restarts.
+ * How often a subscription sends a probe on each of its paths, to keep the path open through a NAT. A NAT forgets a
+ * path after 30 s or more without traffic, or when the NAT restarts.
  */
 export const PATH_PROBE_INTERVAL_NS = 1_000_000_000;
 

@@ -23,7 +23,10 @@ export class AeronClient implements ManagedResource {
   readonly clientId: number;
   /** Whether the client signals wait queues for its commands, messages and progress. Java and C clients do not. */
   readonly isSignalling: boolean;
-  /** Makes the conductor poll for a client that does not signal. */
+  /**
+   * If this client does not signal its work, this watch makes the conductor poll instead. Undefined for a client that
+   * signals.
+   */
   readonly #polling: Watch | undefined;
   readonly #livenessTimeoutNs: number;
   /** Epoch ms, written by the client. */
@@ -105,8 +108,8 @@ export class AeronClient implements ManagedResource {
   }
 
   /**
-   * If the heartbeat has changed, derives from its age when the client was last alive. The result is never earlier than
-   * the previous check, because the heartbeat was written after that check.
+   * If the heartbeat has changed, uses its age to compute when the client was last alive. The result is never earlier
+   * than the previous check, because the heartbeat was written after that check.
    */
   #checkHeartbeat(nowNs: number, nowMs: number): void {
     const heartbeatMs = this.#heartbeat.get();
@@ -119,7 +122,8 @@ export class AeronClient implements ManagedResource {
   }
 }
 
-// The clients of the driver. A client is added with its first command that needs it. Conductor only.
+// The clients of the driver. A client's record is created by the first command that needs such a record. Conductor
+// only.
 
 export class Clients extends ManagedResources<AeronClient> {
   readonly #dependencies: BaseDependencies;

@@ -64,7 +64,7 @@ export class BaseDependencies {
   readonly revokedClients: RevokedClients;
   /** Number of publications and images. */
   streamCount = 0;
-  /** Number of clients that do not signal, such as Java and C clients. */
+  /** The number of clients that send no wake-up signals, such as Java and C clients. */
   silentClientCount = 0;
   /** When the next timer tick is due. */
   nextTickNs = 0;

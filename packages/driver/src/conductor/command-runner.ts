@@ -35,7 +35,7 @@ const UNKNOWN_CORRELATION_ID = 0;
  * of the ring buffer, as in Java Aeron.
  */
 const NAME_PATIENCE_NS = 100 * NS_PER_MS;
-/** After this time, the error log says what a command is waiting for. */
+/** If a command waits longer than this for a name lookup, the wait is reported in the error log. */
 const SLOW_NAME_NS = 2000 * NS_PER_MS;
 /**
  * The most commands that may be deferred. At this limit, further commands stay in the ring buffer. Peers can cause at

@@ -88,7 +88,7 @@ export class DriverConductor implements Agent {
     this.#blockedCommands = this.#startTimers();
   }
 
-  /** Whether a command or a request of an agent waits for another agent. */
+  /** Whether the conductor waits for another agent in order to finish a client's command or an agent's request. */
   get isBusy(): boolean {
     return this.#commands.isBusy || this.#agentEvents.isBusy;
   }

@@ -251,7 +251,10 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     return this.haveSubscribersReached(this.rebuildCounter.getPlain());
   }
 
-  /** A new subscriber starts at the slowest one, but not before the last status message. */
+  /**
+   * A new subscriber starts at the position of the slowest subscriber, but not before the position in the last status
+   * message.
+   */
   override joinPosition(): number {
     return Math.max(alignedDown(this.slowestBelow(this.rebuildCounter.getPlain())), this.smPosition.value);
   }
@@ -272,7 +275,7 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     this.slowest = Math.max(alignedDown(this.slowest), this.smPosition.value);
   }
 
-  /** Searches for gaps, starting where the image was complete. */
+  /** Searches for gaps, starting at the position up to which the image is known to be complete. */
   private advance(now: CycleTime): void {
     const { rebuild, termLength, complete } = this;
     // Scan no further than the reservation, because even reading an unwritten part of a sparse log allocates a page.

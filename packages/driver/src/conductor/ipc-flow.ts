@@ -33,8 +33,8 @@ export class IpcFlow extends PublisherFlow {
   }
 
   /**
-   * Samples the subscribers and returns the new `consumerPosition`. This replaces `update` after the publication has
-   * stopped being active.
+   * Samples the subscribers and returns the new `consumerPosition`. Call this method instead of `update` once the
+   * publication is no longer active.
    */
   sampleConsumerPosition(published: number): number {
     this.slowest = published;

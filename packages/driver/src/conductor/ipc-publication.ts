@@ -32,7 +32,8 @@ export class IpcPublication extends Publication<IpcFlow> {
   }
 
   /**
-   * While all subscribers are untethered and resting, the conductor polls the log and skips messages in their place.
+   * True while all subscribers are untethered and resting. Nobody reads the log then, so the conductor has to poll it
+   * and skip the messages itself.
    */
   override get needsPolling(): boolean {
     return !this.flow.hasSubscribers && this.hasConsumers;

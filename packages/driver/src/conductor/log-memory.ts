@@ -23,7 +23,10 @@ const BUSY_BYTES_PER_SECOND = 256 * 1024;
 const BUSY_INTERVAL_NS = 50_000_000;
 /** The shortest interval over which a rate is measured. Timer ticks can come earlier than that. */
 const MIN_RATE_INTERVAL_NS = 500_000_000;
-/** The most that one duty cycle gives back, which takes about a millisecond. */
+/**
+ * The most bytes of log memory that one duty cycle gives back to the operating system. Giving back this much takes
+ * about a millisecond.
+ */
 const STEP_LENGTH = 4 * 1024 * 1024;
 /**
  * The pages within this distance ahead of the writer are never given back. They are kept for messages that have passed
@@ -32,9 +35,9 @@ const STEP_LENGTH = 4 * 1024 * 1024;
 const MARGIN_LENGTH = 512 * 1024;
 const MARGINS_PER_TERM = 4;
 /**
- * How far ahead of the writer messages could land during one step, if they have passed the check of the publisher limit
- * but have not claimed their space yet. Before pages within this distance are given back, the publishers are stopped
- * for `HOLD_NS`.
+ * Before pages within this distance ahead of the writer are given back, the publishers are stopped for `HOLD_NS`. A
+ * message may have passed the check of the publisher limit without having claimed its space yet. During one step, such
+ * messages could be written this far ahead.
  */
 const NEAR_LENGTH = 8 * 1024 * 1024;
 const HOLD_NS = 5_000_000;
@@ -47,7 +50,7 @@ export interface LogUse {
   writtenPosition(): number;
   /** Nothing is written at or beyond this position until the conductor allows it. */
   reachPosition(): number;
-  /** The range reads as zeros now, so it needs no cleaning. */
+  /** Called after the pages of a range were given back. The range reads as zeros now, so it needs no cleaning. */
   onDiscarded(start: number, end: number): void;
 }
 
@@ -82,7 +85,9 @@ export class LogMemory {
   #canDiscard: boolean;
   #holdEndNs: number | undefined;
   #hasFailed = false;
-  /** The pages below this position were given back, or were left for the next lap. */
+  /**
+   * The pages below this position were given back, or were kept for the next time that the log wraps around to them.
+   */
   #heldStart: number;
   /** The end of the pages that were left for the next lap. */
   #marginEnd = 0;
@@ -105,12 +110,12 @@ export class LogMemory {
     this.#show(this.#ratePosition);
   }
 
-  /** Bytes that the log once held at the same time and has given back. It may need them again. */
+  /** The number of bytes by which the log is now below its peak memory use. The log may need these bytes again. */
   get promisedLength(): number {
     return this.#hasReservation ? 0 : this.#peakLength - this.#heldLength;
   }
 
-  /** Whether a step could give something back, if the stream is not fast. */
+  /** Whether the log holds unneeded pages that `step` could give back. A fast stream keeps such pages. */
   get hasSparePages(): boolean {
     const { use } = this.#fields;
     return this.#canDiscard && !this.#hasFailed && this.#pageDown(use.neededPosition()) > this.#heldStart;
@@ -285,7 +290,7 @@ export class LogMemories {
     this.#makeDue(this.#all);
   }
 
-  /** When `doWork` has something to do before the next tick. */
+  /** The time at which `doWork` next has something to do. Infinity if there is nothing to do before the next tick. */
   get nextStepNs(): number {
     return this.#busy.size > 0 ? this.#busyDeadlineNs : Number.POSITIVE_INFINITY;
   }

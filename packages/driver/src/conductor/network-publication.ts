@@ -3,7 +3,8 @@
  * The conductor's half of a network publication. The sender's half is sender/sender-publication.ts. They share the log,
  * counters and one slot of state (shared/shared-publication-state.ts). Conductor only.
  *
- * When it is DONE the sender is asked to release it. It is removed after the sender has done so.
+ * When the publication reaches the state DONE, the conductor asks the sender to release it. The conductor removes the
+ * publication after the sender has done so.
  */
 
 import { Receipts, unblockLog } from '@aeron/codecs/internal';

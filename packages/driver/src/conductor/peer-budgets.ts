@@ -161,11 +161,11 @@ export class PeerBudgets {
   }
 
   /**
-   * Counts a command against the peer's limit of pending name lookups. Only their number is limited, so the time that
-   * the name server takes is not charged to the peer.
+   * Counts a command against the peer's limit of pending name lookups. Only the number of lookups is limited, so the
+   * time that the name server takes is not charged to the peer.
    *
    * @returns a function to call when the lookup has ended.
-   * @throws ControlProtocolError RESOURCE_TEMPORARILY_UNAVAILABLE, after which clients ask again.
+   * @throws ControlProtocolError RESOURCE_TEMPORARILY_UNAVAILABLE if the limit is reached. Clients then ask again.
    */
   beginLookup(identity: string): () => void {
     const refusal = this.#lookups.tryTake(identity);
@@ -256,7 +256,7 @@ export class LogReservation {
     return this.length + this.#otherLength;
   }
 
-  /** From now on the log is written only as far as the reservation reaches. */
+  /** Starts the reservation at `position`. From now on, the log is written only up to the end of the reservation. */
   begin(position: number): void {
     if (this.#minLength < this.#ringLength) {
       this.#start = position - (position % this.#budgets.pageLength);

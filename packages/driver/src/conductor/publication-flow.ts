@@ -129,7 +129,8 @@ export class PublicationFlow extends PublisherFlow {
 
   /** Shares the position of the fastest spy with the sender, which follows it if spies simulate a connection. */
   private updateMaxSpyPosition(): void {
-    // Spies may have moved on since the publisher was sampled. The next duty cycle sees that.
+    // Limit the value to the publisher's sampled position. Spies may have moved beyond it since the sample was taken,
+    // and the next duty cycle picks up that progress.
     const fastest = Math.min(this.fastest, this.producers.value);
     if (fastest > this.maxSpyPosition) {
       this.maxSpyPosition = fastest;

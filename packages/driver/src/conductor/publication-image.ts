@@ -73,8 +73,8 @@ const ALLOWED: Transitions<PublicationImageState> = {
 };
 
 /**
- * For how many status message intervals the end of the image is announced. It is repeated because status messages can
- * get lost.
+ * The end of an image is announced for this many status message intervals. The announcement is repeated because status
+ * messages can get lost.
  */
 const SM_EOS_MULTIPLE = 5;
 
@@ -289,8 +289,10 @@ export class PublicationImage implements TrackedStream, Subscribable {
   }
 
   /**
+   * Lets a draining image begin to linger once it is drained or revoked.
+   *
    * @param isKeyRevoked whether the sender's security key was revoked. If so, the subscribers lose the unread data,
-   * which might have taken them minutes to process.
+   * because waiting for them to process it could take minutes.
    */
   #onDrainingTick(nowNs: number, isKeyRevoked: boolean): void {
     this.#subscribers.checkUntetheredDraining(nowNs);
@@ -371,7 +373,7 @@ const SILENCE_NS = 1_500_000_000;
 class GapWatch {
   readonly #image: PublicationImageFields;
   readonly #onError: ErrorHandler;
-  /** The image's rebuild position at the last tick, and the receiver's time of the last packet seen by that tick. */
+  /** The image's rebuild position at the last tick. */
   #position = -1;
   #lastPacketTimeNs = 0;
   #heardAtNs = 0;

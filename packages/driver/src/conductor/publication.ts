@@ -45,7 +45,10 @@ export interface PublicationFields extends PublicationLogStream {
   readonly log: MappedLog;
   /** Absent for IPC. */
   readonly stateIndex?: number;
-  /** Present if a peer has asked for the publication. It is closed with the publication. */
+  /**
+   * The memory reservation of the log. It exists only if a peer has asked for the publication, and is closed with the
+   * publication.
+   */
   readonly reservation?: LogReservation | undefined;
   /** Closed with the publication. */
   readonly counters: PublisherCounters;

@@ -78,7 +78,8 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
   hold(isHeld: boolean): void {
     this.isHeld = isHeld;
     this.publisherLimit.set(isHeld ? Math.min(this.limit.value, this.producers.value) : this.limit.value);
-    this.publisherLimit.getAndAdd(0); // a full barrier before the next sample
+    // A full barrier, so that the publishers' position is next read only after the new limit is visible.
+    this.publisherLimit.getAndAdd(0);
   }
 
   /**
@@ -151,8 +152,8 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
   }
 
   /**
-   * Zeroes the log up to `length` bytes before the slowest consumer, within one term. The rest follows when the limit
-   * moves again.
+   * Zeroes the log up to the position that lies `length` bytes behind the slowest consumer. One call stops at the end
+   * of a term. The rest is zeroed when the publisher limit moves again.
    */
   protected cleanBehind(length: number): void {
     this.cleaner.clean(this.slowest - length - this.cleaner.position);

@@ -80,8 +80,8 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
   }
 
   /**
-   * Channels with a different security mode or a different owner key get separate sockets. A client can name any
-   * address for its replies, and that must not prevent the members from publishing to that address, or from answering
+   * Channels get separate sockets if their security modes or their owner keys differ. The reason is that a client can
+   * name any address for its replies. Cluster members must still be able to publish to that address, and to answer
    * another client there.
    */
   protected override needsOwnSocket(channel: UdpChannel, existing: UdpChannel): boolean {

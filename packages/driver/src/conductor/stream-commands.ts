@@ -63,7 +63,7 @@ export function removeSubscription(
 }
 
 /**
- * Removes an IPC or spy destination of a subscription, which loses the images of that destination.
+ * Removes an IPC or spy destination from a subscription. The subscription loses the images of that destination.
  *
  * @source aeron-driver/DriverConductor (onRemoveRcvIpcOrSpyDestination)
  */

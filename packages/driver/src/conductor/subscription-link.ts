@@ -42,7 +42,7 @@ export interface SubscriptionLinkFields {
   readonly params: SubscriptionParams;
   /** Only for network subscriptions. */
   readonly endpoint?: ReceiveEndpointRecord;
-  /** Only for spies: the channel of the publications that it reads. */
+  /** The channel of the publications that a spy reads. It is set only for spies. */
   readonly spiedChannel?: UdpChannel;
   /** Called once, after the link was removed from its streams. */
   readonly onRemoved?: (link: SubscriptionLink) => void;

@@ -185,12 +185,18 @@ export interface FittedDefault {
   readonly value: number | boolean;
 }
 
-/** Room for 8,192 counters. The CnC file then takes 11 MiB instead of 46 MiB. */
+/**
+ * The default length of the counter values on a small file system. It has room for 8,192 counters. The CnC file then
+ * takes 11 MiB instead of 46 MiB.
+ */
 const COUNTER_VALUES_LENGTH = 2 ** 20;
 /** The threshold of the low-storage warning, in terms. The driver warns when there is room for two logs or fewer. */
 const WARNING_TERM_COUNT = 6;
 
-/** @returns nothing if the file system of `totalSpace` bytes is not small. */
+/**
+ * Returns the default settings for a small file system of `totalSpace` bytes. The list is empty if the file system is
+ * large enough for the usual defaults.
+ */
 function fittedDefaults(totalSpace: number): readonly FittedDefault[] {
   const termLength = fittingTermLength(totalSpace);
   if (termLength === undefined) {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The health of `aeronmd`, and of `aeron-archive`, whose counters lie in the same file. */
+/**
+ * Reports the health of the programs `aeronmd` and `aeron-archive`. An archive keeps its counters in the CnC file of
+ * its driver.
+ */
 import { ARCHIVE_COUNTERS, readArchiveId } from '@aeron/codecs/internal';
 import type { CountersReader } from '@aeron/core';
 import { readCounters, threadModule } from '@aeron/core/internal';

@@ -41,7 +41,7 @@ export class HealthReader<State extends Health = Health> {
   readonly #platform: Platform;
   readonly #aeronDirectoryName: string;
   readonly #subject: HealthSubject<State>;
-  /** Detects that a new driver has deleted the mapped file. */
+  /** An open handle of the mapped CnC file. It is used to detect that a new driver has deleted that file. */
   #file: OpenFile | undefined;
   #cnc: CncFile | undefined;
 
@@ -110,7 +110,8 @@ export class HealthReader<State extends Health = Health> {
       this.close();
       const { files } = this.#platform;
       const path = cncFilePath(this.#aeronDirectoryName);
-      // Open the file before mapping it. If it is replaced between the two steps, the next request then notices that.
+      // Open the file before mapping it. If the file is replaced between the two steps, the open file is then the old
+      // one, so the next request notices the replacement.
       this.#file = files.kind(path) === 'file' ? files.open(path, 'read') : undefined;
       this.#cnc = mapCncFile(this.#platform, path);
     }

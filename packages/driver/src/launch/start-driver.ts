@@ -26,7 +26,7 @@ import { driverThreadModule } from './driver-thread-module.ts';
 
 export interface RunningDriver {
   readonly server: RunningServer;
-  /** How it sends and receives datagrams: `dgram`, `batch`, `offload`, or the name of a custom platform. */
+  /** How the driver sends and receives datagrams: `dgram`, `batch`, `offload`, or the name of a custom platform. */
   readonly datagramTransport: string;
   /** Defined only in INVOKER mode. */
   readonly invoker?: AgentInvoker;
@@ -94,7 +94,7 @@ function onFailure(failure: Error, hasClosed: boolean, { platform, config, hooks
   try {
     cleanUpCrashedDriver(platform, config, failure);
   } catch (error) {
-    // only a warning, because the error to report is the driver's failure
+    // A failed clean-up gives only a warning, because the driver's own failure is the error that matters.
     hooks.notice('stderr', `WARNING: ${toError(error).message}`);
   }
 }

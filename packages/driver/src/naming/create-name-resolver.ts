@@ -24,7 +24,11 @@ export interface NameResolverConfig
   readonly nameResolverThresholdNs: number;
 }
 
-/** For applications with their own name resolution. @param hosts resolves names with the operating system. */
+/**
+ * Creates the name resolver of an application that resolves names itself.
+ *
+ * @param hosts a resolver that asks the operating system.
+ */
 export type NameResolverSupplier = (hosts: NameResolver) => NameResolver & Partial<NameResolverAgent>;
 
 /**
@@ -75,7 +79,7 @@ function resolverOf(
   }
 }
 
-// Measures the duration of name resolutions for system counters. Native-resource agent.
+// Measures how long name resolutions take, for the system counters. Runs in the native-resource agent.
 
 export interface LookupTimes {
   reportMeasurement(durationNs: number): void;

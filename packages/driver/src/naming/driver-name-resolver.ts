@@ -306,7 +306,7 @@ export const MAX_NEIGHBORS = 256;
 
 interface Neighbor {
   readonly address: SocketAddress;
-  /** When it last sent its own name, or was first mentioned by another driver. */
+  /** When the neighbor last sent its own name, or was first mentioned by another driver. */
   timeOfLastActivityNs: number;
 }
 
@@ -375,8 +375,9 @@ function keyOf({ address, port }: SocketAddress): string {
   return formatAddressAndPort(address, port);
 }
 
-// The names and addresses of other drivers. The number of entries is limited, because any host can send names. A full
-// cache ignores new names, so that an attacker can't displace known ones. Native-resource agent.
+// A cache of the names and addresses of other drivers. The number of entries is limited, because any host can send
+// names. A full cache ignores new names, so that an attacker can't displace known ones. Runs in the native-resource
+// agent.
 
 /** The most entries in the cache. A name with an IPv4 and an IPv6 address counts twice. */
 export const MAX_CACHE_ENTRIES = 1024;
@@ -415,7 +416,8 @@ export class ResolverCache {
   }
 
   /**
-   * Ignores entries that are older than the known one, because forwarded names can be out of date.
+   * Adds or replaces the entry for a name. An entry that is older than the cached one is ignored, because forwarded
+   * names can be out of date.
    *
    * @returns false if the cache is full.
    */

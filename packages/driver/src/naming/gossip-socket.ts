@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The socket for exchanging names with other drivers. Native-resource agent; never waits. */
+/** The socket for exchanging names with other drivers. It runs in the native-resource agent, and never blocks. */
 
 import {
   FRAME_HEADER_BLOCK_LENGTH,

@@ -11,7 +11,7 @@ import {
 
 // Resolves names with the operating system. IPv4 addresses have precedence.
 
-/** Longer than the usual timeout of the operating system. */
+/** The timeout of a name lookup. It is longer than the operating system's usual timeout for a lookup. */
 export const NAME_LOOKUP_TIMEOUT_NS = 30_000_000_000;
 
 type ResolverPlatform = Pick<Platform, 'names' | 'clock'>;
@@ -74,8 +74,8 @@ export function preferredAddress(addresses: readonly ResolvedAddress[]): Resolve
 }
 
 // Resolves names with a table, for tests. Each row has a name, two hosts, and a counter. Writing to the counter
-// switches between the hosts or makes the name unknown. Format: `name,host,hostOnReResolution|…`. Native-resource
-// agent.
+// switches between the hosts or makes the name unknown. The table's format is `name,host,hostOnReResolution|…`. Runs in
+// the native-resource agent.
 
 export const MAX_CSV_ROWS = 1024;
 
@@ -118,7 +118,9 @@ export class CsvNameResolver implements NameResolver {
   readonly #rows: ReadonlyMap<string, SwitchedCsvRow>;
   readonly #delegate: NameResolver;
 
-  /** @param delegate resolves the hosts in the table, and names that are not in it. */
+  /**
+   * @param delegate resolves the host that a row of the table gives for a name. It also resolves names without a row.
+   */
   constructor(rows: readonly SwitchedCsvRow[], delegate: NameResolver) {
     this.#rows = new Map(rows.map((row) => [row.name, row]));
     this.#delegate = delegate;

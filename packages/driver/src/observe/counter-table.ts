@@ -20,7 +20,8 @@ export interface CounterType {
 }
 
 /**
- * One counter of a copy. It decodes its fields only on demand, because a driver can have tens of thousands of counters.
+ * One counter in a copy of a driver's counters. It decodes its fields only on demand, because a driver can have tens of
+ * thousands of counters.
  */
 export class CopiedCounter {
   readonly id: number;

@@ -53,7 +53,7 @@ export interface PublicationState extends StreamState {
   readonly limit: number;
   /** Null for IPC. */
   readonly sender: { readonly sent: Reading; readonly limit: number; readonly backPressure: Count } | null;
-  /** For how long its window has been full in every sample. */
+  /** For how long the publication's window has been full in every sample. */
   readonly backPressuredMs: number;
   readonly unconnectedMs: number;
 }

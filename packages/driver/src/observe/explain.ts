@@ -165,8 +165,8 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
 // What is wrong with one stream.
 
 /**
- * A stalled subscriber with a smaller backlog gets only a notice, because programs often leave a few replies unread
- * until they need them.
+ * If a stalled subscriber's backlog is below this length, the finding is a notice and not a warning. Programs often
+ * leave a few replies unread until they need them.
  */
 const SMALL_BACKLOG_BYTES = 16 * 1024;
 const POLL_ADVICE =

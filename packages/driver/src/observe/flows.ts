@@ -8,7 +8,10 @@ const USUAL_RECEIVER_WINDOW = 128 * 1024;
 export interface FlowReader {
   readonly driver: DriverState;
   readonly subscriber: SubscriberState;
-  /** Undefined if it reads the publication's own log: over IPC, or as a spy. */
+  /**
+   * The image that the subscriber reads. Undefined if the subscriber reads the publication's own log, over IPC or as a
+   * spy.
+   */
   readonly image?: ImageState;
 }
 

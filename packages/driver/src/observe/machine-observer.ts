@@ -44,7 +44,8 @@ export class MachineObserver {
     this.#searchProcesses();
     const named = this.#roots.flatMap((root) => {
       const found = findFilesBelow(files, root);
-      return found.length > 0 ? found : [cncFilePath(root)]; // reported as unreadable
+      // If a root has no files, use the path of its missing CnC file, so that the root is reported as unreadable.
+      return found.length > 0 ? found : [cncFilePath(root)];
     });
     const markPaths = new Set([...named, ...this.#mappedFiles].filter((path) => !isCncFile(path)));
     const marks = [...markPaths].flatMap((path) => readMark(files, path, clock.epochMs()) ?? []);

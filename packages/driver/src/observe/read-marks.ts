@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads the mark file of an archive, a consensus module or a service container. It names the driver, and holds the
- * error log.
+ * Reads the mark file of an archive, a consensus module or a service container. A mark file names the server's driver,
+ * and holds the server's error log.
  */
 
 import { ARCHIVE_MARK_SCHEMA, MarkFileHeaderFlyweight as ArchiveMark } from '@aeron/codecs/archive';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the readers of streams, archives and members work from. */
+/**
+ * One sample of a driver's counters, clients and mark files. It is the input of the functions that read the state of
+ * streams, archives and cluster members.
+ */
 import type { CounterTable } from './counter-table.ts';
 import type { Clients } from './read-clients.ts';
 import type { Mark } from './read-marks.ts';

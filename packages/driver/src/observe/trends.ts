@@ -38,7 +38,7 @@ export class Trends {
     return { value, rate: Math.round((growth * 100_000) / Math.max(this.#elapsedMs, 1)) / 100, recent };
   }
 
-  /** For how long a condition has been true in every sample, with the same `value`. */
+  /** Returns for how long the condition `key` has been true in every sample. The time restarts when `value` changes. */
   heldMs(key: string, isTrue: boolean, value = 0): number {
     if (!isTrue) {
       return 0;

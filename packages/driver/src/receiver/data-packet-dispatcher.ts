@@ -60,7 +60,10 @@ export class DataPacketDispatcher {
   readonly #dependencies: DispatcherDependencies;
   readonly #streamSessionLimit: number;
   readonly #interests: Map<number, StreamInterest<Image>>;
-  /** Oldest first. An entry is obsolete unless its session is still pending with the same deadline. */
+  /**
+   * The sessions that wait for a SETUP, oldest first. An entry is obsolete unless its session is still pending with the
+   * same deadline.
+   */
   readonly #pendingSetups: PendingSetup[];
 
   /** @param streamSessionLimit maximum number of images per stream. */
@@ -125,7 +128,7 @@ export class DataPacketDispatcher {
   /**
    * Starts to dispatch packets to the image.
    *
-   * @returns false if there is no more interest in it.
+   * @returns false if no subscription wants the image's session any more.
    * @cold
    */
   addImage(image: Image): boolean {

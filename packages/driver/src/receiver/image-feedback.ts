@@ -108,7 +108,10 @@ export class ImageFeedback {
     this.#isSmEnabled = false;
   }
 
-  /** Starts to send response setups: one now, then with each status message interval. Undefined stops them. */
+  /**
+   * Starts to send RSP_SETUP frames: one now, and then one in each status message interval. If `responseSessionId` is
+   * undefined, no more of these frames are sent.
+   */
   setResponseSession(responseSessionId: number | undefined): void {
     this.#responseSessionId = responseSessionId;
     if (responseSessionId !== undefined) {
@@ -255,7 +258,9 @@ export class ImageFeedback {
     return this.#processPendingLoss() + this.#sendNaks();
   }
 
-  /** Sends a NAK for each of the gaps that the conductor has queued to be requested at the same time. */
+  /**
+   * Sends one NAK for each gap that the conductor has queued, so that all these gaps are requested at the same time.
+   */
   #sendNaks(): number {
     const { state } = this.#dependencies;
     let count = 0;

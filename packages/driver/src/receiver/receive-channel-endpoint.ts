@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The sockets of one receive channel. Incoming frames go to the dispatcher; images send their feedback through it. Runs
- * in the receiver; a packet of a known session allocates nothing. The conductor's half is
- * conductor/receive-endpoint-record.ts.
+ * The endpoint holds the sockets of one receive channel. It passes incoming frames to the dispatcher, and images send
+ * their feedback through the endpoint. It runs in the receiver, and allocates nothing for a packet of a known session.
+ * The conductor's half is conductor/receive-endpoint-record.ts.
  *
  * @hot
  */
@@ -351,8 +351,8 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
   };
 
   /**
-   * Handles up to 64 datagrams as one packet, which happens under load. It declines while the event log or a loss
-   * generator is active, because these must see each datagram.
+   * Handles a run of up to 64 datagrams as one packet. Such runs arrive under load. The handler returns false while the
+   * event log or a loss generator is active, because these must see each datagram.
    */
   readonly #onRun: DatagramRunHandler = (bytes, offset, length, address, port, transportIndex, segmentLength) => {
     const datagram = this.#datagram;

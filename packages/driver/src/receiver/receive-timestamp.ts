@@ -13,7 +13,10 @@ import { SendTimestamp } from '../sender/send-timestamp.ts';
 export class ReceiveTimestamp {
   readonly #timestamp: SendTimestamp;
 
-  /** @param offset in the payload, bytes; -8 is the reserved value of the header. */
+  /**
+   * @param offset where the timestamp is written, in bytes from the start of the payload. With -8, it is written to the
+   * header's reserved value.
+   */
   constructor(clock: Clock, offset: number) {
     this.#timestamp = new SendTimestamp(clock, offset);
   }

@@ -101,8 +101,9 @@ export class ReceiveTransport {
 }
 
 /**
- * Opens the socket. A multicast socket is bound to the wildcard address and joins the group. A unicast socket is bound
- * to the address of the endpoint. Control frames use the same socket, so senders see the address to reply to.
+ * Returns the options for opening the socket. A multicast socket is bound to the wildcard address and joins the group.
+ * A unicast socket is bound to the address of the endpoint. Control frames use the same socket, so senders see the
+ * address to reply to.
  */
 function transportSocketOptions(options: TransportOptions): DatagramOptions {
   const { channel, bindAddress, sendBufferLength, receiveBufferLength } = options;
@@ -193,7 +194,7 @@ export class TransportTable implements TransportSlots {
     return this.all[index] !== undefined;
   }
 
-  /** The transport of a destination; -1 for the endpoint itself. */
+  /** Returns the transport of a destination. Pass -1 to get the endpoint's own transport. */
   ofDestination(destinationId: number): ReceiveTransport | undefined {
     return this.all.find((transport) => transport?.destinationId === destinationId);
   }
@@ -201,7 +202,8 @@ export class TransportTable implements TransportSlots {
   /**
    * Starts to open a socket.
    *
-   * @throws Error of the operating system, or AeronError INSUFFICIENT_CAPACITY when there are too many.
+   * @throws Error of the operating system, or AeronError INSUFFICIENT_CAPACITY if the endpoint has too many
+   * destinations.
    */
   open(destinationId: number, channel: UdpChannel): ReceiveTransport {
     const free = this.all.indexOf(undefined);

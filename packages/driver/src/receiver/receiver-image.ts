@@ -206,7 +206,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       }
       const connection = this.#onPacket(datagram);
       if (!connection.isAt(datagram.sourceAddress, datagram.sourcePort)) {
-        this.#followSender(connection, datagram); // check data too, since a busy stream has no heartbeats
+        // Data packets must reveal a new sender address too, because a busy stream sends no heartbeats.
+        this.#followSender(connection, datagram);
       }
       if (position + length <= this.#reservedPosition.value) {
         this.#insert(datagram, termCount, termOffset);
@@ -287,7 +288,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   }
 
   /**
-   * Gives back pages that no packet has reached yet. Only the receiver can do that, because it is their writer.
+   * Gives pages that no packet has reached yet back to the file system. Only the receiver can do that safely, because
+   * it is the agent that writes to these pages.
    *
    * @cold
    */
@@ -342,7 +344,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       credit.receivedLength += length;
       this.#state.receivedLength = credit.receivedLength;
     } else {
-      // The sender has sent more bytes than the feedback can ever add up to, so feedback needs no limit any more.
+      // The sender has sent more bytes than this receiver will ever send back as feedback. So the feedback no longer
+      // needs to be limited.
       credit.isAnswered = true;
     }
   }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The images of the receiver. An image is added after the conductor has created its half. It is removed when packets
- * stop or the conductor requests it. The conductor is always told about the removal. Runs in the receiver.
+ * The images of the receiver. An image is added after the conductor has created the conductor's half of that image. The
+ * image is removed when packets stop or when the conductor asks for the removal. The conductor is always told about the
+ * removal. Runs in the receiver.
  */
 import type { ReceiverCommand, ReceiverImageSpec } from '../shared/agent-commands.ts';
 import type { ReceiverResources } from '../shared/network-resources.ts';

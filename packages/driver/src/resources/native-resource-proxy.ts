@@ -23,7 +23,7 @@ type ProxyResources = Pick<
 /** A request to the agent. Poll it until there is a result, or cancel it. */
 export interface NativeRequest<Result> {
   /**
-   * @returns the result, but only once. Undefined until it is available.
+   * @returns undefined while the request is pending. When the result is available, only one call returns it.
    * @throws ControlProtocolError if the request has failed.
    */
   poll(): Result | undefined;
@@ -60,7 +60,10 @@ export class NativeResourceProxy {
   #nextRequestId = 1;
   #isClosed = false;
 
-  /** @param promisedLength returns the bytes that logs have given back and may need again. */
+  /**
+   * @param promisedLength returns how many bytes of free space a new log must leave for the existing logs, which have
+   * released that space and may need it again.
+   */
   constructor(resources: ProxyResources, queues: DriverQueues, promisedLength: () => number) {
     const { platform, config, systemCounters, onError } = resources;
     const failedOffers = systemCounters.get('NATIVE_RESOURCE_AGENT_PROXY_FAILS');

@@ -38,7 +38,9 @@ export function checkSecuredMtu(channel: UdpChannel, mtuLength: number, config: 
   }
 }
 
-/** @throws AeronError INVALID_URI if the channel needs another security than the socket that it would share. */
+/**
+ * @throws AeronError INVALID_URI if the channel's security mode differs from that of the socket that it would share.
+ */
 export function checkSameSecurity(channel: UdpChannel, existing: UdpChannel, config: Config): void {
   const hasOnlyTag = channel.tag !== undefined && !channel.hasExplicitEndpoint && !channel.hasExplicitControl;
   const wanted = securityOf(channel, config);

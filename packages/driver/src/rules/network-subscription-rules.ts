@@ -29,9 +29,10 @@ export function checkSubscriptionChannel(uri: ChannelUri, channel: UdpChannel): 
 export type CongestionControlName = 'static' | 'cubic';
 
 /**
- * The strategy of the `cc` parameter. A strategy in the settings has precedence.
+ * Returns the congestion control strategy that the channel's `cc` parameter names. If the settings name a strategy,
+ * that one takes precedence.
  *
- * @param supplier setting `congestionControlSupplier`.
+ * @param supplier the value of the setting `congestionControlSupplier`.
  * @throws AeronError INVALID_ARGUMENT for an unknown strategy.
  * @source aeron-driver/DefaultCongestionControlSupplier
  */

@@ -12,7 +12,9 @@ export interface StreamPosition {
 }
 
 /**
- * @param termLength bytes; undefined if the publisher chooses it.
+ * Reads the start position of a stream from the URI parameters `init-term-id`, `term-id` and `term-offset`.
+ *
+ * @param termLength the term length in bytes; undefined if the publisher chooses it.
  * @returns undefined when the URI contains none of the three parameters.
  * @throws AeronError INVALID_URI unless all three are valid and consistent.
  */

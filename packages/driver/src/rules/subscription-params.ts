@@ -12,7 +12,10 @@ import {
   untetheredTimeouts,
 } from './untethered-timeouts.ts';
 
-/** Whether other receivers may lose the same data; `infer` decides by the channel. */
+/**
+ * Whether the receiver counts as one of a group, in which other receivers may lose the same data. With `infer`, this is
+ * derived from the channel.
+ */
 export type GroupConsideration = DriverConfig['receiverGroupConsideration'];
 
 /** @source aeron-driver/SubscriptionParams */
@@ -52,8 +55,10 @@ export type SubscriptionSettings = UntetheredSettings &
   >;
 
 /**
- * @param termLength bytes, if the publisher is known.
- * @throws AeronError INVALID_URI naming the parameter.
+ * Reads the parameters of a subscription from its URI, with defaults from the settings.
+ *
+ * @param termLength the publisher's term length in bytes, if it is known.
+ * @throws AeronError INVALID_URI, which names the invalid parameter.
  */
 export function subscriptionParams(
   uri: ChannelUri,
@@ -88,7 +93,7 @@ function sessionId(uri: ChannelUri): number | undefined {
   return typeof value === 'string' ? refuseChannel(uri, `invalid session-id=${value}, must be a 32-bit number`) : value;
 }
 
-/** As in Java Aeron, any text but `true` and `infer` is false. */
+/** Reads the parameter `group`. As in Java Aeron, any value other than `true` or `infer` counts as `false`. */
 function group(uri: ChannelUri, defaultValue: GroupConsideration): GroupConsideration {
   const text = uri.get('group');
   if (text === undefined) {

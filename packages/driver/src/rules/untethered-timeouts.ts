@@ -11,7 +11,7 @@ export interface UntetheredTimeouts {
   readonly windowLimitNs: number;
   /** How long the subscriber still holds back the stream after it has lost its image. */
   readonly lingerNs: number;
-  /** How long the subscriber then rests before it may rejoin. */
+  /** How long the subscriber rests after the linger time, before it may rejoin. */
   readonly restingNs: number;
 }
 

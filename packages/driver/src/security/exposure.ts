@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Warns of sockets at which strangers can send and receive, or refuses them. See ADR 192. */
+/**
+ * Checks for sockets that strangers could use to send and receive. Depending on the settings, the driver warns about
+ * such a socket or refuses to open it. See ADR 192.
+ */
 import { isLoopbackAddress, isMulticastAddress, isPrivateAddress } from '../channels/ip-addresses.ts';
 import type { ChannelSecurity } from '../channels/udp-channel.ts';
 

@@ -95,11 +95,14 @@ export class FloodGuard {
   readonly #crypto: Cryptography;
   readonly #open = new TokenBucket(OPEN_RATE);
   readonly #withCookie = new TokenBucket(COOKIE_RATE);
-  /** The handshakes of each host in the current second. Adding an entry takes a token, which bounds the map's size. */
+  /**
+   * The number of handshakes of each host in the current second. The map's size is bounded, because each new entry
+   * costs a token from a token bucket.
+   */
   readonly #countsByHost = new Map<string, number>();
   /**
-   * The checks in the current `TURN_MS` period, by address and UDP port. Adding an entry takes a token, which bounds
-   * the map's size.
+   * The number of initiations that were checked in the current `TURN_MS` period, by source address and UDP port. The
+   * map's size is bounded, because each new entry costs a token from a token bucket.
    */
   readonly #checksBySource = new Map<string, number>();
   #turn = 0;

@@ -14,7 +14,9 @@ export interface SocketPolicy {
   readonly audience: Audience;
   /** Whether it is the socket of publications. */
   readonly isPublisher: boolean;
-  /** Name of the key of the peer that has chosen the address. No other key may use the socket. */
+  /**
+   * If a peer has chosen the socket's address, this is the name of that peer's key. No other key may use the socket.
+   */
   readonly keyName?: string | undefined;
 }
 

@@ -24,19 +24,24 @@ export const REKEY_AFTER_DATAGRAMS = 2 ** 24;
  */
 export const LAST_COUNTER = 2 ** 30 - 1;
 
-/** Data is answered within this time, if need be by an empty datagram [Keepalive-Timeout]. */
+/**
+ * A link answers received data within this time. If it has nothing else to send, it sends an empty datagram. WireGuard
+ * calls this limit Keepalive-Timeout.
+ */
 export const KEEPALIVE_MS = 250;
 /** After this time without an answer, the peer has probably lost the session, so a new handshake begins. */
 export const SILENCE_MS = 1000;
 /** A link keeps attempting handshakes for this long after the driver last used it for a datagram. */
 export const DEMAND_MS = 3000;
-/** The pause between attempts doubles from the first value to the second [Rekey-Timeout]. */
+/** The pause between handshake attempts starts at `RETRY_MIN_MS`, and doubles up to `RETRY_MAX_MS` [Rekey-Timeout]. */
 export const RETRY_MIN_MS = 50;
 export const RETRY_MAX_MS = 500;
 /** The pause between attempts for an address that a client has named, and that has not answered yet. */
 export const UNPROVEN_RETRY_MIN_MS = 1000;
 export const UNPROVEN_RETRY_MAX_MS = 8000;
-/** How long an initiation waits for its response, and a response for the first data. */
+/**
+ * How long an initiator waits for the response to its initiation, and how long a responder waits for the first data.
+ */
 export const HANDSHAKE_TIMEOUT_MS = 10_000;
 /** For this long, a retry resends the same initiation, so that neither side has to compute a new key agreement. */
 export const REPEAT_MS = 3000;
@@ -71,8 +76,9 @@ export const COOKIE_RATE = 300;
 export const ADDRESS_RATE = 50;
 export const GUESS_RATE = 500;
 /**
- * Extra handshakes with a cookie per second, which strangers can't use up. One such budget is reserved for the
- * addresses of earlier peers, and another for the UDP ports of connected peers.
+ * The number of extra handshakes per second in each of two reserved budgets, which strangers can't use up. These
+ * handshakes need a cookie. One budget is for the addresses of earlier peers, and the other for the UDP ports of
+ * connected peers.
  */
 export const RESERVED_RATE = 50;
 /** How many handshakes of each of the above kinds can follow each other without a pause. */

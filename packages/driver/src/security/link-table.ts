@@ -154,8 +154,8 @@ export class LinkTable {
     }
     for (const session of this.sessions.values()) {
       const { link, info } = session;
-      // Notify the peer of a session without a link too. No data has arrived on that session yet, but its initiator may
-      // already be using it.
+      // Notify the peer even if the session has no link. No data has arrived on such a session yet, but its initiator
+      // may already be using it.
       if (link === undefined || link.current === session) {
         session.encryptLast(encrypted);
         this.send(encrypted, SECURITY_OVERHEAD, (link ?? info).address);
@@ -165,7 +165,7 @@ export class LinkTable {
     this.links.clear();
   }
 
-  /** Sends a datagram of the security layer. Timers repeat what is lost. */
+  /** Sends a datagram of the security layer. If it is lost, a timer causes it to be sent again. */
   send(bytes: Uint8Array, length: number, target: SocketAddress, mayFail = false): void {
     try {
       // Try twice. After a datagram has hit a closed UDP port, a connected socket refuses the next one.

@@ -40,7 +40,7 @@ export class Link {
 
   /** When the driver has last sent or received a datagram. */
   lastUseMs: number;
-  /** When the first datagram was sent that the peer has not answered yet. */
+  /** The send time of the oldest datagram that the peer has not answered yet. */
   unansweredSinceMs = NEVER;
   /** When the first datagram arrived that this socket has not answered yet. */
   owedSinceMs = NEVER;
@@ -55,7 +55,7 @@ export class Link {
   readonly initiations = new Map<Peer, number>();
   cookie: Uint8Array | undefined = undefined;
   wasReported = false;
-  /** Whether it is normal that the address can't be reached. */
+  /** Whether the address is expected to be unreachable at times. If so, an unanswered handshake is not reported. */
   mayBeSilent = false;
   staged: { readonly bytes: Uint8Array; readonly atMs: number }[] = [];
 
@@ -191,7 +191,7 @@ export class Session {
 // as in RFC 6479.
 
 const WORD_COUNT = 256;
-/** Counters that are further behind the highest one are refused. */
+/** A datagram is refused if its counter is more than this far behind the highest counter received. */
 export const REPLAY_WINDOW_LENGTH = (WORD_COUNT - 1) * 32;
 
 export class ReplayWindow {

@@ -187,7 +187,8 @@ export class Responder {
 
   /**
    * Returns the link whose session an initiation renews, if any. A session's index is not secret, so naming it is not
-   * enough. The peer must also have that session's key or, if it has changed its key, the link's address.
+   * enough. The initiation must also come from the same key as that session, or from the link's address. The second
+   * case allows a peer to change its key.
    */
   #renewedLink({ previousIndex }: Offer, { peer, address }: Origin): Link | undefined {
     const previous = this.#table.sessions.get(previousIndex);

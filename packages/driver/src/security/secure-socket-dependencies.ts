@@ -36,7 +36,10 @@ export interface SecurityDependencies {
   readonly isPublishedToClients?: boolean;
 }
 
-/** Binds the version of the protocol and the header of the initiation to the handshake. */
+/**
+ * Returns the Noise prologue, through which the handshake authenticates the protocol version and the initiation's
+ * header.
+ */
 export function prologueOf(header: Uint8Array): Uint8Array {
   return joined(bytesOf('aeron-ts udp 1'), header);
 }

@@ -38,7 +38,7 @@ export interface Offer {
   readonly timestamp: number;
   /** The receiver's index of the session that this one replaces; 0 if there is none. */
   readonly previousIndex: number;
-  /** Whether clients may have chosen what the socket sends, and to whom. */
+  /** Whether the initiator's socket sends on behalf of clients, which may have chosen the data and its destination. */
   readonly sendsForClients: boolean;
   /** The host to which the initiator has sent the initiation, in the format of `hostOf`. */
   readonly targetHost: string;
@@ -51,7 +51,10 @@ export interface Answer {
   readonly sendsForClients: boolean;
 }
 
-/** 0 timestamp (8), 8 previous index (4), 12 flag, 13 zero, 14 port (2), 16 address (16). */
+/**
+ * Encodes an offer. The fields, each with its offset and its length in bytes, are: timestamp (0, 8), previous index (8,
+ * 4), flag (12, 1), a zero byte (13, 1), port (14, 2), address (16, 16).
+ */
 export function encodeOffer(offer: Offer): Uint8Array {
   const bytes = new Uint8Array(32);
   const view = viewOf(bytes);
@@ -109,7 +112,10 @@ export function versionOfInitiation(bytes: Uint8Array, offset: number, length: n
   return (word & 0xffff) === (MARK | (Kind.INITIATION << 8)) ? 1 + (word >>> 16) : 0;
 }
 
-/** Whether a datagram is an initiation. A driver without security keys uses this to explain why it can't read it. */
+/**
+ * Whether a datagram is an initiation. A driver without security keys uses this check to explain why the datagram is
+ * unreadable.
+ */
 export function isInitiation(bytes: Uint8Array, offset: number, length: number): boolean {
   return length === INITIATION_LENGTH && kindOf(bytes, offset, length) === Kind.INITIATION;
 }

@@ -22,8 +22,8 @@ const SETUP_INTERVAL_NS = 100_000_000;
  */
 const MAX_INVITATION_INTERVAL_NS = 1_600_000_000;
 /**
- * While spies simulate a connection, the sender position follows the fastest spy. It pauses for this long when a
- * receiver is about to join.
+ * While spies simulate a connection, the sender position follows the fastest spy. When a receiver is about to join, the
+ * sender position stops following the spy for this long.
  */
 const JOIN_TIMEOUT_NS = 3 * SETUP_INTERVAL_NS;
 /**
@@ -66,14 +66,18 @@ export class ConnectionSetup {
   readonly #counters: SenderCounters;
   readonly #connectionTimeoutNs: number;
   readonly #isForPeer: boolean;
-  /** The time between the last SETUP and the next invitation to an address that a peer has named. */
+  /**
+   * How long to wait after the last SETUP before sending the next unrequested SETUP (an invitation). This interval
+   * applies if a peer has named the destination address.
+   */
   #invitationIntervalNs = 0;
   /** The time and stream position of the last invitation that was sent while no receiver was known to be joining. */
   #invitationNs = Number.NEGATIVE_INFINITY;
   #invitationPosition = 0;
   /**
-   * Until this time the sender does not follow the spies. A receiver joins at the position of the SETUP. If the spies
-   * took the sender more than half a term beyond it, its status messages would be rejected, and it would get nothing.
+   * Until this time, the sender position does not follow the spies. A receiver joins at the position in the SETUP. If
+   * the sender moved more than half a term beyond that position, it would reject the receiver's status messages, and
+   * the receiver would get no data.
    */
   #joinDeadlineNs = Number.NEGATIVE_INFINITY;
   /**
@@ -124,8 +128,10 @@ export class ConnectionSetup {
   }
 
   /**
-   * Sends a SETUP to new destinations, until data flows. From then on, the data makes a receiver ask for a SETUP by
-   * itself. See ADR 288. @cold
+   * Sends a SETUP to new destinations until data flows. After that this is not needed, because a receiver that gets
+   * data of an unknown stream asks for a SETUP. See ADR 288.
+   *
+   * @cold
    */
   greet(now: CycleTime): void {
     const position = this.#position.getPlain();
@@ -197,8 +203,8 @@ export class ConnectionSetup {
   }
 
   /**
-   * Moves the sender position to the fastest spy, unless that is too far for a receiver that may still answer the last
-   * SETUP.
+   * Moves the sender position to the position of the fastest spy. It does not move while a receiver may still answer
+   * the last SETUP and the spy is more than a quarter of a term beyond the position in that SETUP.
    */
   followSpies(now: CycleTime): void {
     const spyPosition = this.#state.maxSpyPosition;
@@ -211,8 +217,8 @@ export class ConnectionSetup {
   }
 
   /**
-   * Whether an invitation may be sent. None is sent while the sender follows the spies, except the first, so that a
-   * receiver that is already listening gets the stream from its start.
+   * Whether an invitation may be sent. While `followsSpies` is true, only the first invitation is sent. That one lets a
+   * receiver that is already listening get the stream from its start.
    */
   #mayInvite(now: CycleTime): boolean {
     return this.#invitationNs === Number.NEGATIVE_INFINITY || !this.followsSpies(now);

@@ -28,7 +28,7 @@ const MAX_WINDOW_LENGTH = 0x40000000;
 export interface DataSenderOptions {
   readonly log: Pick<LogBuffers, 'terms' | 'termLength' | 'initialTermId'>;
   readonly mtuLength: number;
-  /** Maximum number of runs that one publication sends in a pass. */
+  /** The most runs of datagrams that one publication sends in a pass. A run is what one call of `sendRun` sends. */
   readonly maxSendsPerPass: number;
   readonly output: StreamOutput;
   readonly counters: SenderCounters;

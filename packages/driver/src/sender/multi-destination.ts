@@ -57,8 +57,8 @@ export class MultiDestination {
   #startIndex = 0;
 
   /**
-   * @param clock the time of this pass.
-   * @param countIndicator `mdc-num-dest`.
+   * @param clock a clock that returns the time of the current pass.
+   * @param countIndicator the counter `mdc-num-dest`, which shows the number of destinations.
    */
   constructor(mode: 'manual' | 'dynamic', clock: Clock, countIndicator: AtomicCounter | undefined) {
     this.mode = mode;

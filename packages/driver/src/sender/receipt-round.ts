@@ -21,8 +21,8 @@ import type { StreamOutput } from './stream-output.ts';
 const FIRST_PROBE_INTERVAL_NS = 500_000;
 const LONGEST_PROBE_INTERVAL_NS = 10_000_000;
 /**
- * This many RTT replies without a NAK count as a receipt. Together they take longer than the delays after which a Java
- * or C receiver sends and repeats a NAK.
+ * If a receiver sends this many RTT replies and no NAK, it counts as having received the data. So many replies take
+ * longer than a Java or C receiver needs to send a NAK and to repeat it.
  */
 const QUIET_REPLY_COUNT = 25;
 /**
@@ -35,8 +35,8 @@ interface AskedReceiver {
   readonly idLow: number;
   readonly idHigh: number;
   /**
-   * Whether the receiver's window reaches the position in question. A receiver ignores heartbeats far beyond its
-   * window, so until then the absence of NAKs proves nothing.
+   * Whether the receiver's window reaches the position that needs a receipt. A receiver ignores heartbeats far beyond
+   * its window. So while this is false, the absence of NAKs proves nothing.
    */
   isInWindow: boolean;
   quietReplyCount: number;
@@ -99,7 +99,7 @@ export class ReceiptRequests {
     }
   }
 
-  /** Tells publishers not to wait for receipts at their close, because nobody would answer. */
+  /** Tells publishers not to wait for receipts when they close, because nobody would answer any more. */
   close(): void {
     this.#receipts.isDeliveredAtClose = false;
   }

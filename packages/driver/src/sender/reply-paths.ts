@@ -13,7 +13,8 @@ import { socketAddress } from '../security/link.ts';
 import { SecureSocket } from '../security/secure-socket.ts';
 
 /**
- * A path may switch to another route after this time, in which two probes have failed to arrive on its current route.
+ * A path may switch to another route once its current route has been silent for this long. By then, two probes have
+ * failed to arrive.
  */
 const SILENCE_NS = 2.5 * PATH_PROBE_INTERVAL_NS;
 /**
@@ -143,8 +144,8 @@ export class ReplyPaths<User> {
   }
 
   /**
-   * Whether a probe from another address moves the path there. It does if the probe took the same route, because then a
-   * NAT has changed its mapping. It also does if the current route is silent.
+   * Whether to move the path to the new address from which a probe has come. The path moves if the probe took the
+   * path's current route, because a NAT has then changed its mapping. It also moves if the current route is silent.
    *
    * A direct route to this socket's address is preferred to one through a load balancer, but only while the path is
    * unused, so that a running stream stays on a route that works.

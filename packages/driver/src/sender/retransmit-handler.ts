@@ -96,7 +96,10 @@ export class RetransmitHandler {
     }
   }
 
-  /** A free action for a NAK; undefined if the NAK is being served or no action is free. */
+  /**
+   * Returns the retransmit action to use for a NAK. Returns undefined if an active action already covers the start of
+   * the requested range, or if no action is available.
+   */
   #actionFor(nak: NakRange): RetransmitAction | undefined {
     let available: RetransmitAction | undefined;
     for (const action of this.#actions) {

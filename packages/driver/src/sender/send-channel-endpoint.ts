@@ -167,7 +167,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     const path = this.#path;
     const address = path?.socket === undefined ? named : path.target;
     if (address === undefined) {
-      return run.count; // as if they were lost
+      return run.count; // There is no address to send to. Count the datagrams as sent, as if the network had lost them.
     }
     if (this.#events.isOn.FRAME_OUT) {
       this.#logRun(buffer, offset, run, address);

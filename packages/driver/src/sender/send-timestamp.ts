@@ -34,7 +34,7 @@ export class SendTimestamp {
   #anchorMs = 0;
   #anchorNs = 0;
 
-  /** @param offset in the payload, bytes; -8 is the reserved value of the header. */
+  /** @param offset the offset of the timestamp in the payload, in bytes. -8 selects the header's reserved value. */
   constructor(clock: Clock, offset: number) {
     this.#clock = clock;
     this.#frameOffset = DATA_HEADER_BLOCK_LENGTH + offset;

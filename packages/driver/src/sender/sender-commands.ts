@@ -66,7 +66,7 @@ export class SenderCommands {
     }
   }
 
-  /** Reports endpoints that have opened, failed or reconnected to the conductor. @returns how many. */
+  /** Tells the conductor which endpoints have opened, failed or reconnected. @returns the number of such endpoints. */
   checkSockets(): number {
     let count = this.#moving.length === 0 ? 0 : this.#checkMoving();
     for (let i = this.#opening.length - 1; i >= 0; i--) {

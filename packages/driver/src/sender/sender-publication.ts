@@ -97,7 +97,7 @@ export class SenderPublication {
   readonly #wakes: StreamWakes;
   readonly #slackNs: number;
   readonly #reportStepLength: number;
-  /** Undefined once the conductor knows of the first receiver. */
+  /** Tells the conductor that the first receiver has connected. It is set to undefined once that has succeeded. */
   #onConnected: SenderPublicationOptions['onConnected'] | undefined;
   /** Until this time, `doWork` only looks for new data, unless a control frame arrives. */
   #nextCheckNs = Number.NEGATIVE_INFINITY;
@@ -203,7 +203,8 @@ export class SenderPublication {
     let bytesSent = 0;
     if (now.ns > this.#heartbeats.dueNs && (this.#setup.hasConnected || followsSpies)) {
       bytesSent = this.#heartbeats.send(now, this.#receivers.hasReceivers);
-      this.#wakeConductor(); // the publisher may have moved, although nothing could be sent
+      // Wake the conductor, because the publisher's position may have advanced even though no data could be sent.
+      this.#wakeConductor();
     }
     if (followsSpies) {
       this.#setup.followSpies(now);
@@ -316,8 +317,8 @@ export class SenderPublication {
   }
 
   /**
-   * When the driver closes, tells the receivers of a stream that has ended, so that they need not wait for a timeout.
-   * Nothing is sent for a stream that has not ended. @cold
+   * Called when the driver closes. If the stream has ended, this tells the receivers so, and they need not wait for a
+   * timeout. If the stream has not ended, nothing is sent. @cold
    */
   sendLastHeartbeats(): void {
     if (this.#receipts.isDeliveredAtClose && this.#receivers.hasReceivers && this.output.endpoint.isOpen) {

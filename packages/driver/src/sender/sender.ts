@@ -131,8 +131,8 @@ export class Sender implements Agent {
   }
 
   /**
-   * Reads the control socket of an endpoint. A thread that polls does so only in some passes while it is sending, to
-   * save system calls.
+   * Reads the control socket of an endpoint. If the thread polls instead of being woken, and is busy sending, the
+   * socket is read only in some passes. That saves system calls.
    */
   #poll(endpoint: SendChannelEndpoint): number {
     const { now } = this.schedule;

@@ -14,7 +14,7 @@ export class TermRun {
   readonly lengths: Int32Array;
   /** Number of datagrams. */
   count: number;
-  /** Length of the padding behind the last datagram, which is not sent. */
+  /** The length of the padding after the last datagram. The padding is not sent. */
   padding: number;
   /** Whether the window ended the run. */
   isHeldBack: boolean;

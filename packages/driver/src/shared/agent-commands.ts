@@ -61,7 +61,7 @@ export interface SenderPublicationSpec extends PublicationParams {
 
 /** Conductor → sender. */
 export type SenderCommand =
-  /** `destinationsCounterId`: counter `mdc-num-dest`, or -1. */
+  /** `destinationsCounterId` is the id of the counter `mdc-num-dest`, or -1 if there is no such counter. */
   | ({ readonly kind: 'open-send-endpoint'; readonly destinationsCounterId: number } & EndpointSpec)
   | { readonly kind: 'close-send-endpoint'; readonly endpointId: number }
   | { readonly kind: 'add-publication'; readonly publication: SenderPublicationSpec }
@@ -155,7 +155,10 @@ export type ReceiverCommand =
   | { readonly kind: 'change-path'; readonly endpointId: number; readonly target: string; readonly isAdded: boolean }
   | { readonly kind: 'path-resolved'; readonly target: string; readonly address: SocketAddress | undefined }
   | { readonly kind: 'reject-image'; readonly correlationId: number; readonly reason: string }
-  /** Gives back the pages of an image between two positions of one term, unless packets have reached them. */
+  /**
+   * Frees the memory pages of an image's log from position `start` to `end`, which lie in the same term. The pages are
+   * kept if packets have already reached that range.
+   */
   | { readonly kind: 'discard-pages'; readonly correlationId: number; readonly start: number; readonly end: number }
   /**
    * Tells the receiver that a response publication exists for this image. The receiver sends the publication's session
@@ -257,7 +260,7 @@ export type NativeResourceCommand =
       readonly isSparse: boolean;
       /** Whether the log will take only space that was booked for it. */
       readonly isBooked?: boolean;
-      /** Bytes that other logs have given back and may need again. */
+      /** The bytes of free space that the new log must leave for other logs, which may need them later. */
       readonly promisedLength: number;
     }
   | {

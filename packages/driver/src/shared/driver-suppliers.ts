@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The code of the application that a driver calls: suppliers, which replace its parts, and hooks. */
+/** The application code that a driver calls: hooks, and suppliers that replace parts of the driver. */
 import { ConfigurationError, type ErrorHandler, importConfigured } from '@aeron/core/internal';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import type { DriverConfig } from '../config/driver-config.ts';
@@ -32,9 +32,9 @@ export interface DriverSuppliers {
 const NONE: DriverSuppliers = {};
 
 /**
- * Loads the module that the settings name, if any. Its export `suppliers` is the record.
+ * Loads the module that the settings name, if any, and returns its export `suppliers`.
  *
- * @throws ConfigurationError if it can't be loaded or has no such export.
+ * @throws ConfigurationError if the module can't be loaded or has no such export.
  */
 export async function loadSuppliers({
   suppliersModule,

@@ -76,13 +76,14 @@ export class StaticWindowCongestionControl implements CongestionControl {
  */
 const STEPS_PER_WINDOW = 4;
 
-/** The rate is measured over this many round trips, and at least for this time. */
+/** The rate is measured over this many round trips, but for at least `MIN_PERIOD_NS`. */
 const ROUND_TRIPS_PER_PERIOD = 2;
 const MIN_PERIOD_NS = 10_000_000;
 /** The interval between measurements of the round-trip time while data is flowing. */
 const RTT_INTERVAL_NS = 50_000_000;
 /**
- * After this time, even a longer measurement replaces the stored round-trip time, because the route may have changed.
+ * Normally only a shorter measurement replaces the stored round-trip time. Once the stored value is this old, any
+ * measurement replaces it, because the route may have changed.
  */
 const RTT_LIFETIME_NS = 10 * NS_PER_SECOND;
 /**
@@ -124,7 +125,7 @@ export class BacklogCongestionControl implements CongestionControl {
   #periodStartNs = Number.NEGATIVE_INFINITY;
   #periodStartPosition = 0;
   #hasLost = false;
-  /** Whether the last period has carried more than half of the initial window. */
+  /** Whether the data that arrived in the last period was more than half of the initial window. */
   #isFlowing = false;
 
   constructor(windowLength: number, maxWindowLength: number) {
@@ -265,7 +266,10 @@ export class CubicCongestionControl implements CongestionControl {
     return true;
   }
 
-  /** Sets the growth rate of `tcpMode` and the time of the next measurement, four round trips later. */
+  /**
+   * Stores a measured round-trip time, which determines how fast the window grows in `tcpMode`. The next measurement is
+   * due four round trips later.
+   */
   onRttMeasurement(rttNs: number, nowNs: number): void {
     this.#lastRttNs = nowNs;
     this.#rttNs = rttNs;

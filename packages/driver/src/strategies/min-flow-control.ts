@@ -173,7 +173,11 @@ export class MinFlowControl implements FlowControl {
     this.#options.listener.onReceiverRemoved(bothWords(idLow, idHigh), receivers.length);
   }
 
-  /** The lowest window end of all tracked receivers and of the held limit; Infinity if there is none. */
+  /**
+   * Returns the lowest window end of the tracked receivers, or `#heldLimit` if that is lower. `#heldLimit` is the
+   * sender limit that was saved when a new receiver was sent a SETUP. Returns Infinity if there is neither a receiver
+   * nor such a limit.
+   */
   #slowest(nowNs: number): number {
     if (this.#heldLimit !== NO_HELD_LIMIT && this.#heldSinceNs + this.#options.receiverTimeoutNs < nowNs) {
       this.#heldLimit = NO_HELD_LIMIT;

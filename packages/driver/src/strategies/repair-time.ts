@@ -8,8 +8,8 @@
  */
 
 /**
- * Estimate before the first measurement: the time for which the Java sender ignores NAKs for data it has just
- * resent.
+ * The repair time that is assumed before the first measurement. It equals the time for which the Java sender ignores
+ * NAKs for data that it has just resent.
  */
 export const UNMEASURED_REPAIR_NS = 10_000_000;
 /** Upper bound of the estimate. */
@@ -52,7 +52,10 @@ export class RepairTime {
     return this.#times[ESTIMATE] as number;
   }
 
-  /** Data that arrives sooner than this was already in flight and is not a retransmission. */
+  /**
+   * The shortest plausible time from a NAK to its retransmission. Data that arrives sooner after the NAK was already in
+   * flight, and is not a retransmission.
+   */
   get shortestNs(): number {
     return (this.#times[MEAN] as number) / 4;
   }
@@ -68,7 +71,9 @@ export class RepairTime {
   /** Called when a gap was filled without a retransmission. */
   onOvertaken(): void {
     this.#overtakenCountdown = REORDERING_MEMORY;
-    this.#earlyCount = FIRST_REPAIRS; // an early repair may be a reordered frame
+    // Stop collecting early repairs. This path reorders frames, so what looks like an early repair may be the original
+    // frame.
+    this.#earlyCount = FIRST_REPAIRS;
   }
 
   /** Called when a gap is repaired after exactly one NAK. @param elapsedNs time since that NAK. */
@@ -106,8 +111,8 @@ export class RepairTime {
   }
 
   /**
-   * Records one of the first repairs if it was much faster than the assumed mean. After `FIRST_REPAIRS` such repairs,
-   * the path is known to be faster, and the longest of them becomes the mean.
+   * Records a repair that was much faster than the assumed mean. Once there have been `FIRST_REPAIRS` such repairs, the
+   * assumed mean is known to be too high. The duration of the slowest of these repairs then becomes the new mean.
    */
   #onFirstRepair(elapsedNs: number): void {
     const times = this.#times;

@@ -174,7 +174,7 @@ export class Mob {
     }
   }
 
-  /** Random writes where clients have write access: to logs, and to the positions of subscribers. */
+  /** Writes a random value to memory that clients can write to: a log, or the positions of subscribers. */
   #vandalise(): void {
     const log = this.#logs.length === 0 ? undefined : this.#pick(this.#logs);
     const value = this.#random.nextInt32();

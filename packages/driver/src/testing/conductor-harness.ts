@@ -160,7 +160,7 @@ export class ConductorHarness {
     this.sendBytes(CommandId[name], length, this.#scratch);
   }
 
-  /** Like `send`, but `mutate` can change the bytes first. It returns the length to send. */
+  /** Like `send`, but `mutate` can change the bytes first. `mutate` returns the number of bytes to send. */
   sendMutated(
     name: CommandName,
     fields: Readonly<Record<string, unknown>>,

@@ -98,8 +98,8 @@ export class GossipWorld {
   }
 
   /**
-   * Starts a driver's resolver on the host `name`, with the same resolver name. `bootstrap` lists the hosts of its
-   * bootstrap neighbors.
+   * Starts a driver's resolver on the host `name`. The resolver's own name is also `name`. `bootstrap` lists the hosts
+   * of its bootstrap neighbors.
    */
   start(name: string, bootstrap: readonly string[] = [], changes: Partial<NameResolverConfig> = {}): GossipNode {
     const node = new GossipNode(this.world, name, {

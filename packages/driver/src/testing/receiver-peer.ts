@@ -189,7 +189,7 @@ export class ReceiverPeer {
   }
 }
 
-// The input of flow control for a status message. For tests.
+// For tests: builds the report that flow control gets when a status message arrives.
 
 /** Default window length, bytes. */
 export const REPORTED_WINDOW_LENGTH = 10_000;

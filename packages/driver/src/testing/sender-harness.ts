@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A sender in a simulated world. The test plays the conductor and the publisher. A plain socket replaces
- * the receiver: it records what arrives and sends any frame for a test. For tests.
+ * For tests: a sender in a simulated world. The test plays the conductor and the publisher. An ordinary socket stands
+ * in for the receiver. That socket records what arrives, and the test can send any frame from it.
  */
 
 import {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Takes repeated snapshots of a driver, without writing to its files. If the driver restarts in the same directory, the
- * snapshots follow the new driver. Each tool has one view.
+ * snapshots follow the new driver. Each tool has one `DriverView`.
  */
 import { type CncFile, DRIVER_TIMEOUT_MS, mapCncFile } from '@aeron/codecs/internal';
 import { CountersReader, isAeronError, ManyToOneRingBuffer } from '@aeron/core/internal';
@@ -93,7 +93,7 @@ export async function takeSnapshot(call: DriverFileCall): Promise<DriverSnapshot
   }
 }
 
-/** Age of the driver's last heartbeat, calculated like Java Aeron. */
+/** The age of the driver's last heartbeat, calculated in the same way as in Java Aeron. */
 export function heartbeatAgeMs({ timestampMs, heartbeatMs }: DriverSnapshot): number {
   return timestampMs - heartbeatMs;
 }

@@ -77,7 +77,7 @@ export function digitCount(value: number): number {
 const CONTROL = /\p{Cc}/gu;
 const CONTROL_WITHIN_LINES = /(?![\n\t])\p{Cc}/gu;
 
-/** For one line: replaces every control character by a dot. */
+/** Makes a text printable on one line, by replacing every control character with a dot. */
 export function printable(text: string): string {
   return text.replace(CONTROL, '.');
 }

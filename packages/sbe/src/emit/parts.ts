@@ -7,7 +7,7 @@ import { type Block, type Data, ENCODING_LENGTH, type Group, type Schema } from 
 import { capitalized } from '../model/names.ts';
 import { bytesOf, readNumber } from '../model/numbers.ts';
 
-/** The message or group for whose block code is being emitted. */
+/** Describes the message or group for which the emitter is currently generating code. */
 export interface Scope {
   readonly schema: Schema;
   /** Name of the message or group without a suffix. */

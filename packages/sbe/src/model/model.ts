@@ -48,7 +48,7 @@ export type FieldType =
   | { readonly kind: 'text'; readonly encoding: TextEncoding }
   /** A fixed number of bytes. */
   | { readonly kind: 'bytes' }
-  /** A fixed number of numbers, or of bigints for 64-bit encodings if `isBigint`. */
+  /** An array of fixed length. Its elements are numbers, or bigints if `isBigint` is set for a 64-bit encoding. */
   | { readonly kind: 'array'; readonly encoding: Encoding; readonly count: number; readonly isBigint: boolean }
   /** Several fields as one. */
   | { readonly kind: 'composite'; readonly name: string };

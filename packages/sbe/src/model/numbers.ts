@@ -33,7 +33,7 @@ export function is64Bit(encoding: Encoding | 'char'): encoding is 'i64' | 'u64' 
   return encoding === 'i64' || encoding === 'u64';
 }
 
-/** Reads a number; from a 64-bit encoding it is exact to 2^53. */
+/** Returns an expression that reads a number. With a 64-bit encoding, the number is exact only up to 2^53. */
 export function readNumber(encoding: Encoding, isLittleEndian: boolean, at: string, buffer = 'this.buffer'): string {
   const method = BUFFER_METHODS[encoding];
   if (method !== undefined && (isLittleEndian || ONE_BYTE.includes(encoding))) {

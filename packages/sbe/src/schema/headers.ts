@@ -8,8 +8,8 @@ import type { Types } from './types.ts';
 const MAX_INT32 = 2 ** 31 - 1;
 
 /**
- * Finds the member `name` of a header's composite. Returns its place in the header, and the range that it may have as a
- * count or length.
+ * Finds the member `name` in the composite type of a header. Returns the member's offset and encoding, and the range of
+ * values that the member may have as a count or length.
  */
 export function headerNumber(
   composite: Element,

@@ -173,7 +173,8 @@ export async function setLimit(calls: Calls, name: string, given: Size | null, o
   return status as ServiceStatus;
 }
 
-// The client that reads from a standby. A standby wraps each answer together with the age of its state. See ADR 208.
+// The code below is for clients that read from a standby. A standby sends the age of its state with each answer. See
+// ADR 208.
 
 /** The options of a query at a standby. */
 export interface StandbyOptions extends CallOptions {

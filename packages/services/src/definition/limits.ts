@@ -21,7 +21,7 @@ const HEAP_FRACTIONS: Readonly<Record<keyof MemoryLimits, number>> = {
   keyMemoryBytes: 1 / 8,
   answerMemoryBytes: 1 / 32,
 };
-/** Limits that add up to more than this fraction of a member's heap can exhaust it. */
+/** If the memory limits add up to more than this fraction of a member's heap, the member can run out of memory. */
 const SAFE_HEAP_FRACTION = 3 / 4;
 const SNAPSHOT_DISK_FRACTION = 1 / 32;
 const SNAPSHOT_RESERVE_FRACTION = 1 / 8;

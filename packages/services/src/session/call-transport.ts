@@ -31,7 +31,10 @@ export interface CallTransport {
    * CLUSTER_NOT_STANDBY, AUTHENTICATION_REJECTED, or INVALID_ARGUMENT if the message is too long.
    */
   request<Answer>(message: Uint8Array, id: number, limits: RequestLimits): Promise<Answer>;
-  /** Whether the request with this id has an `itemLength`, and still waits for its answer. */
+  /**
+   * Whether the request with this id is an item that still waits for its answer. An item is a request that can be
+   * packed into a list with others, such as a command.
+   */
   hasItem(id: number): boolean;
   /** Calls the listener whenever the session has ended. The transport opens the next one by itself. */
   onSessionLost(listener: () => void): void;

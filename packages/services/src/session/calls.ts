@@ -56,8 +56,8 @@ export const MAX_REGISTRATIONS = 3;
 const MIN_ITEM_LENGTH = 64;
 /**
  * Each command carries `oldestPendingId`, which tells the service which stored answers it can drop. If at most this
- * many commands are pending before it, that value is recent enough. Otherwise `#pack` updates it when the command is
- * sent.
+ * many earlier commands are pending when a command is created, its `oldestPendingId` is recent enough. Otherwise
+ * `#pack` updates the value when the command is sent.
  */
 const FRESH_COUNT = 32;
 const copier = new FrozenCopier('request');

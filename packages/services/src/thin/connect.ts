@@ -17,7 +17,10 @@ const MIN_REGISTRATION_MS = 5000;
 
 /** The options of a client that connects through a gateway. */
 export interface UrlConnectOptions extends OutageOptions {
-  /** The URL of a gateway, with `http`, `https`, `ws` or `wss`. The client tries several in their order. */
+  /**
+   * The URL of a gateway, with the scheme `http`, `https`, `ws` or `wss`. If you give a list of URLs, the client tries
+   * them in order.
+   */
   readonly url: string | URL | readonly (string | URL)[];
   /**
    * The token that identifies the caller, if the gateway requires one. Pass a function if the client must keep running

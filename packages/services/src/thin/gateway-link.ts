@@ -57,7 +57,10 @@ export type OpenFrameSocket = (listener: {
   onClose(cause: Error): void;
 }) => FrameSocket;
 
-/** A token, or a function that gets one. The client calls it for each connection, and before a token expires. */
+/**
+ * A token, or a function that returns one. The client calls the function for each connection, and before a token
+ * expires.
+ */
 export type TokenSource = string | (() => string | Promise<string>);
 
 export interface LinkPlan {

@@ -9,10 +9,14 @@ import { refuseUnknown, type TopicLink } from './topic-link.ts';
 
 /** The options of `removeCaller`. */
 export interface RemoveOptions extends CallOptions {
-  /** This caller becomes the owner of the topics, the consumers and the dead letters, so that none is deleted. */
+  /**
+   * The caller that inherits the removed caller's topics, consumers and dead letters. With an heir, none of them is
+   * deleted.
+   */
   readonly heir?: string | undefined;
   /**
-   * Without an heir, also deletes the topics that other callers have used, or that a grant or an ACL lets them read.
+   * If true, topics are deleted even if other callers have used them, or may read them through a grant or an ACL. This
+   * option applies only if there is no heir.
    */
   readonly force?: boolean | undefined;
 }
@@ -76,8 +80,8 @@ export interface AdminCalls {
    */
   acceptLoss(topic: string, options?: CallOptions & { readonly force?: boolean | undefined }): Promise<DamagedPart[]>;
   /**
-   * Shows the instances of a consumer and its oldest messages. For this call and the next three, the right `manage` on
-   * the topic is enough.
+   * Shows the instances of a consumer and its oldest messages. The right `manage` on the topic is enough for this call,
+   * and also for `retryNow`, `skip` and `evict`.
    */
   inspect(topic: string, consumer: string, options?: CallOptions): Promise<Inspection>;
   /**

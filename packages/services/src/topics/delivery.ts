@@ -37,7 +37,7 @@ export interface Delivered {
    */
   readonly signal: AbortSignal;
   /**
-   * Moves the deadline to this long from now; by default, to the worker's `deadline`.
+   * Extends the deadline until `duration` from now. The default duration is the worker's option `deadline`.
    *
    * @throws CallError FENCED if the deadline has passed already.
    */

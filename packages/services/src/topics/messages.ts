@@ -30,7 +30,7 @@ const RAW_VALUE = 'value, which was published as bytes';
 export interface MessageInfo {
   /** The number of the message in its topic. Offsets start at 0 and have no gaps. */
   readonly offset: number;
-  /** When the leader has received it, in ms since 1970. It never decreases within a topic. */
+  /** When the leader received the message, in ms since 1970. This time never decreases within a topic. */
   readonly timeMs: number;
   readonly key: string | undefined;
   readonly headers: MessageHeaders;
@@ -41,7 +41,10 @@ export interface Contents<Value> {
   readonly value: Value;
   /** The id that its producer has given it. */
   readonly id: string | undefined;
-  /** If it was published with `delay` or `at`: when workers get it, in ms since 1970. */
+  /**
+   * The time at which the message is due for workers, in ms since 1970. Undefined unless the message was published with
+   * `delay` or `at`.
+   */
   readonly dueMs: number | undefined;
 }
 

@@ -20,8 +20,8 @@ import type { PublishResult } from '../wire/topic-values.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';
 
 /**
- * While this many batches are unanswered, further messages collect in one batch. Few large batches are cheaper, because
- * one log entry costs the members more than 100 messages do.
+ * While this many batches are unanswered, further messages collect in one batch. Large batches are cheaper than small
+ * ones, because the fixed cost of a log entry exceeds the cost of 100 messages.
  */
 const MAX_SHORT_BATCHES = 2;
 const MAX_FULL_BATCHES = 16;
@@ -45,7 +45,10 @@ interface Batch {
   readonly entries: Entry[];
   length: number;
   readonly maxLength: number;
-  /** A topic refuses a batch as a whole, so a message with the wrong encoding must not share one with others. */
+  /**
+   * The encoding that all messages of this batch share. A topic refuses a batch as a whole, so a message with the wrong
+   * encoding must not be in the same batch as valid messages.
+   */
   readonly isPacked: boolean;
   attemptCount: number;
   /** The deadline of the batch's callers, if their timeout is longer than the default. Otherwise 0. */

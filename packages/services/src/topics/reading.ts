@@ -135,8 +135,9 @@ export class Cursor {
       const oldest = this.#ahead.shift() ?? fail('no read of the loop is on its way');
       try {
         const result = await oldest.result;
-        // The result must start exactly at the loop's place. A new leader starts at the place in the oldest read, which
-        // may be earlier. After a restore, the same offset may also have a different fingerprint.
+        // Use the result only if it starts exactly where the loop has read up to. A new leader starts at the place that
+        // the oldest pending read names, which may be earlier. After a restore, the same offset may also have a
+        // different fingerprint.
         if (result.start.offset === place.offset && result.start.fingerprint === place.fingerprint) {
           return result;
         }
@@ -157,8 +158,8 @@ export class Cursor {
   #read(from: Start, reader: number | null): Promise<ReadResult> {
     const { link, topic } = this.#source;
     const input = { topic, from, maxBytes: link.readLength, only: this.#plan.only, reader, ...this.#holder };
-    // A read may go on to another incarnation only if its start can be verified there. An offset without a fingerprint
-    // would be accepted unchecked.
+    // A read may continue in a new incarnation of the cluster only if that incarnation can verify the read's start. An
+    // offset without a fingerprint would be accepted unchecked.
     const isPortable = this.#holder.consumer === null && (typeof from === 'string' || 'fingerprint' in from);
     return link.query('aeron.read', input, {
       signal: this.#abort.signal,
@@ -238,7 +239,8 @@ export async function* read<Item>(
 }
 
 /**
- * The period in which one instance holds the name of a consumer. It stores the consumer's position in the background.
+ * Represents the period in which one instance holds the name of a consumer. During that period, this object stores the
+ * consumer's position in the background.
  */
 class Tenure {
   readonly epoch: number;

@@ -75,8 +75,8 @@ export function differencesOf(info: TopicInfo, wanted: Partial<TopicSettings>): 
 }
 
 /**
- * Sends this program's settings to the cluster, unless they can't change anything. If the topic still has other
- * settings afterwards, the client reports a warning.
+ * Sends this program's topic settings to the cluster, unless doing so would have no effect. If the topic's settings
+ * still differ from the program's afterwards, the client reports a warning.
  */
 export async function declare(
   link: TopicLink,

@@ -18,8 +18,8 @@ import { hasCode, type Position } from './topic-link.ts';
 
 const PATIENT = { timeoutMs: Number.POSITIVE_INFINITY };
 /**
- * The maximum number of commands in flight. If one command fails, all later ones are wasted, so a sink starts with one
- * and doubles the number.
+ * The maximum number of commands in flight. If one command fails, all later ones are wasted. So a sink first sends a
+ * single command, and doubles the number after each group that succeeds.
  */
 const MAX_WINDOW_COUNT = 512;
 const MIN_WAIT_MS = 100;
@@ -53,7 +53,7 @@ export interface SinkOptions<Value> {
    */
   readonly onRefused?: ((error: CallError, message: Stored<Contents<Value>>) => unknown) | undefined;
   /**
-   * Stops the sink. The promise of `sink` resolves when the commands in flight have ended, and another instance can
+   * Stops the sink. The promise of `sink` resolves when the commands in flight have ended. Another instance can then
    * take over.
    */
   readonly signal?: AbortSignal | undefined;
@@ -143,8 +143,8 @@ class Sink {
   }
 
   /**
-   * Tries to acquire the consumer's name. If another instance holds it, this waits until it is free. Otherwise it sends
-   * commands until an error occurs.
+   * Tries to acquire the consumer's name. If that succeeds, this method sends commands until an error occurs. If
+   * another instance holds the name, the method only waits until the name is free.
    */
   async #serve(): Promise<void> {
     const { link, topic } = this.#source;

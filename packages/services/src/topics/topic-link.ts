@@ -50,7 +50,7 @@ const CLIENT_READ_LENGTH = 4 * 1024 ** 2;
 const MIN_READ_LENGTH = 2048;
 const BATCHES_PER_READ = 4;
 const BATCHES_PER_PUBLISH = 4;
-/** What a publish needs besides its records: the fields of the command, and the name of the topic. */
+/** The bytes that a publish command needs besides its records, for its fields and the name of the topic. */
 const PUBLISH_OVERHEAD_LENGTH = 1024;
 /**
  * How long to wait before asking again for messages that are being repaired. A member usually fetches a damaged batch
@@ -75,9 +75,8 @@ export class TopicLink {
   readonly batchLength: number;
   readonly origin: InstanceOrigin;
   /**
-   * Functions that each stop one worker or consumer.
-   *
-   * @returns a promise to await if its handlers are still running.
+   * Functions that each stop one worker or consumer. If that worker or consumer still has running handlers, the
+   * function returns a promise to await.
    */
   readonly handlers = new Set<() => Promise<unknown> | undefined>();
   /**
@@ -85,7 +84,7 @@ export class TopicLink {
    * yet.
    */
   readonly beforeClose = new Set<() => Promise<unknown>>();
-  /** The commands of the service, by the functions that the client has for them. */
+  /** Maps each command method of the client to the name and the schema of the service's command. */
   readonly commands = new Map<unknown, { readonly name: string; readonly schema: Schema }>();
   isClosing = false;
   loopCount = 0;

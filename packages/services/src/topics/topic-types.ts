@@ -17,8 +17,8 @@ export interface TopicSettingsOptions {
   /** Beyond this size, the oldest eighth of the topic is deleted. At least 1 MiB. Default: no limit. */
   readonly maxBytes?: Size | null | undefined;
   /**
-   * Keeps messages until every named consumer has handled them, whatever their age. Publishing then fails at
-   * `maxBytes`.
+   * Keeps messages, however old they are, until every named consumer has handled them. If the kept messages fill the
+   * topic to `maxBytes`, publishing fails.
    */
   readonly keepUnread?: boolean | undefined;
   /** The minimum time for which the topic remembers a message's `id`, to drop duplicates; default 2 minutes. */
@@ -53,8 +53,9 @@ export interface TopicOptions<S extends Schema | undefined = undefined>
   readonly create?: boolean | undefined;
   /**
    * The caller that must own the topic. This matters because an owner can read all messages and change the ACLs.
-   * Without this option, a topic that another client owns is refused in two cases: if you pass `access`, or if this
-   * call could have created the topic, and the other client owns it only because it used the name first.
+   *
+   * Without this option, a topic that another client owns is refused in two cases. The first is that you pass `access`.
+   * The second is that this call could have created the topic, but the other client used the name first.
    */
   readonly owner?: string | undefined;
 }
@@ -173,7 +174,9 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
     consumer: string,
     options?: ConsumeOptions<Name>,
   ): AsyncGenerator<Stored<Only<Body, Name>>, void>;
-  /** Like `consume`, but each step has all messages that have arrived together, and at least one. */
+  /**
+   * Like `consume`, but yields arrays. Each array holds the messages that have arrived together, and is never empty.
+   */
   consumeBatches<Name extends NameOf<Body> = NameOf<Body>>(
     consumer: string,
     options?: ConsumeOptions<Name>,
@@ -183,7 +186,7 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
    * their order, and one at a time. The promise resolves when the signal has fired or the client is closed.
    */
   work(consumer: string, handle: WorkHandler<Body>): Promise<void>;
-  /** Like `work` without options, but with options for concurrency, deadlines and retries. */
+  /** Like `work(consumer, handle)`, but takes options for concurrency, deadlines and retries. */
   work(consumer: string, options: WorkOptions, handle: WorkHandler<Body>): Promise<void>;
   /** Moves a consumer to another place in the topic. Its running instances continue from there. */
   resetConsumer(consumer: string, to: Position, options?: CallOptions): Promise<ConsumerPlace>;
@@ -248,7 +251,7 @@ export type Message<Value = Bytes> = Stored<Contents<Value>>;
 /** A message of a topic, as the handler of a worker gets it. */
 export type WorkMessage<Value = Bytes> = MessageInfo & Contents<Value> & Delivered;
 
-/** The calls of a client for the topics of a service that has them. */
+/** The calls for topics. A client has them if its service supports topics. */
 export interface TopicCalls {
   /**
    * Opens a topic, and creates it if it does not exist. Each setting in the options is applied, unless an operator has

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Opens topics. A handle checks the options, and leaves the work to producer, loops and workers. */
+/**
+ * Opens topics. The handle of an open topic checks the options of each call, and then passes the call to a producer, a
+ * reading loop or a worker.
+ */
 
 import { isSchema, type Schema } from '../definition/shape.ts';
 import { type CallOptions, invalid } from '../session/calls.ts';

@@ -17,8 +17,8 @@ import { LEASE_SLACK_MS, type Membership, WorkerLink, type WorkerListener } from
 
 const WITHOUT_END = Number.POSITIVE_INFINITY;
 /**
- * A worker prefetches as many messages as it can handle during one request to the cluster, but at most this many ms of
- * work.
+ * Limits prefetching. A worker prefetches as many messages as it can handle during one request to the cluster. If a
+ * request takes longer than this time, the worker prefetches only for this time.
  */
 const MAX_AHEAD_MS = 20;
 /**
@@ -81,7 +81,7 @@ export class Worker implements WorkerListener, DeliveryHost {
   /** The conditions that `#until` waits for, each with the function that resolves its promise. */
   readonly #waits = new Map<() => boolean, () => void>();
   #handlerMs = WITHOUT_END;
-  /** The time until which the last answered take has renewed all leases. */
+  /** When the worker's leases end. Each answered take renews all leases, and so moves this time forward. */
   #leaseEndMs = 0;
   /** When the worker began to collect the results that it has not yet sent. */
   #collectingMs = 0;
@@ -235,7 +235,7 @@ export class Worker implements WorkerListener, DeliveryHost {
       this.#possiblePoisons.forEach((holding) => void this.#calls.giveBack(holding));
       this.#possiblePoisons.clear();
     } else if (this.#startMore()) {
-      this.onProgress(); // an `async` handler that awaits nothing will have ended by the next step
+      this.onProgress(); // schedules another step, by which time an `async` handler that awaits nothing has ended
       return;
     }
     const { link } = this.#source;

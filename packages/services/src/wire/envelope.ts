@@ -123,8 +123,8 @@ export interface Announce {
 export type Request = Hello | Command | Query | Status | Announce | Activate | SetLimit;
 
 /**
- * The message with which a new cluster begins at the version of its leader's code. The service itself sends it, so no
- * client can forge it.
+ * The message that starts a new cluster at the service version that the leader's code has. The service itself sends
+ * this message, so no client can forge it.
  */
 export interface FirstVersion {
   readonly version: number;
@@ -161,7 +161,7 @@ export interface AgedOutcome {
 export interface ServiceStatus {
   /** The version whose rules apply. */
   readonly version: number;
-  /** Members that run the code of the next version. It can begin when all voters do. */
+  /** The members that run the code of the next version. That version can begin once all voters run its code. */
   readonly readyMembers: readonly { readonly memberId: number; readonly version: number }[];
   /** The last version whose migration has failed; 0 if there is none. */
   readonly failedVersion: number;
@@ -251,7 +251,7 @@ type RequestFields =
   | readonly [type: typeof ACTIVATE, id: number, version: number]
   | readonly [type: typeof SET_LIMIT, id: number, name: string, limitBytes: number | null];
 
-/** @returns undefined if the message does not follow the envelope. */
+/** @returns undefined if the message is not a well-formed request. */
 export function decodeRequest(message: unknown): Request | undefined {
   if (!isRequest(message)) {
     return undefined;
@@ -388,7 +388,7 @@ export function decodeOutcome(fields: readonly unknown[], start = 0): Outcome {
   return code === null ? { code, result: value } : { code, message: value as string, data: fields[start + 2] };
 }
 
-/** The fields of an answer behind its id. The state keeps an outcome in this form. */
+/** Returns the fields that follow the id in an answer. The replicated state stores an outcome in this form. */
 export function outcomeFields(outcome: Outcome): unknown[] {
   if (outcome.code !== null) {
     return endingWith([outcome.code, outcome.message], outcome.data);

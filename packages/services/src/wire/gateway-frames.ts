@@ -14,12 +14,12 @@ import { decode, encode } from './encoding.ts';
 import { MAX_MESSAGE_LENGTH } from './envelope.ts';
 import { COUNT, type Fields, FLAG, orNull, textUpTo, type ValuesOf } from './fields.ts';
 
-/** The WebSocket subprotocol. Its number changes only if an older peer could not ignore the change. */
+/** The WebSocket subprotocol. Its version number rises only for a protocol change that an older peer can't ignore. */
 export const GATEWAY_PROTOCOL = 'aeron.v1';
 export const MAX_FRAME_LENGTH = 1 + MAX_MESSAGE_LENGTH;
 export const MAX_TOKEN_LENGTH = 8192;
 
-/** The first byte of a frame that carries a message of the envelope. */
+/** The values of a frame's first byte, for the frames that carry a request or an answer (see `envelope.ts`). */
 export const MESSAGE_FRAME = 1;
 export const QUERY_FRAME = 2;
 export const ANSWER_FRAME = 3;

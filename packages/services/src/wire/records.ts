@@ -185,7 +185,11 @@ export function decodeRecord(records: Bytes, start: number): DecodedRecord {
   };
 }
 
-/** When workers get the message, which was stored at `timeMs`. Undefined if it has no wait. */
+/**
+ * Returns the time at which a delayed or scheduled message becomes due for workers, or undefined for any other message.
+ *
+ * @param timeMs the time at which the message was stored.
+ */
 export function dueMsOf({ delayMs, atMs }: RecordFields, timeMs: number): number | undefined {
   return delayMs === undefined ? atMs : timeMs + delayMs;
 }

@@ -16,7 +16,7 @@ type PublishFields = readonly [offset: number, ...duplicates: (readonly [index: 
 type RunFields = readonly [offset: number, timeMs: number, fingerprint: number, records: Uint8Array];
 type ReadFields = Omit<ReadResult, 'runs'> & { readonly runs: readonly RunFields[] };
 
-/** An upper bound for the fields of a run, besides its records. */
+/** An upper bound for the encoded length of a `Run` in bytes, not counting its records. */
 export const RUN_LENGTH = 32;
 
 /** Returns the codec of a result that is sent unchanged. */

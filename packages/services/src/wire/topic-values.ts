@@ -50,7 +50,9 @@ export interface Grant {
 /** The topics, consumers and storage that belong to one caller. */
 export interface CallerInfo {
   readonly name: string;
-  /** Its topics, including one for the dead letters of each of its shared consumers. */
+  /**
+   * The number of topics that the caller owns. This includes one dead-letter topic for each of its shared consumers.
+   */
   readonly topicCount: number;
   readonly consumerCount: number;
   /**
@@ -172,9 +174,12 @@ export interface ConsumerInfo {
    * have reached.
    */
   readonly delayedCount: number;
-  /** Its workers that are connected. For a single consumer, it is 1 while a loop has the name. */
+  /** The number of connected workers. For a single consumer, it is 1 while a loop holds the consumer's name. */
   readonly instanceCount: number;
-  /** Whether an instance has the name, or a worker has a message. */
+  /**
+   * For a single consumer, whether an instance holds the consumer's name. For a shared consumer, whether a worker holds
+   * a message.
+   */
   readonly isActive: boolean;
   /** Whether retention has deleted messages that the consumer has not handled. The consumer must then be reset. */
   readonly hasLostMessages: boolean;
@@ -211,7 +216,7 @@ export type KnownStart = 'start' | 'now' | { readonly offset: number };
 export interface Run {
   readonly offset: number;
   readonly timeMs: number;
-  /** The fingerprint of the place after a record. It is the same for all records of the run. */
+  /** The fingerprint for the checkpoint that follows a record. All records of the run share this fingerprint. */
   readonly fingerprint: number;
   readonly records: Uint8Array;
 }
@@ -246,7 +251,7 @@ export interface ReadResult {
 
 /** The parts of a topic's name. */
 export interface TopicName {
-  /** The topic itself, or for dead letters, the topic from which they have come. */
+  /** The name of the topic. For a topic of dead letters, this is the name of the topic that they came from. */
   readonly rootName: string;
   /** For a topic of dead letters, the consumer that they belong to. Undefined for any other topic. */
   readonly deadLettersOf: string | undefined;

@@ -137,7 +137,7 @@ export interface Leased {
   readonly startMs: number;
   readonly maxDeliveries: number;
   readonly ids: readonly number[];
-  /** A dead letter that was sent back has the offset and the time of its first copy. */
+  /** For a dead letter that was sent back, the offset and the time are those of the original message. */
   readonly offsets: readonly number[];
   readonly timesMs: readonly number[];
   /** For each message, the index of the message that must be done before it, or -1 if there is none. */

@@ -376,8 +376,9 @@ async function create(call: ToolCall, name: string): Promise<void> {
 }
 
 /**
- * Shows a topic's settings, and warns if the quota of one publisher does not exceed `maxBytes`. A topic without an
- * owner gets no warning: its cluster has no security keys, and by default no quota.
+ * Shows a topic's settings. It warns if a single publisher would use up its disk quota before the topic reaches
+ * `maxBytes`. A topic without an owner gets no warning, because its cluster has no security keys, and so has no quota
+ * by default.
  */
 async function showSettings(call: ToolCall, info: TopicInfo): Promise<void> {
   await show(call, [info], topicTable);

@@ -38,9 +38,9 @@ export type ConnectOptions = Omit<ClusterConnectOptions, 'keyOf' | 'readsStandby
   OutageOptions &
   KeyFileOptions & {
     /**
-     * The addresses of some or all members, as given to `serve`. The client learns the others. If their ports are
-     * published at other addresses, list those of all members. Default:
-     * `aeron.cluster.ingress.endpoints`, or else `['localhost:9000']`.
+     * The addresses of some or all members, as given to `serve`. The client learns the remaining addresses from the
+     * cluster. If the members' ports are published at addresses other than those given to `serve`, list the published
+     * addresses of all members. Default: `aeron.cluster.ingress.endpoints`, or else `['localhost:9000']`.
      */
     readonly peers?: readonly string[] | undefined;
     /** The time to keep trying while the cluster starts or elects a leader; default 30 s. */
@@ -165,8 +165,8 @@ function explainSilence(error: unknown, { config }: MediaDriver, peers: readonly
 async function ownAddress(endpoints: readonly string[]): Promise<string> {
   const results = await Promise.allSettled(endpoints.map(sourceAddress));
   const found = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
-  // Prefer an address that is not loopback, so that all members can answer it. Loopback appears if this client runs on
-  // a member's machine, where that member's host name can resolve to loopback.
+  // Prefer an address that is not loopback, so that all members can reach this client. A loopback address can be among
+  // the results if this client runs on a member's machine, where that member's host name can resolve to loopback.
   const address = found.find((each) => !/^(127\.|\[::1\])/.test(each)) ?? found[0];
   if (address === undefined) {
     const { reason: cause } = results[0] as PromiseRejectedResult;

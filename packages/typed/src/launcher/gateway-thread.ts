@@ -55,7 +55,7 @@ export async function startGateway(
   onError: ErrorHandler,
 ): Promise<Part & { readonly url: string }> {
   const module = threadModule('gateway-thread', '../bin', import.meta.url);
-  const handlers = { onError, onFailure: () => undefined }; // `closed` rejects with the same error
+  const handlers = { onError, onFailure: () => undefined }; // `supervise` gets failures from `thread.closed`
   const start = (plan: GatewayPlan) =>
     startServerThread(nodePlatform(), { name: 'gateway', module, data: { ...data, plan } }, handlers);
   const endChecks = serveInputChecks(data.plan, rules);

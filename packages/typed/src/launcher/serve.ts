@@ -56,7 +56,7 @@ const DEFAULTS = {
  */
 const REPLACED = /^AERON_(DIR|ARCHIVE_DIR|CLUSTER_DIR|CLUSTER_MEMBERS|CLUSTER_MEMBER_ID)$/;
 
-/** The settings of a member that `serve` runs, for the help of a program. */
+/** Returns the settings tables of a member that `serve` runs. A command-line program shows them in its help text. */
 export function servedMemberSettings(): SettingsTable[] {
   const planned = [
     'dir',
@@ -129,8 +129,8 @@ export interface ServedMember<S extends Shape> extends AsyncDisposable {
   /** Where its gateway listens, such as `http://localhost:9080`. Undefined without the option `gateway`. */
   readonly gatewayUrl: string | undefined;
   /**
-   * Resolves when the member has ended cleanly, also after its removal. Rejects if it has failed, which ends the
-   * process unless you handle it.
+   * Resolves when the member has ended cleanly, which includes its removal from the cluster. Rejects if the member has
+   * failed. That rejection ends the process unless you handle it.
    */
   readonly closed: Promise<void>;
   /** Connects a client through the media driver of this member. */
@@ -188,7 +188,7 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
   const clients = new Set<ServiceClient<S>>();
   const close = async (): Promise<void> => {
     await Promise.all(Array.from(clients, (client) => client.close()));
-    await closeInReverse([member]); // `closed` reports its error
+    await closeInReverse([member]); // ignores errors, because the promise `closed` rejects if the member fails
   };
   const aeronDirectoryName = sources.properties['aeron.dir'];
   const stored = () => storedMembers(nodePlatform().files, sources.properties['aeron.cluster.dir'] as string);
@@ -296,8 +296,9 @@ function followsFromShutdown(error: unknown): boolean {
 }
 
 /**
- * Starts the node's thread and the service. When the consensus module restarts for a repair, it needs a new service.
- * The module waits until the old service has closed, because it could otherwise read that service's last messages.
+ * Starts the node's thread and the service. When the consensus module restarts for a repair, the service is replaced
+ * with a new one. The module waits until the old service has closed, so that it does not read the old service's last
+ * messages.
  */
 async function startMember(
   sources: NodeSources,

@@ -59,7 +59,10 @@ export interface PackedOutcome {
   readonly code: string | null;
   /** The encoded array of `outcomeFields`. Bytes that come from `packed` are valid only until its next call. */
   readonly bytes: Uint8Array;
-  /** Upper bound of the length. It is the same on all members, even if the text of a refusal is not. */
+  /**
+   * An upper bound for the length of `bytes`. The bound is the same on all members, even though the text of a refusal
+   * may differ between them.
+   */
   readonly length: number;
 }
 
@@ -70,8 +73,8 @@ export function packed({ outcome, length }: StoredOutcome): PackedOutcome {
 }
 
 /**
- * Returns the bytes of an outcome that the replicated state keeps. They omit the text of a refusal, which can differ
- * between the members.
+ * Returns an outcome's bytes in the form in which the replicated state stores them. That form omits the text of a
+ * refusal, because the text can differ between the members.
  */
 export function storable({ code, bytes }: PackedOutcome): Uint8Array {
   return code === null ? bytes : (STORED_REFUSALS.get(code) ?? bytes);

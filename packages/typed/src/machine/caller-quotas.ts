@@ -81,7 +81,7 @@ export function fullestOf(first: Usage, others: readonly Usage[]): Usage {
   );
 }
 
-/** The details and the advice that the warning about a resource and its refusal have in common. */
+/** Describes the usage of a resource, and what happens at its limit. Warnings and refusals both include this text. */
 export function usageText(resource: Resource, { identity, used, limit, details }: Usage): string {
   const where = `${identity === undefined ? '' : ` caller=${identity}`}${details === undefined ? '' : ` ${details}`}`;
   return `name=${resource} used=${used} limit=${limit}${where}. At the limit, ${RESOURCES[resource].atLimit}`;

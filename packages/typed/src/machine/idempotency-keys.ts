@@ -186,8 +186,8 @@ export class IdempotencyKeys {
 }
 
 /**
- * Returns the index of the owner's account, and adds an account if needed. A new owner reuses an empty account, so
- * there are never more accounts than publishers within one lifetime of an id.
+ * Returns the index of the owner's account, and adds an account if needed. A new owner reuses an empty account. So the
+ * number of accounts never exceeds the most publishers whose message ids were stored at the same time.
  */
 function accountIndexOf({ accounts }: KeyQueue, owner: string): number {
   const own = accounts.findIndex((account) => account.owner === owner);

@@ -29,7 +29,7 @@ export class Replies {
   readonly #messages: Reply[] = [];
   readonly #writer = new PackedWriter();
   readonly #requests: (() => void)[] = [];
-  /** The first error of the entry that is not a declared one. */
+  /** The first unexpected failure in the current log entry. `flush` reports it to the cluster. */
   #defect: AeronError | undefined;
 
   constructor(cluster: Cluster) {

@@ -68,7 +68,7 @@ function* recordsOf(sections: readonly Section[]): Generator<unknown> {
 
 /**
  * Throws the error for a snapshot with an unexpected format. A snapshot of another release is not damaged, so it must
- * not be repaired or replaced. It terminates the service instead.
+ * not be repaired or replaced. For such a snapshot, the error terminates the service.
  */
 function refuseFormat(firstChunk: Uint8Array): never {
   const [, format] = ANY_FORMAT.exec(Buffer.from(firstChunk).toString('latin1')) ?? [];

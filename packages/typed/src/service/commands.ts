@@ -86,7 +86,8 @@ export class Commands {
       const refused =
         work.total < workEnd || (request?.type === COMMAND && request.name === PUBLISH) ? undefined : EXHAUSTED;
       const stored = request?.type === COMMAND ? this.#apply(session, request, refused) : packed(INVALID);
-      // Once the budget is used up, a long stored answer is left out. The client repeats that command later.
+      // Once the work budget is used up, a stored answer is not sent if it is long. The client repeats that command
+      // later.
       if (stored !== undefined && (refused === undefined || stored.length <= MAX_LIST_LENGTH)) {
         work.total += workOfBytes(stored.length);
         room -= ANSWER_HEADER_LENGTH + stored.length;
@@ -99,7 +100,10 @@ export class Commands {
     }
   }
 
-  /** Refuses the commands of a message without running a handler. Their repetitions get the same stored refusal. */
+  /**
+   * Refuses the commands of a skipped message without running a handler. The refusal is stored, so a command that is
+   * sent again gets the same answer.
+   */
   onSkippedMessage(session: ClientSession, message: unknown): void {
     for (const each of isList(message) ? message.slice(0, MAX_LIST_COUNT) : [message]) {
       const request = decodeRequest(each);

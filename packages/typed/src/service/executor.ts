@@ -86,7 +86,7 @@ export class Executor implements TopicHost {
   readonly #callerContext: object;
   readonly #values: ClusterValues;
   #caller = '';
-  /** Whether the present call has passed its permission and its schema. */
+  /** Whether the current call has passed the permission check and the validation of its input. */
   #hasRun = false;
   /** The effects that the running handler has requested. Undefined if there are none, which is so for most commands. */
   #effects: Effects | undefined;
@@ -186,7 +186,7 @@ export class Executor implements TopicHost {
     }
     this.#addToResultHash(0);
     state.tables = tables;
-    claimServiceTopics(state.topics, this); // the migration may have published
+    claimServiceTopics(state.topics, this); // comes first, because the effects may publish to these topics
     for (const [index, act] of this.#effects?.actions.entries() ?? []) {
       act();
       if ((index + 1) % EFFECTS_PER_STEP === 0) {

@@ -138,9 +138,9 @@ export class Requests {
   }
 
   /**
-   * Resets the disk level at each new leadership term. Otherwise the level could stay low forever, because a Java
-   * leader never reports that the disks have space again. If the disks are still low, a leader of our implementation
-   * reports that in the next entry.
+   * Resets the disk level to `DISK_OK` at each new leadership term. Otherwise the disks could count as short of space
+   * forever, because a Java leader never reports that they have space again. If space is still short, a leader of our
+   * implementation reports that in the next entry.
    */
   onNewTerm(): void {
     setDiskLevel(this.#dependencies, DISK_OK);

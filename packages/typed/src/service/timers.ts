@@ -11,8 +11,8 @@ import type { RequestDependencies } from './executor.ts';
 /** The id of the internal timer that runs the next postponed timers. */
 const RESUME_TIMER_ID = -1;
 /**
- * How many postponed timers run in one log entry. The number is small, so that the leader can stop them again before
- * they use up the disk reserve.
+ * How many postponed timers run in one log entry. The number is small, so that the leader can report a shortage of disk
+ * space, which postpones the remaining timers again, before they use up the disk reserve.
  */
 const RESUMED_PER_ENTRY = 8;
 /**

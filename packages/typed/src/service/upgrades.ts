@@ -79,8 +79,9 @@ export class Upgrades {
     if (secret !== scalars.memberSecret || permissionOf(this.#dependencies, session, 'announce').code !== null) {
       const problem = secret === scalars.memberSecret ? 'it is not from a member' : 'its secret is wrong';
       const details = `memberId=${memberId} clusterSessionId=${session.id} principal=${identityOf(session)}`;
-      // `asQuery` keeps this report from counting as a failure of the entry. All answers wait until the members have
-      // compared such a failure, so any client could otherwise delay the answers.
+      // `asQuery` keeps this report from counting as a failure of the log entry. After such a failure, all answers wait
+      // until the members have checked that the entry failed on each of them. Without `asQuery`, any client could cause
+      // that delay.
       cluster.asQuery(() => cluster.reportFailure(`an announcement of a version is ignored: ${problem}: ${details}`));
     } else if (hasVersion || featureLevel > scalars.featureLevel) {
       const kept = hasVersion ? announcement : { ...announcement, ...NO_VERSION, featureLevel };

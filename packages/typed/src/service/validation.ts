@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Refuses requests before they enter the log: those that are malformed, those that their caller may not make, and those
- * that a full disk has no room for. It runs on the leader alone, and changes no replicated state. See ADR 221.
+ * that a full disk has no room for. This code runs on the leader alone, and changes no replicated state. See ADR 221.
  *
- * A request counts as invalid exactly if this class would reject it. There is no separate list of invalid requests, in
- * which a new check could be forgotten.
+ * The checks of this class are the only definition of an invalid request. A separate list of invalid requests is
+ * avoided, because somebody could forget to add a new check to it.
  */
 
 import type { ClientSession } from '@aeron/cluster';
@@ -85,8 +85,8 @@ export class Validation {
   readonly #dependencies: RequestDependencies;
   readonly #answerQuery: QueryAnswerer;
   /**
-   * The rate limiter for tolerated requests. Each such request has a cost in time, and this holds for each session the
-   * time at which all its costs so far are paid off.
+   * Limits the rate of tolerated requests. Each such request adds `TOLERATED_INTERVAL_NS` to its session's debt, which
+   * shrinks as time passes. The map holds the time at which each session's debt reaches zero.
    */
   readonly #paidAtNs = new WeakMap<ClientSession, number>();
   /**
@@ -120,8 +120,8 @@ export class Validation {
         return false;
       }
       if (request?.type === HELLO) {
-        // A caller that the permission `*` refuses will probably send invalid requests. So its hello counts as invalid,
-        // and its messages are validated from its first command on.
+        // If the service's permission `*` refuses a caller, that caller will probably send invalid requests. So its
+        // hello counts as invalid, and the leader validates its messages from the first command on.
         return !(this.#tryPay(session) && this.#dependencies.executor.checkCaller(identityOf(session)).code === null);
       }
     }
@@ -129,7 +129,7 @@ export class Validation {
   }
 
   /**
-   * Answers the message, unless it has a request that may enter the log.
+   * Validates a message. If none of its requests may enter the log, this method answers the message itself.
    *
    * @param length the length of the encoded message.
    * @returns true if the message may enter the log, and so has not been answered.
@@ -155,7 +155,8 @@ export class Validation {
       }
     }
     if (answers.length < count) {
-      // the checks have used up their work budget, and only a log entry can answer the rest with NOT_STARTED
+      // The checks have used up their work budget, so some requests have no answer. The message is let into the log,
+      // because only a log entry can answer those requests with NOT_STARTED.
       return true;
     }
     for (const { id, outcome } of answers) {

@@ -20,11 +20,14 @@ interface Tree<Key, Value> {
 
 type TreeClass = new <K, V>(entries: undefined, compare: (a: K, b: K) => number, nodeSize: number) => Tree<K, V>;
 
-/** Loaders differ in what the default export of a CommonJS module is. */
+/**
+ * The library is a CommonJS module. Depending on the module loader, its default import is either the class itself, or
+ * an object with the class in `default`.
+ */
 const BTree = ((library as { default?: unknown }).default ?? library) as TreeClass;
 /**
- * The size of a B-tree node. Smaller nodes would waste memory: after a split, more than half of a node's arrays is
- * unused, and V8 would not release that part of a smaller array.
+ * The size of a B-tree node. Smaller nodes would waste memory. After a split, more than half of each array in a node is
+ * unused, and V8 releases the unused part only if the array is large enough.
  */
 const NODE_SIZE = 128;
 
@@ -72,7 +75,7 @@ export class Index {
       this.#tree.delete(before);
     }
     if (isAdded) {
-      this.#tree.set(after, undefined); // it also replaces an equal key
+      this.#tree.set(after, undefined); // replaces `before` if the two compare as equal
     }
   }
 
@@ -186,8 +189,8 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
   }
 
   /**
-   * Replaces one entry with another that has the same key. Either may be undefined. A call with swapped arguments
-   * undoes the change, even if it has reached only some of the trees.
+   * Replaces one entry with another that has the same key. Either may be undefined. A second call with swapped
+   * arguments undoes the change, even if the first call has updated only some of the trees.
    */
   replace(before: Entry<Key, Value> | undefined, after: Entry<Key, Value> | undefined): void {
     this.heapBytes += (after?.heapBytes ?? 0) - (before?.heapBytes ?? 0);

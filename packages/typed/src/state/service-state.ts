@@ -245,7 +245,10 @@ function refuseSection(kind: string): never {
 
 export interface RegisteredClient {
   readonly identity: string;
-  /** Chosen by the client. Without it, one client could read the answers of another, or suppress its commands. */
+  /**
+   * A random number that the client has chosen. Without this secret, one client could read the answers of another
+   * client, or suppress that client's commands.
+   */
   readonly secret: number;
   /** The client waits for no command below this id. */
   oldestPendingId: number;
@@ -256,7 +259,7 @@ export interface RegisteredClient {
    * order of the client's messages.
    */
   lastPublishId: number;
-  /** The outcomes, with the id of their command as key and as rank. */
+  /** The stored outcomes of the client's commands. A command's id is both the key and the rank of its record. */
   readonly answers: RecordQueue;
 }
 
@@ -274,8 +277,8 @@ class RegisteredClients {
   /** Ordered by last activity, the longest silent client first. */
   readonly #clients = new Map<number, RegisteredClient>();
   /**
-   * The client ids of each identity, in the same order. So finding an identity's silent clients does not visit the
-   * clients of other identities.
+   * The client ids of each identity, in the same order as `#clients`. With this map, a search for an identity's silent
+   * clients need not visit the clients of other identities.
    */
   readonly #idsByIdentity = new Map<string, Set<number>>();
   /** The client that was appended last. It is already at the end of the order, so its next command need not move it. */
@@ -371,9 +374,9 @@ class RegisteredClients {
   }
 
   /**
-   * If this identity's quota is full, forgets clients, the longest silent first. While memory is crowded, it first
-   * forgets clients of any identity that have been silent for longer than `keyTtlMs`. Then it forgets clients of this
-   * identity until the quota has room.
+   * Makes room if this identity's quota is full. First, while memory is crowded, it forgets the clients of any identity
+   * that have been silent for longer than `keyTtlMs`. Then it forgets clients of this identity until the quota has
+   * room. Both steps begin with the client that has been silent the longest.
    */
   trim(identity: string, nowMs: number, { answerMemoryBytes: limit, keyTtlMs }: ServiceLimits): void {
     const { quotas } = this;

@@ -122,8 +122,9 @@ export class TableStore {
   }
 
   /**
-   * Applies one change, and adds it to the undo log. It regularly probes the stack first, so that a handler's endless
-   * recursion overflows there. An overflow in the middle of a change would damage the trees.
+   * Applies one change, and adds it to the undo log. At regular intervals, it first tests that the call stack has room.
+   * So if a handler recurses endlessly, the stack overflows in that test. An overflow in the middle of a change would
+   * damage the trees.
    */
   change(rows: Rows, hash: number, before: Entry | undefined, after?: Entry): void {
     if (++this.#changeCount % CHANGES_PER_PROBE === 0) {

@@ -49,7 +49,7 @@ export async function importRules(call: ClusterToolCall, path: string): Promise<
   const file = serviceModuleOf(call, path);
   const load = async (specifier: string) => ({ all: await importService(specifier) });
   const all = (await importConfigured('service', file, 'all', load)) as { readonly default?: object };
-  // A CommonJS module may be seen as its default export alone.
+  // The exports of a CommonJS module may appear only under `default`, so that object is searched too.
   const exported = [...Object.values(all), ...Object.values(all.default ?? {})].flatMap(
     (value) => (value as Partial<Definition> | undefined)?.rules ?? [],
   );

@@ -113,7 +113,7 @@ function folded(programs: Program[]): Program[] {
   ];
 }
 
-/** Puts each program as near to its streams as the others allow. */
+/** Places each program as near to its streams as possible, without overlapping another program. */
 function place(programs: Program[], firstFlowRow: number, rowCount: number): Program[] {
   for (const program of programs) {
     program.row = firstFlowRow + program.links.reduce((sum, { flowRow }) => sum + flowRow, 0) / program.links.length;

@@ -16,7 +16,10 @@ import { viewSettings } from './view-settings.ts';
 
 /** Options of {@link AeronView.launch}. */
 export interface AeronViewOptions {
-  /** Show only the drivers, archives and clusters in or below these. Default: all that run on this machine. */
+  /**
+   * Show only the drivers, archives and clusters in these directories or their subdirectories. Default: all that run on
+   * this machine.
+   */
   readonly directories?: readonly string[] | undefined;
   /** TCP port on 127.0.0.1. Default: a free one. */
   readonly port?: number | undefined;

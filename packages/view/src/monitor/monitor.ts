@@ -148,7 +148,7 @@ export class TimeSeries {
    * Adds one sample.
    *
    * @param values the value of each series. The more important series must come first, because new series are ignored
-   * at the limit.
+   * once there are `SERIES_MAX` of them.
    */
   add(timeMs: number, values: ReadonlyMap<string, number>): void {
     this.#forgetSeries(timeMs, values);

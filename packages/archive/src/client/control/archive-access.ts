@@ -30,7 +30,7 @@ export interface ArchiveAccess extends Omit<ArchiveOperations<object>, keyof Eve
   /** Waits for a connection, by default up to the message timeout. */
   awaitSession(options: ArchiveWaitOptions): Promise<ArchiveSession>;
   recordings(filter?: RecordingFilter): AsyncGenerator<RecordingDescriptor, undefined>;
-  /** Resolves with the first result of `probe`, which is called after each poll. */
+  /** Calls `probe` after each poll, and resolves with its first result that is not undefined. */
   until<T>(probe: () => T | undefined, limits: WaitLimits, timeoutError: () => Error): Promise<T>;
   /** @returns work count. */
   poll(): number;

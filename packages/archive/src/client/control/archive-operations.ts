@@ -130,9 +130,9 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   }
 
   /**
-   * The newest recording of a session on a stream, and of channels that contain a text.
+   * Finds the newest recording that has this stream id and session id, and whose channel contains `channelFragment`.
    *
-   * @returns -1 if there is none.
+   * @returns the recording id, or -1 if there is no such recording.
    */
   async findLastMatchingRecording(
     minRecordingId: number,
@@ -278,7 +278,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     await this.request('StopReplicationRequest', { replicationId }, options);
   }
 
-  /** Like `stopReplication`. @returns false if it has ended. */
+  /** Like `stopReplication`. @returns false if the replication had already ended. */
   async tryStopReplication(replicationId: number, options?: ArchiveWaitOptions): Promise<boolean> {
     return await succeedsUnless('UNKNOWN_REPLICATION', this.stopReplication(replicationId, options));
   }

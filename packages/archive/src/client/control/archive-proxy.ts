@@ -65,8 +65,8 @@ function variableLength(fields: object): number {
   return length;
 }
 
-// Reads whole messages of an archive and gives each to the handler for its kind. It serves control responses and
-// recording events.
+// Reads whole messages from an archive, and passes each one to the handler for its kind. This code is used for both
+// control responses and recording events.
 //
 // @source aeron-archive/ControlResponseAdapter, aeron-archive/RecordingSignalAdapter
 

@@ -214,7 +214,7 @@ export class ArchiveSession {
     this.listener.onDisconnected?.();
   }
 
-  /** Tells the archive, and closes the two streams. Idempotent. */
+  /** Tells the archive that the session ends, and closes the request and response streams. Idempotent. */
   close(): void {
     if (this.#state === 'CLOSED') {
       return;

@@ -18,7 +18,8 @@ interface OlderSession {
 }
 
 /**
- * The protocol version that introduced each request. Java Aeron has 1.11 from release 1.44 on, and 1.12 from 1.49 on.
+ * The protocol version that introduced each request. Java Aeron uses protocol 1.11 since its release 1.44, and protocol
+ * 1.12 since its release 1.49.
  */
 const FIRST_VERSIONS: Partial<Record<ArchiveRequestName, number>> = {
   ArchiveIdRequest: composeVersion(1, 11, 0),

@@ -31,7 +31,10 @@ export async function findOwnAddress(
   return own?.family === 'IPv6' ? `[${own.address}]` : own?.address;
 }
 
-/** The interface in the network of the target, or else the only one that leads out of this machine. */
+/**
+ * Returns the interface that is in the target's network. If there is none, and exactly one interface leads out of this
+ * machine, returns that interface.
+ */
 function chooseInterface(
   interfaces: readonly NetworkInterface[],
   target: Pick<NetworkInterface, 'family' | 'address'>,

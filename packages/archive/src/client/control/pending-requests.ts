@@ -12,7 +12,7 @@ import type { ArchiveRequest } from './archive-request.ts';
 
 export interface PendingRequest {
   readonly request: ArchiveRequest<unknown>;
-  /** Offers the request once. @returns the result of the publication. */
+  /** Offers the request once. @returns the result of `Publication.offer`. */
   readonly offer: () => number;
   readonly timeoutNs: number;
   /** The number of descriptors that a listing may still receive; undefined for other requests. */

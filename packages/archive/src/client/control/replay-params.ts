@@ -21,7 +21,7 @@ export interface ReplayParams {
   readonly position?: number | undefined;
   /** Bytes to replay, {@link REPLAY_ALL_AND_FOLLOW} (the default) or {@link REPLAY_ALL_AND_STOP}. */
   readonly length?: number | undefined;
-  /** The replay never passes the value of this counter of the archive's media driver. */
+  /** The id of a counter in the archive's media driver. The replay never goes beyond the position in that counter. */
   readonly boundingLimitCounterId?: number | undefined;
   /** The most bytes that the archive reads at once. By default the archive uses its own setting. */
   readonly fileIoMaxLength?: Size | undefined;
@@ -55,7 +55,10 @@ export interface ReplicationParams {
   readonly replicationSessionId?: number | undefined;
   /** The credentials for the source archive. */
   readonly encodedCredentials?: Uint8Array | undefined;
-  /** Channel on which the source archive answers. By default a setting of the copying archive. */
+  /**
+   * The channel on which the source archive answers. By default, the archive that makes the copy takes it from its own
+   * settings.
+   */
   readonly srcResponseChannel?: string | undefined;
 }
 

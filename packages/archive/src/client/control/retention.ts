@@ -22,11 +22,14 @@ export interface RetentionOptions {
 /** The part of one recording that is beyond the limits. */
 export interface RetentionResult {
   readonly recordingId: number;
-  /** The position at which the part ends. Undefined if it is the whole recording. */
+  /** The end of the part that is beyond the limits. Undefined if the whole recording is beyond the limits. */
   readonly newStartPosition: number | undefined;
   /** Recorded bytes in the part. */
   readonly deletedBytes: number;
-  /** False in a dry run, and if a replay or another deletion still uses the recording. */
+  /**
+   * Whether the data was deleted. False in a dry run. Also false if a replay or another deletion still uses the
+   * recording.
+   */
   readonly isDeleted: boolean;
 }
 

@@ -38,11 +38,11 @@ export interface ConsumeOptions extends FollowListener, ReplayAddress {
    * with what was recorded since a point in time.
    */
   readonly from?: 'start' | 'now' | Date | undefined;
-  /** The directory for the checkpoint and the lock of each name. Default `aeron-consumers`. */
+  /** The directory that holds a checkpoint file and a lock file for each consumer name. Default `aeron-consumers`. */
   readonly checkpoints?: string | undefined;
   /**
    * Returns the `checkpoint` that the application has stored with its results, or undefined for a new consumer. It is
-   * called when the name is locked. The consumer then saves no checkpoint itself.
+   * called once the consumer has locked its name. If this option is set, the consumer saves no checkpoint itself.
    */
   readonly loadCheckpoint?: (() => Checkpoint | undefined | Promise<Checkpoint | undefined>) | undefined;
   /**
@@ -110,8 +110,8 @@ export class Consumer implements AsyncIterable<Message> {
   /**
    * Starts to read.
    *
-   * @throws ConfigurationError if another loop has the name, or if the name belongs to another recording; FollowError
-   * if the recording does not have the next message.
+   * @throws ConfigurationError if another running consumer uses the same name, or if the name belongs to another
+   * recording; FollowError if the recording does not have the next message.
    */
   async *[Symbol.asyncIterator](): AsyncGenerator<Message, undefined> {
     const lock = this.#file.lock(this.#client.config.errorHandler);

@@ -75,7 +75,8 @@ export interface FollowListener {
   /** The live stream was lost. The missing data comes from the recording, as soon as possible. */
   onLiveLeft?(): void;
   /**
-   * A step has failed, and is retried. Without this listener the client's error handler is told, at most once in 10 s.
+   * Called when a step has failed and will be retried. If this callback is not set, the errors go to the client's error
+   * handler, at most once in 10 s.
    */
   onError?(error: Error): void;
 }
@@ -173,7 +174,11 @@ export class RecordingFollower {
     }
   }
 
-  /** @throws FollowError if the recording does not have what is to be read next. */
+  /**
+   * Fetches the descriptor of the recording, and checks that reading can continue there.
+   *
+   * @throws FollowError if the recording does not contain the data that is to be read next.
+   */
   *#describeRecording(session: ArchiveSession): Task<RecordingDescriptor, FollowState> {
     const { recordingId, live, advice } = this.#options;
     const request = session.request('ListRecordingRequest', { recordingId });
@@ -242,7 +247,7 @@ export class RecordingFollower {
   /**
    * Opens a replay, and reads it up to the end of the last whole message that the stream has delivered.
    *
-   * @throws FollowError if the recording has other messages there.
+   * @throws FollowError if the replayed messages differ from the messages that were delivered.
    */
   *#openCheckedReplay(
     session: ArchiveSession,
@@ -287,7 +292,8 @@ export class RecordingFollower {
       if (fingerprint.spans.length > 0 && fingerprint.sessionId !== descriptor.sessionId) {
         throw this.#recordingRewritten(`recordedPosition=${recorded.position}`);
       }
-      yield* this.#pause('REPLAY', RETRY_DELAY_MS); // the live stream was read before the archive had written it
+      // The subscriber has read further in the live stream than the archive has recorded, so wait for the archive.
+      yield* this.#pause('REPLAY', RETRY_DELAY_MS);
       return;
     }
     let failure: ArchiveError | undefined;
@@ -342,10 +348,10 @@ export class RecordingFollower {
   }
 
   /**
-   * Counts the replays that fail without delivering a message. A failure alone is not final, because a replay may fail
-   * just because the application was slow.
+   * Counts the replays that fail without delivering a message. A single failure does not end the reading, because a
+   * replay may fail just because the application was slow.
    *
-   * @throws the failure if replays keep failing before their first message.
+   * @throws `failure` if replays keep failing before their first message.
    */
   #checkProgress(replayPosition: number, failure: ArchiveError | undefined): void {
     if (this.#stream.position > replayPosition) {

@@ -133,7 +133,7 @@ export class PersistentSubscription {
     return this.#failure !== undefined;
   }
 
-  /** The reason why it has failed; undefined if it has not. */
+  /** The reason why the subscription has failed. Undefined if it has not failed. */
   get failureReason(): FollowError | undefined {
     return this.#failure;
   }
@@ -193,7 +193,7 @@ export class PersistentSubscription {
     }
     this.#isAtWork = false;
     if (this.#isClosed) {
-      this.#release(); // closed by the listener
+      this.#release(); // The listener has closed the subscription during this call, so release its resources now.
     }
   }
 
@@ -251,7 +251,7 @@ export class PersistentSubscription {
 
 const NO_KEY = new Uint8Array(0);
 
-/** Value of the join difference before the live stream was joined. */
+/** The value of the join difference counter until the subscription has joined the live stream. */
 const NO_JOIN_DIFFERENCE = -(2n ** 63n);
 
 class PersistentCounter {

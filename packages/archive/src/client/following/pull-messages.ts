@@ -22,7 +22,10 @@ export interface MessageSource {
   read(): Message | undefined;
   /** Fragments that the last `read` has taken. A long message needs several reads, and each of them is progress. */
   readonly fragmentsRead: number;
-  /** Does the other work, without waiting. @returns false when there will be no further message. */
+  /**
+   * Does the source's work other than reading messages, without waiting.
+   * @returns false when there will be no further message.
+   */
   work(): boolean;
   /** Called once, however the iteration ends. */
   close(): void | Promise<void>;

@@ -43,7 +43,10 @@ export class SplicedStream {
   }
 }
 
-/** Presents whole messages to a handler. A message may begin in one image and end in the other. */
+/**
+ * Passes whole messages to a handler. A message may begin in the replay's image and end in the live image, or the other
+ * way round.
+ */
 export class PolledStream extends SplicedStream {
   #handler: ControlledFragmentHandler = () => ControlledAction.ABORT;
   /** The position at which the first read began. Later reads can begin in the middle of a message. */

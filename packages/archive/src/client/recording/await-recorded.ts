@@ -44,7 +44,10 @@ export function notInTime(
   return new AeronError('TIMEOUT', `not ${stage} in time: ${details}`);
 }
 
-/** The waits for one stage of one recording, within one control session. */
+/**
+ * Tracks the callers that wait for positions of one recording to reach the same `Stage`. All these waits belong to one
+ * control session.
+ */
 export class AskedRecording {
   readonly #client: ArchiveAccess;
   readonly #recordingId: number;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tasks by which a cluster member has its recordings protected, and learns of damage. The caller polls the session.
- * A Java archive protects nothing, and knows of no damage.
+ * Tasks that a cluster member uses to ask the archive to protect its recordings with checksums and syncs, and to ask
+ * about damaged recordings. The caller polls the session. A Java archive does not protect recordings and does not
+ * report damage.
  */
 import { type Task, until } from '@aeron/core/internal';
 import type { RecordingDamage } from '../../common/recording-damage.ts';
@@ -22,7 +23,10 @@ export function* protectRecordings(session: ArchiveSession): Task<number | undef
   return yield* probe(session, () => session.request('ProtectRecordingsRequest', {}));
 }
 
-/** Lists the damage that the archive's start, replays, verifications and scrub have found, newest recordings first. */
+/**
+ * Lists the damage that the archive has found so far: at start-up, during replays, during verifications, or in its
+ * background scrub. The newest recordings come first.
+ */
 export function* listDamage(session: ArchiveSession): Task<readonly RecordingDamage[]> {
   return (yield* canVerify(session))
     ? (yield* answered(session.request('ListDamageRequest', { maxCount: MAX_LISTED_COUNT }))).descriptors

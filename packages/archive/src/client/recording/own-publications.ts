@@ -47,7 +47,10 @@ export class OwnPublications {
     return added;
   }
 
-  /** The recordings of this connection, each with the end of its publication. */
+  /**
+   * Lists the recordings to which this control session has added a publication, each with that publication and its end
+   * position.
+   */
   ends(): { readonly recordingId: number; readonly publication: Publication; readonly position: number }[] {
     return [...this.#last]
       .filter(([, { publication, session }]) => session === this.#client.session && !publication.isRevokeRequested)

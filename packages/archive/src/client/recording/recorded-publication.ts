@@ -77,7 +77,10 @@ function withArchiveAsSubscriber(channel: string): string {
   return uri.toString();
 }
 
-/** Adds a publication that continues a recording. @returns when the archive has extended the recording. */
+/**
+ * Adds a publication that continues a recording.
+ * @returns the recorded publication, once the archive has extended the recording.
+ */
 export async function extendRecording(
   client: ArchiveAccess,
   recordingId: number,

@@ -19,7 +19,10 @@ export class RecordedWaits {
   readonly #client: ArchiveAccess;
   /** Keyed by recording id. All belong to `#session`. */
   readonly #recordings = new Map<number, CountedRecording>();
-  /** Keyed by stage and recording id. All belong to `#session`. */
+  /**
+   * The recordings whose positions the archive is asked for, keyed by stage and recording id. All entries belong to
+   * `#session`.
+   */
   #asked = new Map<string, AskedRecording>();
   #session: ArchiveSession | undefined;
 
@@ -27,7 +30,10 @@ export class RecordedWaits {
     this.#client = client;
   }
 
-  /** @returns the position of the counter, or what the archive has answered. */
+  /**
+   * Waits until a recording is recorded or durable up to `position`, as `stage` says.
+   * @returns the position in the recording's counter, or the archive's answer if the archive had to be asked.
+   */
   wait(
     stage: Stage,
     recordingId: number,
@@ -175,7 +181,10 @@ class CountedRecording {
     });
   }
 
-  /** @returns how many waits have ended; undefined if the counter or the session is gone. Then call `close`. */
+  /**
+   * @returns how many waits have ended, or undefined if the counter or the session is gone. After undefined, the caller
+   * must call `close`.
+   */
   poll(): number | undefined {
     const { aeron } = this.#session;
     if (aeron.isClosed || this.#client.session !== this.#session) {

@@ -26,13 +26,13 @@ export interface StartedRecording {
   readonly recordingId: number;
   /** The archive's subscription, for `stopRecording`. */
   readonly subscriptionId: number;
-  /** The position at which it began. Everything published after this position is recorded. */
+  /** The position at which the recording began. Everything published after this position is recorded. */
   readonly position: number;
 }
 
 /**
- * Starts a recording, and resolves as soon as it has a publisher. If that fails, the archive is told to stop listening
- * for a publisher.
+ * Starts a recording, and resolves as soon as the recording has a publisher. If the wait for a publisher fails, the
+ * archive is told to stop listening for one.
  */
 export async function startRecording(
   client: ArchiveAccess,

@@ -181,7 +181,8 @@ function sessionIdOf({ relevantIdExact }: ArchiveRequest): number {
 // A replay over a response channel is requested on a request stream of its own.
 
 /**
- * Opens that request stream. The archive identifies the subscription by the stream on which the replay request arrives.
+ * Opens the separate request stream for a replay over a response channel. The archive identifies the subscription by
+ * the stream on which the replay request arrives.
  *
  * @param subscription the subscription that will receive the replay.
  * @param step the name of the step that the task yields while it waits.

@@ -18,7 +18,10 @@ import { replayFields } from '../control/replay-params.ts';
 import { stopReplay } from './replay.ts';
 
 const DEFAULT_PROGRESS_TIMEOUT_MS = 5000;
-/** The live stream is added when the replay lags by at most this many bytes, or by at most a quarter of a term. */
+/**
+ * The live stream is added once the replay's lag is within a window. That window is this many bytes or a quarter of a
+ * term, whichever is smaller.
+ */
 const LIVE_ADD_MAX_WINDOW = 32 * 1024 * 1024;
 /** An image has this many active transports when both the replay and the live stream arrive. */
 const MERGED_TRANSPORT_COUNT = 2;
@@ -60,7 +63,10 @@ export class ReplayMerge {
   #replayError: AeronError | undefined;
   #image: Image | undefined;
   #isLiveAdded = false;
-  /** Whether both streams had arrived before the last request for the recorded position. */
+  /**
+   * Whether both the replay and the live stream were already arriving when the archive was last asked for the recorded
+   * position.
+   */
   #isLiveActive = false;
 
   /** @throws AeronError INVALID_ARGUMENT for IPC, or a subscription without `control-mode=manual`. */
@@ -95,7 +101,7 @@ export class ReplayMerge {
     return this.#isLiveAdded;
   }
 
-  /** The image of replay and live stream; undefined until it is there. */
+  /** The image that carries both the replay and the live stream. Undefined until the image is available. */
   get image(): Image | undefined {
     return this.#image;
   }
@@ -119,8 +125,9 @@ export class ReplayMerge {
   /**
    * Advances the merge.
    *
-   * @returns the work count; 0 once it has ended.
-   * @throws AeronError when it fails: TIMEOUT without progress, ARCHIVE_DISCONNECTED, or what the archive says.
+   * @returns the work count; 0 once the merge has ended.
+   * @throws AeronError if the merge fails: TIMEOUT if it makes no progress, ARCHIVE_DISCONNECTED, or the error that the
+   * archive has reported.
    */
   doWork(): number {
     const stateBefore = this.state;
@@ -225,7 +232,7 @@ export class ReplayMerge {
       this.#state.transition('MERGED');
     } else {
       this.#isLiveActive = this.#isLiveAdded && this.#hasLiveTransport;
-      // in this state, the archive is asked for the recorded position again
+      // Entering ATTEMPT_LIVE_JOIN makes the merge ask the archive for the recorded position again.
       this.#state.transition('ATTEMPT_LIVE_JOIN');
     }
   }

@@ -24,7 +24,10 @@ import { ARCHIVE_FILES_VERSION } from '../../storage/catalog-layout.ts';
 import { PAGE_LENGTH } from '../../storage/recording-end.ts';
 
 export const MARK_FILE_NAME = 'archive-mark.dat';
-/** File in the archive directory that names the directory of the mark file, if that is another one. */
+/**
+ * If the mark file is not in the archive directory, a file with this name is there instead. It names the directory of
+ * the mark file.
+ */
 export const MARK_LINK_NAME = 'archive-mark.lnk';
 
 /** Bytes before the error log. */
@@ -32,7 +35,7 @@ const HEADER_LENGTH = 8192;
 /** The offset of our lock mark. It lies behind all fields that Java Aeron has, so Java Aeron ignores it. */
 const LOCK_MARK_OFFSET = 120;
 
-/** Releases before 1.48 of Java Aeron have no message header. */
+/** The layout that Java Aeron wrote before release 1.48. The mark file had no message header then. */
 const OLD_LAYOUT = layoutFrom(0);
 export const MARK_FILE_LAYOUT: MarkFileLayout = layoutFrom(ARCHIVE_MARK_SCHEMA.header.length);
 
@@ -88,7 +91,12 @@ export function existingLayout(buffer: AtomicBuffer): MarkFileLayout {
   return buffer.getUint16(SCHEMA_ID_OFFSET) === ARCHIVE_MARK_SCHEMA.id ? MARK_FILE_LAYOUT : OLD_LAYOUT;
 }
 
-/** @throws ArchiveError if the directory needs another version. @returns the layout if it is the old one. */
+/**
+ * Checks the version in an existing mark file.
+ *
+ * @returns the old layout if the file has that layout, and otherwise undefined.
+ * @throws ArchiveError if the directory was written by an incompatible version.
+ */
 function checkExisting(buffer: AtomicBuffer, isOwnVersion: boolean): MarkFileLayout | undefined {
   const layout = existingLayout(buffer);
   const version = buffer.getInt32(layout.version);

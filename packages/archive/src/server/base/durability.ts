@@ -94,7 +94,10 @@ export class Durability {
     }
   }
 
-  /** Notes that a sync of the recording has failed, also in the catalog, so that the next start knows about it. */
+  /**
+   * Remembers that a sync of the recording has failed. The failure is also written to the catalog, so that the archive
+   * knows of it after a restart.
+   */
   onSyncFailed(recordingId: number): void {
     const { catalog } = this.#dependencies;
     this.#failed.add(recordingId);

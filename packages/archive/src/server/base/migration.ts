@@ -12,7 +12,7 @@ export interface RecordingRange {
   readonly stopPosition: number;
 }
 
-/** Segment files to be renamed, and what that means for their recordings. */
+/** The segment files that a migration will rename, and the range of each affected recording before and after. */
 export interface PendingMigration {
   readonly type: 'migrate';
   /** Names in the archive directory. */

@@ -164,7 +164,10 @@ export class PendingChanges {
     this.#storedVersion = this.#version;
   }
 
-  /** Ends when the file has the present list, or a later one. All waiting tasks share one background write. */
+  /**
+   * Writes the list in the background. The task ends when the file holds the current list or a later one. All waiting
+   * tasks share one write.
+   */
   *#writeInBackground(): Task<void> {
     const version = ++this.#version;
     while (this.#storedVersion < version) {
@@ -220,7 +223,7 @@ function finishDeletion({ fileNames }: PendingDeletion, { files, directory }: Se
   return `finished a deletion of segment files: count=${paths.length}`;
 }
 
-/** Whether a recording has data in this file, so that it must not be deleted any more. */
+/** Whether a recording has data in this file. If so, a pending deletion must leave the file alone. */
 function isInUse(name: string, catalog: Catalog): boolean {
   const segment = parseSegmentFileName(name);
   const recording = segment && catalog.find(segment.recordingId);

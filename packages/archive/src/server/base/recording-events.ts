@@ -49,7 +49,7 @@ export class RecordingEvents implements Session {
     this.#send(startedEvent.encodedLength);
   }
 
-  /** @returns whether subscribers were told, or there are none. */
+  /** Sends a progress event. @returns true if the event was sent, and also if there are no subscribers. */
   progress(recordingId: number, startPosition: number, position: number): boolean {
     progressEvent.wrapAndApplyHeader(buffer, 0).set({ recordingId, startPosition, position });
     return this.#waiting.length === 0 && this.#offer(buffer, progressEvent.encodedLength);

@@ -56,7 +56,7 @@ export interface AgentDependencies {
   readonly onError: ErrorHandler;
 }
 
-/** @param hasThreadToItself whether nothing else in its thread is urgent. */
+/** @param hasThreadToItself returns whether the recorder's thread has no other urgent work. */
 export function createRecorder(dependencies: AgentDependencies, hasThreadToItself: () => boolean): Agent {
   const { queues, onError } = dependencies;
   const ends = { commands: queues.inbox('to-recorder'), replies: new AgentOutbox(queues.proxy('from-recorder')) };

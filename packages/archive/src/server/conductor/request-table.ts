@@ -37,7 +37,10 @@ const NO_RECORDING_ID = -1;
 
 type Messages = (typeof ARCHIVE_SCHEMA)['messages'];
 
-/** Result of a request that is answered when its work is done, or never. */
+/**
+ * A handler returns this value if no response is to be sent now. The request is either answered when its work is done,
+ * or needs no answer.
+ */
 export const ANSWERED_LATER = Symbol('answered later');
 
 /** Serves one kind of request. The message is valid only during the call. */

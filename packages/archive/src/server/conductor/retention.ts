@@ -76,8 +76,8 @@ function* retentionPass(archive: ServerOperations, rules: RetentionRules): Reten
 }
 
 /**
- * Deletes the data of one cut. It ends when the changed catalog is on the disk. The files are deleted after that, and
- * errors in deleting them are reported to the operator.
+ * Deletes the data that one cut names. The generator ends when the changed catalog is on the disk. The files are
+ * deleted after that, and errors in deleting them are reported to the operator.
  */
 function* carryOut({ segments }: ServerOperations, cut: RetentionCut): Generator<typeof WAITING, RetentionOutcome> {
   let outcome: RetentionOutcome | undefined;
@@ -216,7 +216,11 @@ function noticeOf({ recordingId, newStartPosition, deletedBytes, isDeleted, prob
   return `retention ${isDeleted ? 'deletes' : 'would delete'}: ${what}`;
 }
 
-/** Applies the limits of a client, and lists the affected recordings to it. @throws ArchiveError ACTIVE_LISTING. */
+/**
+ * Applies the retention limits that a client has requested, and sends the client a list of the affected recordings.
+ *
+ * @throws ArchiveError ACTIVE_LISTING.
+ */
 export function startRetention(
   message: RetentionRequestFlyweight,
   archive: ServerOperations,

@@ -91,7 +91,7 @@ export class Segments {
   }
 
   /**
-   * Deletes a recording. It answers when the catalog is on the disk.
+   * Deletes a recording. The client gets its answer once the changed catalog is on the disk.
    *
    * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING, GENERIC.
    */
@@ -210,7 +210,7 @@ export class Segments {
     try {
       applyMigration(migration, { store, catalog });
     } catch (error) {
-      // If this fails too, the change stays pending and the next start finishes it.
+      // If undoing the migration fails too, the change stays pending and the next start finishes it.
       undoMigration(migration, { store, catalog });
       pendingChanges.remove(migration);
       throw error;
@@ -222,8 +222,8 @@ export class Segments {
   }
 
   /**
-   * Clears a segment behind a position. This also syncs the file, so an error counts as a failed sync of the data
-   * before the position.
+   * Zeroes a segment from `position` to its end. This also syncs the file, so an error counts as a failed sync of the
+   * data before the position.
    */
   #clearTail(recording: RecordingDescriptor, position: number): void {
     try {
@@ -245,7 +245,7 @@ export class Segments {
     }
   }
 
-  /** @throws ArchiveError unless the recording may start there. */
+  /** @throws ArchiveError unless the start of the recording may be moved to `newStartPosition`. */
   #checkNewStart(recordingId: number, newStartPosition: number): RecordingDescriptor {
     const recording = knownRecording(this.#dependencies.catalog, recordingId);
     const endPosition = this.#operations.recordings.find(recordingId)?.position ?? recording.stopPosition;
@@ -338,7 +338,7 @@ export class SegmentTimes {
 const CHUNK_LENGTH = 64 * 1024;
 
 export interface DetachedSegments {
-  /** The start position of the recording once they are attached. */
+  /** The start position that the recording will have once the detached segments are attached. */
   readonly startPosition: number;
   readonly segmentCount: number;
 }

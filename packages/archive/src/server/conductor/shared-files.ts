@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets other members and backups read the files of a cluster's services. The member that uses this archive tells it the
- * directory of those files. The reader verifies the bytes against its snapshot. See ADR 238.
+ * Lets other members and backups read the files of a cluster's services. The member that uses this archive tells the
+ * archive which directory holds those files. Whoever reads a file verifies the bytes against its own snapshot. See ADR
+ * 238.
  */
 import type { ReadFileRequestFields } from '@aeron/codecs/archive';
 import { NS_PER_MS, type Platform, toError, withOpenFile } from '@aeron/core/internal';
@@ -36,7 +37,7 @@ export class SharedFiles {
   }
 
   /**
-   * Shares the directory with the service files of a cluster.
+   * Lets other members and backups read the directory that holds a cluster's service files.
    *
    * @returns the milliseconds since the shared files were last read; -1 if they have never been read.
    * @throws ArchiveError.
@@ -98,8 +99,8 @@ export class SharedFiles {
   }
 
   /**
-   * Appends a report of damage to the report file. The service reads the reports, and verifies the files itself. See
-   * ADR 261.
+   * Appends a report of damage to the report file. The cluster's service that owns the damaged file reads the report,
+   * and then verifies the file itself. See ADR 261.
    */
   #report(path: string, fileName: string, position: number): void {
     const { files } = this.#platform;

@@ -9,11 +9,12 @@ import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
 
 // Reports another archive with the same id on the same media driver, because clients would confuse the recording
-// positions of the two. This archive starts nevertheless. Java Aeron refuses to start, so a killed Java archive can't
-// restart until the driver has freed the counters of the dead process.
+// positions of the two. This archive still starts. Java Aeron's archive refuses to start in that case. The drawback
+// there is that a killed archive can't restart until the driver has freed the counters of the dead process.
 
 /**
- * How long the counters of a dead archive get to disappear. It is several times the default client liveness timeout.
+ * How long the check waits for the counters of a dead archive to disappear. It is several times the default client
+ * liveness timeout.
  */
 const GRACE_NS = 60e9;
 
@@ -65,7 +66,10 @@ const LOOPBACK = /^(localhost|127(\.\d+){3}|\[::1\])$/i;
 const WILDCARD = /^(0\.0\.0\.0|\[::\])$/;
 const MULTICAST = /^((22[4-9]|23\d)(\.\d+){3}$|\[ff)/i;
 
-/** @param notice called for channels that work on this machine only. That may be intended. */
+/**
+ * @param notice called for each replication channel that works only within this machine. Such a channel is not an
+ * error, because the user may intend it.
+ */
 export function checkEndpoints(dependencies: ConductorDependencies, notice: (text: string) => void): void {
   const { config, sessions } = dependencies;
   const controlHost = config.controlChannelEnabled ? hostOf(config.controlChannel) : undefined;

@@ -45,13 +45,16 @@ export class ControlRequest {
     this.session.responses.ok(this.correlationId, relevantId);
   }
 
-  /** Like `ok`, once the request has taken effect. The signals that it causes follow the answer. */
+  /**
+   * Like `ok`, but answers only once the request has taken effect. Recording signals that the request causes are sent
+   * after the answer.
+   */
   okWhen(isComplete: Completion, relevantId = 0): void {
     this.session.order.waitFor(isComplete);
     this.session.order.afterWait(() => this.ok(relevantId));
   }
 
-  /** The request failed, perhaps after it had seemed to succeed. */
+  /** Sends the client an error for this request. This is allowed even after the request was answered with success. */
   fail(error: unknown): void {
     this.#isAnswered = true;
     this.session.order.afterWait(() => this.session.responses.error(this.correlationId, error));

@@ -165,7 +165,7 @@ export class ControlResponses extends ResponseChannel {
     this.send(buffer, this.#encodeResponse(correlationId, 'ERROR', code, message));
   }
 
-  /** Like `error`, if that is possible now. @returns whether it was sent. */
+  /** Sends an error response if that is possible now, and never queues it. @returns whether the response was sent. */
   tryError(correlationId: number | bigint, relevantId: number, message: string): boolean {
     return this.offer(buffer, this.#encodeResponse(correlationId, 'ERROR', relevantId, message));
   }

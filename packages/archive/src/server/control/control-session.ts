@@ -55,7 +55,7 @@ export class ControlSession implements Session, SessionProxy {
   isListing = false;
   /** Whether the client has asked for frame checksums and syncs. */
   protectsRecordings = false;
-  /** Whether the session has ended because its accepted client closed the response channel. */
+  /** Whether the session has ended because the client closed the response channel after it had been accepted. */
   hasLeft = false;
   readonly #dependencies: ConductorDependencies;
   readonly #link: ClientLink;
@@ -112,7 +112,9 @@ export class ControlSession implements Session, SessionProxy {
     return this.#responses;
   }
 
-  /** Whether the client does not read its responses fast enough to be served further. */
+  /**
+   * Whether responses are queued because the client reads too slowly. Further requests of the client must wait then.
+   */
   get isBlocked(): boolean {
     return this.#responses?.isBlocked === true;
   }

@@ -89,7 +89,7 @@ export class ActiveRecording implements Session {
     return this.#counter !== undefined && Boolean(this.#policy?.syncLevel);
   }
 
-  /** The counter with that position; undefined until the media driver has added it. */
+  /** The counter that holds the recorded position. Undefined until the media driver has added the counter. */
   get positionCounter(): Counter | undefined {
     return this.#counter;
   }
@@ -102,7 +102,8 @@ export class ActiveRecording implements Session {
   stop(reason: string): void {
     this.#reason = reason;
     if (this.#state.current === 'INIT') {
-      this.#isStopWanted = true; // let the recording start first, so that the client gets both signals
+      // Let the recording start first, so that the client gets the start signal as well as the stop signal.
+      this.#isStopWanted = true;
     } else if (this.#state.current === 'RECORDING') {
       this.#state.transition('INACTIVE');
       this.#dependencies.recorder.send({ type: 'stopRecording', recordingId: this.recordingId });
@@ -204,8 +205,8 @@ export class ActiveRecording implements Session {
   }
 
   /**
-   * Whether the counter may be added. Clients take the counter as a promise that the recording exists and holds
-   * everything before its join position, so the required syncs must be done first.
+   * Whether the recording's position counter may be added. Clients take the counter as a promise that the recording
+   * exists and holds everything before its join position, so the required syncs must be done first.
    */
   #isPrepared({ syncLevel, protection }: SyncPolicy): boolean {
     const { catalog, config, durability } = this.#dependencies;

@@ -15,7 +15,9 @@ import type { ControlRequest } from '../control/control-request.ts';
 /** Receives the DELETE signal, or an error. */
 export type DeletionClient = Pick<ControlRequest, 'fail' | 'signal'>;
 
-/** Also receives the answer: the number of segment files that will be deleted. */
+/**
+ * A `DeletionClient` that also receives the answer to its request: the number of segment files that will be deleted.
+ */
 export type PurgeClient = DeletionClient & Pick<ControlRequest, 'ok'>;
 
 export interface DeletionPlan {
@@ -26,7 +28,7 @@ export interface DeletionPlan {
   readonly isAtEnd?: boolean;
   /** Changes the catalog, so that the files are not needed any more. */
   readonly apply?: () => void;
-  /** Whether the files may be touched now; at once when left out. */
+  /** Returns whether work on the files may start now. If this function is left out, the work may start at once. */
   readonly isReady?: () => boolean;
   /** Called before the first file is deleted. */
   readonly prepare?: () => void;
@@ -66,7 +68,12 @@ export class Deletions {
     this.#dependencies = dependencies;
   }
 
-  /** @throws ArchiveError while the end of the recording is being removed, so that it can't be extended. */
+  /**
+   * Checks that no deletion is removing the end of the recording. The recording can't be extended during such a
+   * deletion.
+   *
+   * @throws ArchiveError if there is such a deletion.
+   */
   checkEndIdle(recordingId: number): void {
     if (this.#active.get(recordingId)?.isAtEnd) {
       const text = `cannot extend recording ${recordingId} due to an outstanding delete operation`;
@@ -83,8 +90,8 @@ export class Deletions {
   }
 
   /**
-   * Changes the catalog at once, and blocks for its sync. Then it deletes the files, and tells the client by a DELETE
-   * signal when that is done.
+   * Starts a deletion. It changes the catalog at once, and blocks until the catalog is synced. Then it deletes the
+   * files. The client gets a DELETE signal when they are gone.
    *
    * @returns the number of files.
    */
@@ -122,8 +129,7 @@ export class Deletions {
   }
 
   /**
-   * Takes the same steps as `start`, but waits for each sync in the background. So retention does not hold up
-   * recordings.
+   * Takes the same steps as `start`, but runs each sync in the background, so that retention does not delay recordings.
    */
   purge(request: DeletionClient, plan: PurgePlan): void {
     const change = { type: 'delete', fileNames: plan.fileNames } as const;

@@ -105,7 +105,7 @@ export class Integrity {
       : this.#note(recording, { position: range.position, end: 'intact', reason: range.problem });
   }
 
-  /** Finds out whether damage has ended a replay at this position. */
+  /** Called when a replay has failed at this position. It checks whether the recording is damaged there. */
   onReplayFailed(recordingId: number, position: number): void {
     const recording = this.#dependencies.catalog.find(recordingId);
     if (recording !== undefined && verifiedSpans(this.#dependencies, recordingId) !== undefined) {

@@ -94,12 +94,12 @@ function reportOf(
 }
 
 /**
- * Counts the waits of each client against its quota. A wait still counts while its answer is queued for a client that
- * has no room, because that answer takes as much memory as the wait did.
+ * Counts the waits of each client against the client's quota. A wait still counts while its answer is queued because
+ * the client's response stream is back pressured. A queued answer takes as much memory as the wait did.
  */
 class Places {
   readonly #quotas: PeerQuotas;
-  /** The number of waits that were answered while their session had no room. */
+  /** For each session, the number of waits whose answers were queued because the session had no room to send them. */
   readonly #unsentCounts = new Map<ControlSession, number>();
 
   constructor(quotas: PeerQuotas) {
@@ -182,7 +182,7 @@ class RecordingWaits implements Session {
       if (!(error instanceof ArchiveError)) {
         throw error;
       }
-      this.fail(error); // after a purge or a failed sync, tell the waiting clients, but log nothing
+      this.fail(error); // The recording was purged, or a sync has failed. Tell the waiting clients, but log nothing.
       return 1;
     }
   }

@@ -19,7 +19,7 @@ export interface RecordingSubscriptionInfo {
   /** The channel that the archive subscribes to. */
   readonly channel: string;
   readonly streamId: number;
-  /** The channel as the descriptors of the recordings have it. */
+  /** The stripped form of the channel, which is stored in the descriptors of the recordings. */
   readonly strippedChannel: string;
   /** The channel as the client gave it. */
   readonly originalChannel: string;
@@ -30,8 +30,8 @@ export interface RecordingSubscriptionInfo {
   /** Recording that the image continues; undefined to begin a new one with each image. */
   readonly extendedRecordingId: number | undefined;
   /**
-   * Throws while the recording is being truncated. It is checked for each image, because a truncation may have begun
-   * after the request.
+   * Throws while the recording is being truncated. It is called for each new image, because a truncation may have begun
+   * after the client's request.
    */
   readonly checkEndIdle: (recordingId: number) => void;
 }

@@ -73,8 +73,8 @@ export class Recordings {
   /**
    * Starts to record a stream. The client is answered when the media driver has added the subscription.
    *
-   * @throws ArchiveError MAX_RECORDINGS, STORAGE_SPACE, ACTIVE_SUBSCRIPTION; to extend also UNKNOWN_RECORDING,
-   * ACTIVE_RECORDING.
+   * @throws ArchiveError MAX_RECORDINGS, STORAGE_SPACE or ACTIVE_SUBSCRIPTION. A request to extend a recording can also
+   * fail with UNKNOWN_RECORDING or ACTIVE_RECORDING.
    * @throws AeronError INVALID_URI.
    */
   start(request: ControlRequest, requested: RequestedRecording): RecordingSubscription {

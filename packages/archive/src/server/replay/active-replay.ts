@@ -159,9 +159,9 @@ export class ActiveReplay implements Session {
       const { recordingId } = this.info.recording;
       this.#request.fail(new ArchiveError('GENERIC', `replay was stopped before it began: recordingId=${recordingId}`));
     }
-    // An incomplete replay is normally revoked. Revoking signals the end of the stream, so the publication is just
-    // closed if the client wants no such signal. If unsent data remains, it is revoked anyway, because that data would
-    // otherwise go to the next subscriber at the endpoint.
+    // The publication of an incomplete replay is normally revoked. Revoking signals the end of the stream, so the
+    // publication is just closed if the client wants no such signal. If unsent data remains, the publication is revoked
+    // anyway, because that data would otherwise go to the next subscriber at the endpoint.
     if (this.#isComplete || !(this.info.signalsEndOfStream || this.#hasBacklog())) {
       this.#publication?.close();
     } else {
@@ -230,7 +230,10 @@ export class ActiveReplay implements Session {
     }
   }
 
-  /** Names the client, because operators see this text when a running replay keeps a recording from being changed. */
+  /**
+   * Describes the replay. The text names the replay's client, because operators see it when a running replay prevents a
+   * change to a recording.
+   */
   toString(): string {
     const { channel, streamId } = this.info;
     const { controlSessionId, image, clientInfo } = this.#request.session.info;

@@ -60,7 +60,9 @@ export class ReplayTokens {
     return token;
   }
 
-  /** The session that the token was issued to, if it still holds for this recording. */
+  /**
+   * Returns the session to which the token was issued, or undefined if the token is not valid for this recording now.
+   */
   sessionOf(token: bigint, recordingId: number | bigint): ControlSession | undefined {
     const issued = this.#issued.get(token);
     const isValid =

@@ -36,7 +36,10 @@ export interface RequestedReplay {
   readonly streamId: number;
   /** Most bytes to read at once; 0 or less for the setting of the archive. */
   readonly fileIoMaxLength: number;
-  /** Counter that bounds the replay. Left out: as far as the recording has been written. */
+  /**
+   * The id of the counter that bounds the replay. Without it, the replay may read as far as the recording has been
+   * written.
+   */
   readonly limitCounterId?: number;
   /** Image that the client sent the request on, if it wants the replay on a response channel. */
   readonly responseCorrelationId?: number;

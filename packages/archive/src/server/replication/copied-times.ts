@@ -61,9 +61,11 @@ export class CopiedTimes {
   }
 
   /**
-   * Takes a step. The data matters more than its times, so a failure only ends the copying of times.
+   * Advances the copying of the time index. A failure ends only this copying and not the replication, because the data
+   * matters more than its time index.
    *
-   * @returns whether the copy has all entries that the source had for it at the last request.
+   * @returns whether the local time index has all the entries that the source archive had for the copied data at the
+   * last request.
    */
   poll(): boolean {
     const nowNs = this.#dependencies.platform.clock.nanoTime();

@@ -16,7 +16,9 @@ export interface RequestedReplication {
   readonly subscriptionTagId: bigint;
   readonly srcControlChannel: string;
   readonly srcControlStreamId: number;
-  /** The channel on which the source archive answers; empty for the setting of this archive. */
+  /**
+   * The channel on which the source archive answers. If it is empty, the channel in this archive's settings is used.
+   */
   readonly srcResponseChannel: string;
   /** The destination at which the live stream can be joined; empty if it is not joined. */
   readonly liveDestination: string;
@@ -48,7 +50,12 @@ export interface ReplicationPlan extends RequestedReplication {
   readonly isMultiDestination: boolean;
 }
 
-/** @throws ArchiveError for parts that exclude each other. @throws AeronError INVALID_URI. */
+/**
+ * Checks a replication request, and turns it into a plan.
+ *
+ * @throws ArchiveError if the request has parameters that can't be combined.
+ * @throws AeronError INVALID_URI.
+ */
 export function planReplication(requested: RequestedReplication, replicationId: number): ReplicationPlan {
   const { channelTagId, subscriptionTagId, liveDestination, replicationChannel } = requested;
   const uri = ChannelUri.parse(replicationChannel);

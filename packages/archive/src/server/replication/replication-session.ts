@@ -160,9 +160,9 @@ export class ReplicationSession implements Session {
     );
     const { recordingId, stopPosition } = destination;
     this.#dstRecordingId = recordingId;
-    // Compare the end of the copy with the source if the source has recorded another publication since, because only
-    // then can its data have changed. Cluster members skip this check, because they compare their logs by leadership
-    // terms.
+    // The source's data can have changed only if the source has recorded another publication since the copy was made.
+    // In that case, compare the end of the copy with the source. Cluster members skip this check, because they compare
+    // their logs by leadership terms.
     if (destination.sessionId !== recording.sessionId && !this.#request.session.protectsRecordings) {
       yield* compareEnd(this.#dependencies, source, plan, { destination, recording });
     }
@@ -233,7 +233,10 @@ export class ReplicationSession implements Session {
     return recording.subscription;
   }
 
-  /** Waits until the source recording has ended, or for the position where the client wants to stop. */
+  /**
+   * Waits until the copy has reached the end of the source recording, or the stop position that the client has
+   * requested.
+   */
   *#copy(
     { stopPosition }: RecordingDescriptor,
     subscription: Subscription,

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Which recordings a client may name, and which streams continue a recording. Pure. */
+/**
+ * Pure functions that check the recording ids in a client's request, and check whether a stream can continue a
+ * recording.
+ */
 
 import type { Image } from '@aeron/client';
 import { ArchiveError } from '../../common/archive-error.ts';

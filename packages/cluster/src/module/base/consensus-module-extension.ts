@@ -28,7 +28,10 @@ export interface ConsensusModuleExtension {
    * @returns false to get the same message again, for example when `append` has no room.
    */
   onIngressMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): boolean;
-  /** A message of `append` is committed. Called on every member, also on the leader. */
+  /**
+   * Receives a message that was added with `append`, once it is committed. It is called on every member, including the
+   * leader.
+   */
   onLogMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): void;
   /** The log opens a session. */
   onSessionOpened?(clusterSessionId: number): void;
@@ -71,13 +74,13 @@ export interface ConsensusModuleControl {
    * Appends a message to the log.
    *
    * @returns false if the log has no room now, or this member is not an active leader.
-   * @throws AeronError INVALID_ARGUMENT for a message without a header of another schema.
+   * @throws AeronError INVALID_ARGUMENT unless the message begins with an SBE header whose schema is not the cluster's.
    */
   append(message: Uint8Array): boolean;
   /**
-   * Sends to a client's `onForeignMessage`.
+   * Sends a message to a client, which receives it in `onForeignMessage`.
    *
-   * @returns false if the client does not take it now, or this member does not lead.
+   * @returns false if the client can't take the message now, or if this member does not lead.
    * @throws as `append`.
    */
   send(clusterSessionId: number, message: Uint8Array): boolean;

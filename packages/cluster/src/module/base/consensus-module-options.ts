@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The options of `ConsensusModule.launch`: the settings, and the options that are code. */
+/** The options of `ConsensusModule.launch`: the settings, plus options whose values are objects or functions. */
 import {
   ALLOW_ALL,
   ALLOW_ALL_AUTHENTICATOR,

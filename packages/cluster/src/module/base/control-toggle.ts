@@ -41,7 +41,9 @@ export class ControlToggle {
     return this.#isHeld ? undefined : NAMES.get(this.#counter.get());
   }
 
-  /** Accepts the next request: the member has begun to lead, or the last request is done. */
+  /**
+   * Makes the counter ready for the next request. Call it when the member begins to lead, and when a request is done.
+   */
   reset(): void {
     if (!this.#isHeld) {
       this.#counter.set(NEUTRAL);

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs an extension. It also answers the consensus rules in place of the services.
+ * Hosts an extension. The host also gives the consensus rules the answers that the services would otherwise give.
  *
- * The extension sees the committed log. A follower reads the log anyway, and passes each entry on. A leader does not
- * read its own log, so on a leader this host subscribes to the log.
+ * The extension sees the committed log. A follower reads the log anyway, and passes each entry to the extension. A
+ * leader does not read its own log, so on a leader this host subscribes to the log.
  */
 
 import { AeronArchive, type ArchiveSession } from '@aeron/archive/low-level';

@@ -34,7 +34,7 @@ const MESSAGE_EVENTS: Readonly<Partial<Record<MemberMessage['type'], keyof Rows>
   TerminationAck: 'TERMINATION_ACK',
 };
 
-/** Logs an event if it is on. Adds the member and its time unit. */
+/** Logs an event if that kind of event is enabled. The member id and the time unit are added to its values. */
 export function logEvent<Name extends keyof Rows>(
   { events, config }: EventOrigin,
   name: Name,
@@ -53,7 +53,7 @@ function logReceived(origin: EventOrigin, message: MemberMessage): void {
   }
 }
 
-/** The fields that the event names differently than the message. */
+/** Returns the fields whose names in the event differ from their names in the message. */
 function renamedFields(message: MemberMessage): object {
   switch (message.type) {
     case 'RequestVote':

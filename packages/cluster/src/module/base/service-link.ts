@@ -83,7 +83,10 @@ export class ServiceLink {
   traits = { validates: false, hasTypedCalls: false };
   /** What each kind of typed call has cost lately, in ns. */
   readonly prices = new Map<number, number>();
-  /** By service id, the position of the oldest deletion whose file waits for `ReleaseFiles`. */
+  /**
+   * For each service id, the log position of the oldest deletion whose file stays on the disk until the module sends
+   * `ReleaseFiles`.
+   */
   readonly deletedFilePositions = new Map<number, number>();
   /** The requests to rewrite files that are not answered yet. */
   readonly rewriteRequests: RewriteRequestFields[] = [];

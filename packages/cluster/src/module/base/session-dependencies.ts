@@ -70,8 +70,8 @@ export function introduction(dependencies: HostDependencies, correlationId: numb
 }
 
 /**
- * The limits for a peer assume at least this many sessions, because even a cluster with few sessions has to turn away
- * or replace many clients.
+ * The limits for a peer are computed for at least this many sessions, because even a cluster with few sessions has to
+ * turn away or replace many clients.
  */
 const MIN_PLANNED_SESSIONS = 100;
 
@@ -84,8 +84,9 @@ export function peerAllowance({ peerMaxSessions = 0 }: SessionDependencies['conf
 }
 
 /**
- * The quota of sessions for one peer. By default it is a share of the cluster's session limit. That limit counts as at
- * most 100 here, because each session costs the leader time. Only `peerMaxSessions` can raise the quota further.
+ * The quota of sessions for one peer. By default it is a share of the cluster's session limit. For this calculation the
+ * limit is capped at 100, because each session takes some of the leader's time. Only `peerMaxSessions` can raise the
+ * quota further.
  */
 export function sessionQuotaBounds({
   peerMaxSessions,

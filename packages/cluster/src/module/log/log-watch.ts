@@ -103,7 +103,10 @@ export class LogWatch {
     return this.#isLagging ? position : undefined;
   }
 
-  /** Makes `poll` report the positions again. The consensus rules ignore such reports during a log operation. */
+  /**
+   * Makes `poll` report the positions again. That is needed because the consensus rules ignore the reports that arrive
+   * during a log operation.
+   */
   repeat(): void {
     this.#recordedPosition = -1;
   }

@@ -38,10 +38,10 @@ export class ModuleLogReader {
   readonly #onFragment: ControlledFragmentHandler;
 
   /**
-   * @param onRest called with the end position of an entry of which only the last fragments were read. That happens if
-   * this member appended the first fragments itself, as leader.
-   * @param toExtension the extension's assembler, which also gets each fragment. Only it handles entries of other
-   * schemas.
+   * @param onRest called with the end position of an entry if only its last fragments were read. That happens if this
+   * member appended the first fragments itself, as leader.
+   * @param toExtension the extension's assembler, which also gets each fragment. Entries of other schemas than the
+   * cluster's are handled only by that assembler.
    */
   constructor(
     handlers: LogEntryHandlers,

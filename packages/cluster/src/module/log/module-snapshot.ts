@@ -63,8 +63,8 @@ export function moduleEntries(state: ReplicatedState, leadershipTermId: number, 
 /**
  * Loads the snapshot into a new state.
  *
- * @returns the messages of an extension.
- * @throws AeronError if it is incomplete, or of another kind.
+ * @returns the messages that an extension has written to the snapshot.
+ * @throws AeronError if the snapshot is incomplete, or is another kind of snapshot.
  */
 export function* loadModuleSnapshot(
   archive: ArchiveSession,
@@ -121,8 +121,8 @@ export function* loadModuleSnapshot(
 // snapshot and read it back.
 
 /**
- * The default snapshot stream id of the service containers. If the setting is given, the module and the services all
- * use its value instead.
+ * The default snapshot stream id of the service containers. If the user sets `snapshotStreamId`, the module and the
+ * services all use that value instead.
  */
 const SERVICE_SNAPSHOT_STREAM_ID = 106;
 const CHECK_INTERVAL_NS = 250_000_000;

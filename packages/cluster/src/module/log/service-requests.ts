@@ -149,9 +149,9 @@ export class LeaderWork {
 }
 
 /**
- * Reports each service that has sent fewer messages than it did on the leader, and corrects its message count.
- * Otherwise its next messages would be dropped as duplicates. Call it only when the services have applied the whole
- * log: at a snapshot, and when the member begins to lead.
+ * Reports each service that has sent fewer messages on this member than on the leader, and corrects the service's
+ * message count. Without the correction, its next messages would be dropped as duplicates. Call it only when the
+ * services have applied the whole log: at a snapshot, and when the member begins to lead.
  */
 export function repairServiceMessages(
   { counters, onError }: ModuleDependencies,

@@ -54,7 +54,10 @@ export class ServiceWatch {
   }
 }
 
-/** Reads a service's counters for the entry that it is handling. A Java service has no such counters, and gives 0. */
+/**
+ * Reads the two counters that describe the entry which a service is handling. A Java service has no such counters, so
+ * both values are 0 for it.
+ */
 function readEntry(counters: CountersReader, clientId: number): { position: number; stepCount: number } {
   const readOwn = (id: number) =>
     counters.getCounterOwnerId(id) === clientId ? counters.getCounterValue(id) : undefined;

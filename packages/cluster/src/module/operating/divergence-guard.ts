@@ -58,8 +58,8 @@ export class DivergenceGuard {
   readonly #dependencies: ModuleDependencies;
   readonly #member: GuardedMember;
   /**
-   * Prevents repeated reports of one difference. For each service and other member, it holds the start position of the
-   * hashes whose difference was reported. The start position changes only with a snapshot.
+   * Prevents repeated reports of one difference. For each pair of a service and another member, the map holds the start
+   * position of the hashes whose difference was reported. The start position changes only with a snapshot.
    */
   readonly #reported = new Map<string, number>();
   /** The log position up to which answers were released, by service id. */
@@ -126,8 +126,9 @@ export class DivergenceGuard {
     if (
       divergedPosition !== undefined &&
       digests.logPosition >= divergedPosition &&
-      // During the election, the rebuilt state counts as good only if the vote confirms it. Afterwards any decided vote
-      // is enough, because the other members may have forgotten the digests that a long replay produces.
+      // During the election, the rebuilt state counts as good only if the comparisons of digests confirm it. After the
+      // election, it is enough that the comparisons are decided, because the other members may have forgotten the
+      // digests that a long replay produces.
       current.every((each) => (view.electionState === 'CLOSED' ? each.isDecided : each.isConfirmed))
     ) {
       this.#dependencies.memberFiles.change({ divergence: undefined });
@@ -165,7 +166,8 @@ export class DivergenceGuard {
     const needsNoVote = ({ isDisputed, hasAbstention }: Comparison): boolean =>
       !isDisputed && !digests.isRebuilding && (isLast() || hasAbstention || this.#member.hasJavaPeer());
     // The timeout does not apply if the vote only waits for slow members, because a running quorum will reach this
-    // position eventually. If the faster member gave up its snapshots, it would fill its disk.
+    // position eventually. If this member gave up its snapshots whenever it was ahead of the others, its disk would
+    // fill up.
     const awaitsSlowMember = ({ isDisputed, hasAbstention }: Comparison): boolean =>
       !isDisputed && !hasAbstention && !digests.isRebuilding && !isLast() && digests.at(logPosition).length > 0;
     let open = digests.at(logPosition);
@@ -214,8 +216,9 @@ export class DivergenceGuard {
     try {
       const divergence = { logPosition: own.logPosition, count: (memberFiles.record.divergence?.count ?? 0) + 1 };
       memberFiles.change({ divergence }, () => recordingLog.removeSnapshotsAfter(own.startPosition));
-      // A member that is outvoted again discards its log and copies the state of the others. It does so only if no
-      // member of that majority is rebuilding too, because a majority must never discard its logs together.
+      // A member that is outvoted again discards its log and copies the state of the others. It does so only if none of
+      // the members that outvoted it is rebuilding too. A majority of the members must never discard their logs
+      // together.
       if (digests.isRebuilding && !majority.some(({ isRebuilding }) => isRebuilding)) {
         return requestInstall(this.#dependencies, { kind: 'DAMAGED', reason });
       }

@@ -13,8 +13,8 @@ const CHECK_INTERVAL_NS = 250e6;
 /** While deleted files await removal, the leader takes a snapshot if there has been none for this long. */
 const SNAPSHOT_INTERVAL_NS = 300e9;
 /**
- * When disk space is low, the leader takes the snapshots at once. It waits this long only after a snapshot has failed,
- * or if only a minority of the members lacks space.
+ * When disk space is low, the leader normally takes the snapshots at once. It waits this long in two cases: after a
+ * snapshot has failed, and when only a minority of the members lacks space.
  */
 const LOW_DISK_RETRY_NS = 5e9;
 
@@ -39,8 +39,8 @@ export class FileRetention {
    */
   poll(nowNs: number, reserve: StorageReserve): void {
     const { config, memberFiles, recordingLog, serviceLink } = this.#dependencies;
-    // No file is released while the member's files are being stored. A power cut could still bring back a purged
-    // snapshot that needs the file.
+    // No service file is released while a change of the recording log is still being synced. Until then, a power cut
+    // could bring back a purged snapshot that needs the service file.
     if (nowNs < this.#checkAtNs || memberFiles.isStoring) {
       return;
     }

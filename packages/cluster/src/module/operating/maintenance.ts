@@ -16,7 +16,10 @@ import { RecoveryWatch } from '../recovery/recovery-watch.ts';
 import type { StartedMember } from '../recovery/start-member.ts';
 import { type PurgeOptions, type PurgeResult, purge, purgeLines } from './purge.ts';
 
-/** Another member's copy of the services' files counts as still running for this long after its last read. */
+/**
+ * When another member copies the services' files, the copying counts as still running for this long after its last
+ * read.
+ */
 const COPY_PAUSE_MS = 5000;
 /** The longest time for which retention waits for copies. Otherwise a series of copies could block it for ever. */
 const LONGEST_COPY_HOLD_NS = 600e9;
@@ -35,7 +38,7 @@ export class Maintenance {
   #retainedNs = Number.NEGATIVE_INFINITY;
   /** Since when retention has waited for a copy. */
   #heldSinceNs: number | undefined;
-  /** Value of the snapshot counter when retention last left nothing to do. */
+  /** The value of the snapshot counter at the last retention run that finished without waiting for another member. */
   #purgedSnapshotCount = -1;
 
   constructor(dependencies: LogDependencies, view: ConsensusView, started: StartedMember) {

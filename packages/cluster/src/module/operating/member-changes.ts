@@ -47,7 +47,7 @@ const RETRY_INTERVAL_NS = 100_000_000;
 const TOOL_TIMEOUT_NS = 25e9;
 /** If the leader has not answered a `list` request after this time, the member answers from its own view. */
 const LIST_TIMEOUT_NS = 1e9;
-/** How long a member that has stopped asking waits to learn what became of a tool's request. */
+/** After a member has stopped repeating a tool's request, it waits this long to learn the outcome. */
 const OUTCOME_TIMEOUT_NS = 3e9;
 /** How long a member repeats the request of a new member. It can be short, because the new member asks again. */
 const JOIN_TIMEOUT_NS = 2e9;
@@ -66,7 +66,7 @@ interface PendingRequest {
   readonly request: MemberRequest;
   readonly deadlineNs: number;
   readonly onEnd: (answer: MemberAnswer) => void;
-  /** The correlation id of the tool's request. Undefined for a new member. */
+  /** The correlation id of the tool's request. Undefined if the request comes from a new member that wants to join. */
   readonly toolId: number | undefined;
   lastText: string;
   /**
@@ -83,7 +83,7 @@ interface Attempt {
   /** When the leader first received the request, and when it last did. */
   readonly firstNs: number;
   readonly lastNs: number;
-  /** When the leader had last heard from a follower, noted when the request first arrived. */
+  /** The latest time at which the leader had heard from a follower before the request first arrived. */
   readonly heardMs: number;
 }
 
@@ -217,7 +217,7 @@ export class MemberChanges {
     }
   }
 
-  /** @throws AeronError SECURITY for the key of a client; ConfigurationError for invalid endpoints. */
+  /** @throws AeronError SECURITY if the sender uses the key of a client; ConfigurationError for invalid endpoints. */
   onJoinRequest(message: MemberJoinRequestFields, identity: Identity): void {
     const { endpoints, isStandby } = message;
     const { configurations, links } = this.#peers;
@@ -336,9 +336,9 @@ export class MemberChanges {
       const isLeader = id === leaderMemberId;
       const silentMs = isSelf ? 0 : Math.max(0, Math.round(nowMs - view.lastHeardMs(id)));
       const isReachable = followerIdsInStep.includes(id) || silentMs <= maxSilentMs;
-      // A silence is reported only if it is up to date. A new leader may have last heard a member in an old election,
-      // although the previous leader heard that member much later. A follower hears only its leader, so it reports no
-      // silence for the members that it does not hear.
+      // A member's `silentMs` is reported only if the value is up to date. A new leader may have last heard a member in
+      // an old election, although the previous leader heard that member much later. A follower hears only its leader,
+      // so it reports no value for the members that it does not hear.
       const isCurrent = isReachable || (role === 'LEADER' && silentMs <= view.settledMs + maxSilentMs);
       const position = isSelf || isLeader ? commitPosition : this.#progresses.get(id).logPosition;
       const isInStep = isLeader || followerIdsInStep.includes(id);
@@ -479,10 +479,11 @@ export class MemberChanges {
 
   /**
    * Returns the reason why a new member may not add itself; undefined if it may. A member gets all data and a vote, so
-   * a mistaken `join` setting must not be enough to become one.
+   * a mistaken `join` setting must not be enough to become a member.
    *
-   * Without security keys, the new member can't show the credentials that an authenticator wants. With security keys,
-   * it needs the key of a member, because an ingress may still be open to senders without a key.
+   * In a cluster without security keys, any authenticator rules the request out, because the new member can't show
+   * credentials. In a cluster with security keys, the new member needs a member's key, because an ingress may still be
+   * open to senders without a key.
    */
   #denial(identity: Identity, joining: ClusterMember, isStandby: boolean): string | undefined {
     const { aeron, authenticator, authorisationService } = this.#dependencies;

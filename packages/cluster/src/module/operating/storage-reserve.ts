@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Each member measures its free disk space. The leader stops all growth of the data when no majority has its disk
- * reserve free. A service with typed calls learns of this from an entry of the log, and continues to run the calls that
- * need no space. Any other service gets no messages meanwhile. See ADR 259.
+ * Each member measures its free disk space. The leader stops all growth of the data unless a majority of the members
+ * have at least the disk reserve free. A service with typed calls learns of the stop from an entry of the log, and
+ * continues to run the calls that need no space. Any other service gets no messages meanwhile. See ADR 259.
  */
 import { AeronError } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
@@ -101,8 +101,8 @@ export class StorageReserve {
   }
 
   /**
-   * Call it when a follower has reported a low disk. If the leader did not know that yet, it decides again without
-   * waiting for the next check.
+   * Call it when a follower has reported that it is low on disk space. If the leader did not know that yet, it must
+   * call `decide` again at once, without waiting for the next check.
    */
   onLowFollower(memberId: number): void {
     this.isUndecided ||= !this.lowMemberIds.includes(memberId) && this.#parts.view.voters.ids.includes(memberId);

@@ -161,7 +161,7 @@ export class SnapshotSchedule {
       return;
     }
     this.#checkAtNs = nowNs + CHECK_INTERVAL_NS;
-    // Read from the recording log, so that elections and restarts do not postpone a snapshot.
+    // The last snapshot is looked up in the recording log, so that elections and restarts do not postpone the next one.
     const last = recordingLog.snapshots.at(-1);
     const now = { logPosition: this.#view.commitPosition, timestamp: clusterClock.time() };
     const length = now.logPosition - Math.max(last?.logPosition ?? 0, this.#lastAttempt.logPosition);

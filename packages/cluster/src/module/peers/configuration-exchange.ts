@@ -25,8 +25,8 @@ import { versionOf } from './peer-gate.ts';
 
 const REPEAT_INTERVAL_NS = 250_000_000;
 /**
- * The shortest time between two answers to one member, because messages that show a different configuration come in
- * bursts.
+ * The shortest time between two answers to one member. The limit is needed because messages that show a different
+ * configuration come in bursts.
  */
 const MIN_INTERVAL_NS = 20_000_000;
 /** A member that must end waits this long, so that it can answer the tool that has asked for the change. */
@@ -208,8 +208,8 @@ export class ConfigurationExchange {
   }
 
   /**
-   * On a member that has moved, sends the configuration to the addresses that only its settings name. If all members
-   * have moved at once, nothing but their settings says where the other members are.
+   * If this member has moved, sends the configuration to the addresses that are in its settings but not in the
+   * configuration. If all members have moved at once, only their settings say where the other members are.
    */
   #callNamedMembers(nowNs: number): void {
     const { config, onError, membership } = this.#dependencies;

@@ -77,7 +77,10 @@ export interface Origin {
   readonly hasIncarnation: boolean;
 }
 
-/** The handler of each owner. A message is dropped if its owner has no handler. */
+/**
+ * The handlers, by owner. The owner of a message is the part of the member that handles it. A message is dropped if its
+ * owner has no handler.
+ */
 type Owners = {
   readonly [Owner in keyof OwnedMessages]?: (message: OwnedMessages[Owner], origin: Origin) => void;
 };
@@ -87,7 +90,7 @@ type Owners = {
  */
 export interface InboxHandlers {
   readonly owners: Owners;
-  /** Called in place of the owner if the sender has another configuration. */
+  /** Called in place of the message's handler in `owners` if the sender has another configuration. */
   readonly onOtherConfiguration: (memberId: number) => void;
   /** See `ReplicaGate.admits`. */
   readonly knownTermId: () => number;
@@ -104,7 +107,10 @@ type Deliver = <Owner extends keyof OwnedMessages>(
   senderId?: number,
 ) => void;
 
-/** Each row names the owner and the sender of a message. The compiler checks that the decoded fields suit the owner. */
+/**
+ * Has one row for each type of message. A row names the message's sender, and its owner, which is the part of the
+ * member that handles it. The compiler checks that the decoded fields suit the owner.
+ */
 function routes(deliver: Deliver): Required<Pick<SbeHandlers<ClusterMessages, Header, void>, MessageName>> {
   return {
     CanvassPosition: (m, header) => deliver(header, 'rules', decode('CanvassPosition', m), m.followerMemberId),

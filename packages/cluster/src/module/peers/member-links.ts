@@ -99,8 +99,8 @@ export class MemberLinks {
   }
 
   /**
-   * Sends a message in order, without waiting. A message that can't be sent is dropped. A commit position may be held
-   * back until `sendDue`.
+   * Sends a message without waiting. Messages keep their order, and a message that can't be sent is dropped. A commit
+   * position may be held back until `sendDue` is called.
    */
   send(memberId: number, message: PeerMessage): void {
     const link = this.#links.get(memberId);
@@ -225,9 +225,9 @@ function channelTo({ config }: ModuleDependencies, consensusEndpoint: string, ow
 }
 
 /**
- * Coalesces the commit positions for one follower (ADR 133). No answer to a client depends on these messages. Each of
- * them wakes the follower and its services, which would then compete for a core with the work on the answer. To the
- * consensus rules, coalescing looks like a network that delays or drops a message.
+ * Coalesces the commit positions that the leader sends to one follower (ADR 133). No answer to a client depends on
+ * these messages. Each message wakes the follower and its services, which may then take a CPU core from the work that
+ * produces the answer. To the consensus rules, coalescing looks like a network that delays or drops a message.
  */
 export class CommitCoalescer {
   /** The time at which `flush` must be called; Infinity while nothing is held. */

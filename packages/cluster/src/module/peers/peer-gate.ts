@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps the messages of peers that do not fit this cluster away from the consensus rules, and tells the operator why.
+ * Drops messages from peers that do not fit this cluster, before they reach the consensus rules. It tells the operator
+ * why.
  */
 
 import type { Header, Image } from '@aeron/client';
@@ -30,7 +31,7 @@ export interface GateDependencies {
 
 /**
  * The messages of the recovery probe, which are the only ones accepted from another incarnation. A member without an
- * incarnation uses them to ask the other members for theirs.
+ * incarnation id uses these messages to ask the other members for their incarnation id.
  */
 const RECOVERY_PROBE_TEMPLATE_IDS: readonly number[] = [
   CLUSTER_SCHEMA.messages.DiskQuery.templateId,
@@ -124,8 +125,8 @@ export class PeerGate {
 
   /**
    * Whether a sender that differs from this member belongs to another cluster. A restored sender with the same member
-   * list does not count as such. It has no incarnation yet, so it can begin one together with this member once the
-   * operator has corrected the settings.
+   * list does not belong to another cluster. It has no incarnation yet, so it can begin one together with this member
+   * once the operator has corrected the settings.
    */
   #isFromStranger(buffer: AtomicBuffer, offset: number, length: number): boolean {
     const incarnationField = incarnationFieldOf(buffer, offset, length);
@@ -309,7 +310,10 @@ export class ClusterTrailer {
     );
   }
 
-  /** @returns how the sender's policy differs. Undefined if it does not, or if the message has no trailer. */
+  /**
+   * @returns how the sender's policy differs from this member's. Undefined if the policies are equal, or if the message
+   * has no trailer.
+   */
   policyDifference(buffer: AtomicBuffer, offset: number, length: number): string | undefined {
     const start = offset + length - TRAILER_LENGTH;
     let isSame = true;

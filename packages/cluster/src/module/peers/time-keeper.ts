@@ -77,8 +77,8 @@ export class TimeKeeper {
 
 /**
  * The clock of the consensus rules, which leaves out the member's own stalls. A member that waits for its disk or a
- * processor can't receive, so it must not conclude that the other members were silent. This is safe, because no safety
- * rule of the consensus depends on time.
+ * processor can't receive messages, so it must not conclude that the other members were silent. Leaving out that time
+ * is safe, because no safety rule of the consensus depends on time.
  */
 export class AwakeClock {
   readonly #longestStepNs: number;

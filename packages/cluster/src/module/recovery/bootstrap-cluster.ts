@@ -55,17 +55,18 @@ export class ClusterBootstrap {
   }
 
   /**
-   * A member that is still listening does not answer, because the other members would use its disk id to bootstrap a
-   * cluster that includes it. They will repeat their query. A restored member does answer, but without its disk id.
-   * That makes members with a higher member id leave the bootstrap to the restored member.
+   * Decides how this member answers a `DiskQuery`. A member that is still listening for an existing cluster does not
+   * answer, because the other members would use its disk id to bootstrap a cluster that includes it. They will repeat
+   * their query. A restored member does answer while it listens, but without its disk id. Members with a higher member
+   * id then leave the bootstrap to the restored member.
    *
-   * @returns the disk id for the answer to a `DiskQuery`: 0 to withhold it, and undefined to send no answer.
+   * @returns the disk id for the answer: 0 to withhold the id, and undefined to send no answer.
    */
   diskIdForAnswer(): number | undefined {
     const { memberFiles, membership } = this.#dependencies;
     const { record } = memberFiles;
-    // A cluster's only voter also stays silent while it listens. A learner would conclude from an answer that there is
-    // nothing to copy.
+    // A cluster's only voter does not answer either while it listens for other members. If it answered, a learner would
+    // conclude that there is nothing to copy.
     const isListening =
       !this.hasListened && (record.incarnationId === undefined || membership.voters.otherIds.length === 0);
     if (isListening) {

@@ -110,7 +110,11 @@ export function originOf({ originalChannel, startTimestamp }: RecordingDescripto
   return `${startTimestamp}/${/session-id=(-?\d+)/.exec(originalChannel)?.[1] ?? ''}`;
 }
 
-/** @returns the first problem, or else the files that the snapshots name. */
+/**
+ * Verifies a set of snapshots.
+ * @returns a text that describes the first problem. If there is no problem, it returns the files that the snapshots
+ * name.
+ */
 export function* checkSnapshots(
   { archive, config }: Disk,
   { logPosition, recordingIds }: RecoveryBase,

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Frees disk space for an installation of snapshots. A member keeps its old data until it switches to the new data, if
- * it has room for both. Otherwise it deletes the old data first. It still keeps its votes and the end of its log, so it
- * is then like a member whose snapshots are damaged. See ADR 259.
+ * Frees disk space for an installation of snapshots. If a member has room for both the old and the new data, it keeps
+ * the old data until it switches to the new. Otherwise it deletes the old data first. Even then it remembers its votes
+ * and where its log ended, so it is like a member whose snapshots are damaged. See ADR 259.
  */
 import { ArchiveError } from '@aeron/archive';
 import { segmentBasePosition } from '@aeron/archive/internal';
@@ -24,7 +24,10 @@ type Disk = ModuleDependencies & { readonly archive: ArchiveSession };
 export class RepairRoom {
   /** Whether old recordings were deleted. If so, the member can't fall back on its old data. */
   hasDiscarded = false;
-  /** The member's old recordings, which may be deleted for room. Undefined while the cluster may need the old data. */
+  /**
+   * The member's old recordings, which may be deleted to free disk space. Undefined while the cluster may need the old
+   * data.
+   */
   spareRecordingIds: readonly number[] | undefined;
   readonly #disk: Disk;
   /** The snapshots whose files did not fit. */
@@ -35,7 +38,11 @@ export class RepairRoom {
     this.#disk = disk;
   }
 
-  /** Frees space for the snapshots at this position. @returns false if copying them now would be pointless. */
+  /**
+   * Frees space for the snapshots at this position.
+   *
+   * @returns false if an earlier attempt has shown that their service files don't fit, and the files still don't fit.
+   */
   *makeForSnapshots(logPosition: number): Task<boolean> {
     if (this.#tooLarge?.logPosition === logPosition) {
       return yield* this.makeForFiles(logPosition, this.#tooLarge.lists);
@@ -49,9 +56,9 @@ export class RepairRoom {
   }
 
   /**
-   * Frees space after a copy of snapshots has failed on a full disk. It first deletes the old recordings, and the next
-   * time shortens the longest service file, whose end is copied again later. It deletes no whole file, because only the
-   * snapshots can tell which files are still needed.
+   * Frees space after copying snapshots has failed on a full disk. After the first failure, it deletes the old
+   * recordings. After a further failure, it shortens the longest service file, whose end is copied again later. It
+   * never deletes a whole service file, because only the snapshots can tell which files are still needed.
    */
   *onFailedCopy(error: unknown): Task<void> {
     if (error instanceof ArchiveError && error.errorCode === 'STORAGE_SPACE' && this.spareRecordingIds !== undefined) {

@@ -51,7 +51,7 @@ export class RecoveryProbe {
   readonly #dependencies: ModuleDependencies;
   readonly #links: MemberLinks;
   /**
-   * For each probe that runs, the members that it asks and their answers. No other member may answer in their place.
+   * For each running probe, the members that it has asked, and their answers. Answers from other members do not count.
    */
   readonly #probes = new Map<number, { askedIds: readonly number[]; reports: Map<number, DiskReport> }>();
   /** The latest probes that have ended without all answers, and how long they have waited. */

@@ -36,7 +36,10 @@ import { otherArchives } from './startup-file-repair.ts';
 
 const CHECK_INTERVAL_NS = 1_000_000_000;
 const SCRUB_INTERVAL_NS = 10_000_000_000;
-/** The most archives that the greeting to the services lists. It must fit one message at the shortest term length. */
+/**
+ * The most archives that are listed in the greeting to the services. The greeting must fit one message, even at the
+ * shortest term length.
+ */
 const MAX_ARCHIVE_COUNT = 10;
 
 /** Marks snapshots as invalid, so that the member neither loads them nor offers them to other members. */
@@ -53,8 +56,8 @@ export function invalidateSnapshots(dependencies: ModuleDependencies, unusable: 
 }
 
 /**
- * Sends the greeting to services of this implementation. It tells them which messages they may use, the incarnation id,
- * the voters, and which archives have copies of their files.
+ * Sends the greeting to services of this implementation. The greeting tells the services which messages they may use.
+ * It also names the incarnation id, the voters, and the archives that have copies of the services' files.
  */
 export function greetServices({ archive, config, memberFiles, membership, serviceLink }: Greeter): void {
   const { incarnationId = NO_INCARNATION } = memberFiles.record;
@@ -286,7 +289,8 @@ export class RecoveryWatch {
   }
 
   /**
-   * Transfers leadership if this member leads, so that the other members need not wait for a timeout when it leaves.
+   * Transfers leadership if this member leads. The other members then need not wait for a timeout when this member
+   * leaves.
    */
   *#transferLeadership(): Task<void> {
     const { config, platform, streams, submit } = this.#dependencies;

@@ -3,7 +3,7 @@
  * Repairs a member whose disk is empty, damaged or outdated. All causes have the same remedy. See ADR 182.
  *
  * The member asks the others until `planRejoin` finds a set of snapshots, which `install-snapshot.ts` then copies. A
- * new member takes the same way. If the cluster has no snapshots yet, it copies nothing.
+ * new member gets its data in the same way. If the cluster has no snapshots yet, the member copies nothing.
  */
 
 import { isOutOfSpace } from '@aeron/archive/internal';
@@ -43,8 +43,8 @@ export function requestInstall(dependencies: ModuleDependencies, repairCause: Re
       dependencies.memberFiles.change({ repairCause });
     }
   } catch (error) {
-    // A full disk does not prevent the restart. The record may hold an earlier change that does not fit on the disk,
-    // and the restart drops that change.
+    // An error from a full disk is ignored, so that the member still restarts. The record may hold an earlier change
+    // that does not fit on the disk, and the restart drops that change.
     if (!isOutOfSpace(error)) {
       throw error;
     }
@@ -90,7 +90,8 @@ export function* repairMember(
     const settings = consensusSettings(disk, ANY_FORMAT, () => 0);
     const { incarnationId } = member.decide(probeResult, repairCause.kind) ?? {};
     const disks = ofIncarnation(probeResult.disks, incarnationId);
-    // A member that still bootstraps the cluster has data, but does not offer it yet. So the repair waits for it.
+    // Another member that is still bootstrapping the cluster has data, but does not offer it yet. So the repair waits
+    // for that member.
     if (incarnationId !== undefined && !disks.some(({ isBootstrapping }) => isBootstrapping)) {
       const plan = planRejoin(settings, { ...probeResult, disks }, own);
       const mayDiscard = plan !== undefined && mayDiscardEarly(settings, { ...probeResult, disks }, own, plan);
@@ -119,8 +120,8 @@ function checkDirectory({ config, platform }: Disk, { kind }: RepairCause): void
 }
 
 /**
- * Refuses to start if this member is the only voter, lacks its data, and the cluster has had other members. No member
- * could repair it then.
+ * Refuses to start a member that lacks its data, if it is the only voter of a cluster that once had other members. No
+ * other member could repair it.
  */
 export function checkHasSource(dependencies: ModuleDependencies, cause: RepairCause): void {
   const { membership } = dependencies;

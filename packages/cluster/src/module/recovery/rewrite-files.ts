@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Repairs damaged file blocks from the member's own log, as a last resort. A start truncates the files to their lengths
- * in the snapshots that it loads, and the replay of the log writes the rest again. See ADR 261.
+ * Repairs damaged file blocks from the member's own log, as a last resort. When a member starts, it truncates the files
+ * to the lengths that its loaded snapshots list. The replay of the log then writes the rest again. See ADR 261.
  */
 import type { Task } from '@aeron/core/internal';
 import { type LogExtent, recoveryBases } from '../../consensus/plan-recovery.ts';
@@ -48,7 +48,7 @@ export function* snapshotsInTheWay(disk: Disk, log: LogExtent, incomplete: Copie
  * Handles the requests of running services to rewrite a file. A request is refused if the log does not reach back far
  * enough.
  *
- * @returns the reason for a restart, if the log can rewrite a file.
+ * @returns the reason for a restart, if a replay of the log can rewrite one of the files. Otherwise undefined.
  */
 export function* answerRewriteRequests(dependencies: LogDependencies): Task<string | undefined> {
   const { archive, config, recording, recordingLog, serviceLink } = dependencies;

@@ -14,8 +14,8 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
 const MAX_WAITING = 64;
 /**
- * The interval and the number of checks for files that a running service has yet to write. A service writes its buffers
- * every two seconds.
+ * A running service may not have written all the data of its files yet, because it writes its buffers only every two
+ * seconds. The member checks the files at this interval, and at most this many times.
  */
 const WRITE_WAIT_NS = 1e9;
 const WRITE_WAIT_COUNT = 10;

@@ -67,7 +67,8 @@ import { StartingMember } from './starting-member.ts';
 import { StartupFileRepair } from './startup-file-repair.ts';
 
 /**
- * The most installations in one start. Without a limit, a disk that damages each new copy would fill up with copies.
+ * How many times a member may install another member's snapshots during one start. Without a limit, a disk that damages
+ * each new copy would fill up with copies.
  */
 const MAX_INSTALL_COUNT = 3;
 const UNPROTECTED_WARNING =

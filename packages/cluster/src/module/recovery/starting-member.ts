@@ -93,8 +93,8 @@ export class StartingMember {
   }
 
   /**
-   * Begins a series of recovery probes, at most one in each election timeout. If the series lasts long, the operator is
-   * told why.
+   * Begins a series of recovery probes, with at most one probe in each election timeout. If the series lasts long, the
+   * member reports to the operator what it is waiting for.
    *
    * @param ownReport what this member says about itself from now on, when it answers the probes of other members.
    */

@@ -93,7 +93,7 @@ export class Fairness {
     this.turns.onAdmitted(session, load, way, place);
   }
 
-  /** Ends the measurement of the delay, if its message has reached the services. */
+  /** Checks whether the message that is being timed has reached the services. If so, it records the message's delay. */
   checkDelay(nowNs: number, releasedQueryId: number): void {
     const probe = this.#probe;
     if (probe === undefined) {
@@ -106,7 +106,8 @@ export class Fairness {
   }
 
   /**
-   * Ends a pass over the ingress. If a session is still held back, it asks the services for a report of their progress.
+   * Ends a pass over the ingress. If a session is still held back, the services are asked for a report of their
+   * progress.
    */
   endPass(fragmentCount: number): void {
     if (this.turns.held.size === 0) {

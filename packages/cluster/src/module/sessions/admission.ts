@@ -120,8 +120,8 @@ export class Admission implements CostListener, DiversionListener {
   }
 
   /**
-   * Handles a query that no service will answer. The query counts as done. If it was to validate a message, that
-   * message counts as accepted.
+   * Handles a query that no service will answer. The query counts as done. If the query asked the service to validate a
+   * message, that message counts as accepted.
    */
   onDiverted(clusterSessionId: number, queryId: number): void {
     this.onValidated(clusterSessionId, queryId, true);

@@ -60,7 +60,7 @@ export class ClientSide {
     this.ingress = new Ingress(dependencies, this.#requests, ingressJob);
   }
 
-  /** Whether no client is connecting, or waits for a session event. */
+  /** Whether no client is connecting, and no client is waiting for a session event. */
   get isIdle(): boolean {
     return this.connecting.isIdle && this.#open.isIdle && !this.readers.isBusy;
   }
@@ -80,8 +80,8 @@ export class ClientSide {
     if (isLeader || !this.readers.isServing) {
       this.ingress.open(isLeader);
     }
-    // This comes after the ingress was opened. The media driver runs commands in order, so the ingress listens before a
-    // client learns of this leader and sends its SETUP.
+    // `beginToLead` must come after the ingress is opened. The media driver runs commands in order, so the ingress then
+    // listens before any client learns of this leader and sends its SETUP frame.
     if (isLeader) {
       this.#open.beginToLead(nowNs / NS_PER_MS, isStartup);
     }
@@ -117,8 +117,8 @@ export class ClientSide {
     this.#relayed.clear();
     this.#open.clear();
     if (!this.readers.isServing) {
-      // The ingress is closed last, because closing reports its images as lost. If the clients were still known, their
-      // sessions would be closed when this member leads again.
+      // The ingress is closed only after the clients have been forgotten, because closing it reports its images as
+      // lost. The sessions of any clients that were still known would be closed when this member leads again.
       this.ingress.close();
     }
   }

@@ -40,7 +40,7 @@ const NO_SESSION = -1;
  * client costs a publication.
  */
 const REFUSED_CLIENTS_MAX = 64;
-/** The same allowance for the clients of one identity, so that other identities still get answers. */
+/** Like `REFUSED_CLIENTS_MAX`, but for the clients of one identity, so that other identities still get answers. */
 const REFUSED_CLIENTS_OF_PEER_MAX = 16;
 const TERM_LENGTH = /\bterm-length=[^|]*/g;
 const MAX_DETAIL_LENGTH = 1000;
@@ -348,8 +348,8 @@ export interface ConnectRequest {
   readonly imageId: number;
   readonly identity: Identity;
   /**
-   * The session id of that image. It does not identify the sender: a publication may choose its own id, and a UDP and
-   * an IPC publication may have the same id.
+   * The session id of the image on which the request arrived. This id does not identify the sender: a publication may
+   * choose its own id, and a UDP and an IPC publication may have the same id.
    */
   readonly ingressSessionId?: number;
   readonly clientInfo: string;

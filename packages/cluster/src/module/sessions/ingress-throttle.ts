@@ -6,8 +6,9 @@
  */
 
 /**
- * The smallest lag of a voter for which the leader waits. A log with short terms allows less lag than this, and there
- * the leader could never wait long enough to make a difference.
+ * The leader waits for a voter only if that voter lags by more than this many bytes. In a log with short term buffers,
+ * a voter falls out of the live log before it lags this far. For such a log, the leader could never wait long enough to
+ * make a difference.
  */
 const MIN_LAG_LENGTH = 4 * 1024 ** 2;
 /** The leader does not wait for a voter that has recorded nothing for this long. */

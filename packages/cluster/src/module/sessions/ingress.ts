@@ -195,8 +195,8 @@ interface RequestTargets {
 /** Handles each message from a client. */
 export class ClientRequests {
   /**
-   * Whether the member has left one term and has not begun the next. Meanwhile only a standby reads its ingress, and it
-   * knows no leader to which it could redirect a client.
+   * Whether the member has left one term and has not begun the next. In this state, a member reads its ingress only if
+   * it is a standby. The standby then knows no leader to which it could redirect a client.
    */
   isBetweenTerms = false;
   readonly #dependencies: ClientDependencies;
@@ -285,9 +285,10 @@ export class ClientRequests {
   }
 
   /**
-   * Call it before the images are read. It offers the waiting messages from gateways to admission.
+   * Begins a pass over the ingress, and offers the gateways' waiting messages for admission. Call it before the images
+   * are read.
    *
-   * @returns how many of these messages admission has taken.
+   * @returns how many of these messages were taken.
    */
   beginPass(nowNs: number): number {
     this.#admission.beginPass(nowNs);
@@ -295,9 +296,10 @@ export class ClientRequests {
   }
 
   /**
-   * Call it after the images were read.
+   * Ends a pass over the ingress. Call it after the images were read.
    *
-   * @returns whether a message waits. Then the ingress must be polled, because a wait can end without a wake-up.
+   * @returns whether a message is waiting. If so, the caller must keep polling the ingress, because the wait can end
+   * without a wake-up.
    */
   endPass(fragmentCount: number): boolean {
     if (this.#hasBacklog && fragmentCount < this.#dependencies.config.ingressFragmentLimit) {
@@ -418,7 +420,10 @@ export class ClientRequests {
     return false;
   }
 
-  /** Gives a session of an earlier leader to the first publication that may continue it. */
+  /**
+   * Binds a session that an earlier leader has opened to an ingress image. The first image whose sender may continue
+   * the session gets it.
+   */
   #tryBind(clusterSessionId: number, image: Image, shownSecret?: number | bigint): boolean {
     const session = this.#dependencies.state.sessions.get(clusterSessionId);
     const isFree = session !== undefined && this.#open.get(clusterSessionId)?.imageId === undefined;

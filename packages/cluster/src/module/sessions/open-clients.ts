@@ -35,9 +35,9 @@ const SESSION_ID_OFFSET = 4;
 const MAX_LABEL_LENGTH = 380;
 
 /**
- * The time after which a stream notices that its sender has died, roughly. A client whose event loop is blocked gets
- * extra time only if the session timeout is at least this long. Otherwise the leader could not tell it from a dead
- * client.
+ * Roughly how long a stream takes to notice that its sender has died. A client whose event loop is blocked gets extra
+ * time only if the session timeout is at least this long. With a shorter timeout, the leader could not tell a blocked
+ * client from a dead one.
  */
 const STREAM_TIMEOUT_NS = 10e9;
 
@@ -90,11 +90,11 @@ export class OpenClients {
   readonly #unlinked = new Map<number, OpenClient>();
   #closeNotices: CloseNotice[] = [];
   readonly #unsentResponses: AdminResponseFields[] = [];
-  /** The ingress images whose next message has had to wait since the last poll. */
+  /** The ingress images in which a message has been held back since the last poll. */
   readonly #heldImages = new Set<Image>();
   /**
-   * The held images whose sender was seen alive. An `activeTransportCount` of 0 means a dead sender only for these
-   * images, because the count is also 0 for a new image and for IPC.
+   * The held images whose sender was seen alive. For these images, an `activeTransportCount` of 0 means that the sender
+   * has died. For other images it proves nothing, because the count is also 0 for a new image and for IPC.
    */
   readonly #liveImages = new WeakSet<Image>();
   /** The images that have not been read to their end since they were first held back. */

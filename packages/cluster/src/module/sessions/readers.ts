@@ -20,7 +20,10 @@ import type { Arrival } from './arrival.ts';
 import { ConnectingClients } from './connecting-clients.ts';
 import { OpenClients } from './open-clients.ts';
 
-/** This many requests for a read position may be unanswered. One is sent in each heartbeat interval. */
+/**
+ * The most requests for a read position that may be unanswered at one time. The member sends one request in each
+ * heartbeat interval.
+ */
 const MAX_OPEN_ROUNDS = 64;
 
 export interface ReaderLinks {
@@ -172,8 +175,8 @@ export class Readers {
   }
 
   /**
-   * Rejects the stream of a reader that this standby does not know, which happens after a restart. The reader then
-   * connects again without waiting for a timeout.
+   * Rejects the stream of a reader that this standby does not know. Readers are unknown after the standby has
+   * restarted. The rejection makes the reader connect again without waiting for a timeout.
    *
    * A voter never rejects a stream. It has no readers, so a reader's id can only come from a damaged message of an
    * ordinary client.

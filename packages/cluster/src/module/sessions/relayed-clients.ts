@@ -60,7 +60,7 @@ interface CallerQueue {
 export interface Lane {
   readonly gateway: Gateway;
   readonly caller: string;
-  /** The identity under which admission accounts for its messages. */
+  /** The identity to which admission charges the messages of this lane. */
   readonly identity: Identity;
   readonly waiting: { readonly arrival: Arrival; readonly isQuery: boolean }[];
 }
@@ -227,8 +227,8 @@ export class RelayedClients implements SessionWatcher {
   }
 
   /**
-   * Whether the session belongs to a member. Undefined if the answer depends on a principal that this leader lacks,
-   * because it has loaded the session from a snapshot.
+   * Whether the session belongs to a member. Undefined if the answer depends on the session's principal, and this
+   * leader does not know the principal. That happens if the leader has loaded the session from a snapshot.
    */
   #isMember(clusterSessionId: number, identity: Identity): boolean | undefined {
     const role = keyRoleOf(identity);
@@ -327,10 +327,10 @@ export class RelayedClients implements SessionWatcher {
   }
 
   /**
-   * Adds `changeLength` to the memory of the caller's waiting messages, and tells the gateway when to hold or release
-   * the caller.
+   * Adds `changeLength` to the number of bytes that the caller's waiting messages take. It also tells the gateway when
+   * to hold or release the caller.
    *
-   * @returns the memory that the caller's waiting messages take afterwards.
+   * @returns the new number of bytes.
    */
   #count({ gateway, caller }: Lane, changeLength: number): number {
     const queue = gateway.callers.get(caller) ?? { length: 0, isHeld: false };

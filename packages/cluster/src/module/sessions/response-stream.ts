@@ -26,9 +26,10 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
 const JOIN_DELAY_NS = 250_000_000;
 
 /**
- * The party that named the response channel: a client with a session, a client that asks for a session, or a member on
- * the consensus channel. A backup with the key of a replica is restricted like a client. `inherited` is a client of an
- * earlier leader, whose publication is added only at the first poll.
+ * The party that named the response channel. `client` is a client with a session, and `member` is a member on the
+ * consensus channel. `inherited` is a client of an earlier leader, and its publication is added only at the first poll.
+ * An object stands for a client that asks for a session, or for a backup with the key of a replica, which is restricted
+ * like a client.
  */
 type Requester = 'client' | 'inherited' | { readonly identity: Identity; readonly isBackup?: boolean } | 'member';
 
@@ -48,7 +49,8 @@ const writer = new MessageWriter();
 
 export class ResponseStream {
   /**
-   * The client's channel with the parameters of `egressChannel`, and with its owner. Services get it through the log.
+   * The client's response channel, extended by the parameters of `egressChannel` and by the session's owner. Services
+   * get this channel through the log.
    */
   readonly channel: string;
   readonly #onError: ErrorHandler;
@@ -80,7 +82,8 @@ export class ResponseStream {
       const owner = hasSession ? ownerOf(channel) : isRestricted || isRemote ? identity : undefined;
       this.channel = owner === undefined ? this.channel : withOwner(this.channel, owner);
       this.channel = isRestricted && identity?.startsWith('address:') ? asKeyless(this.channel) : this.channel;
-      // The channel of a backup keeps the security for members, because a backup's key may receive from members.
+      // The channel of a backup keeps the security level for members, and is not opened to clients. A backup's key is
+      // allowed to receive from members.
       const isForBackup = requester === 'member' || (typeof requester === 'object' && requester.isBackup === true);
       const secured = isForBackup ? this.channel : withSecurity(aeron, this.channel, 'clients');
       const add = () => addConcurrentPublication(aeron, secured, streamId);
@@ -180,7 +183,7 @@ function requestedChannel(channel: string, isRestricted: boolean, isRemote: bool
 
 /** @throws AeronError SECURITY if the replies would go to a stream that the node itself reads. */
 function checkRemoteReplies({ ingressStreamId }: ConsensusModuleConfig, channel: string, streamId: number): void {
-  // IPC is refused, because the parts of a node talk to each other over IPC.
+  // A remote client may not get its replies over IPC, because the parts of a node talk to each other over IPC.
   if (ChannelUri.parse(channel).isIpc) {
     const details = `responseChannel=${channel} responseStreamId=${streamId}`;
     const advice = 'Give that client a UDP egress channel, or let it connect over IPC';

@@ -27,7 +27,10 @@ const SESSION_WINDOW = 16;
 const CALLER_WINDOW = 32;
 /** A window shrinks when it was not used for this long. */
 const WINDOW_PERIOD_NS = 250 * NS_PER_MS;
-/** A window holds this much work to keep a service busy, in addition to the work that is on its way through the log. */
+/**
+ * A window holds this much work, in service time, to keep a service busy. The work that is still passing through the
+ * log comes on top of that.
+ */
 const BUSY_NS = 10 * NS_PER_MS;
 /**
  * A window holds enough work for this many times the measured delay. The measurement covers only the way to the
@@ -49,12 +52,15 @@ class Account {
   /** Calls that are admitted and not done, and their estimated time. */
   aheadCount = 0;
   aheadNs = 0;
-  /** The most calls that the account has had ahead, in this period and in the previous period. */
+  /** The highest value of `aheadCount` that the account has reached, in this period and in the previous period. */
   #provenCount = 0;
   #earlierCount = 0;
   #periodEndNs = 0;
 
-  /** Returns the window that the account has earned: twice the most calls that it has recently had ahead. */
+  /**
+   * Returns the window that the account has earned. That is twice the highest number of unfinished calls that the
+   * account has recently had.
+   */
   earnedWindow(nowNs: number, periodNs: number): number {
     if (nowNs >= this.#periodEndNs) {
       this.#earlierCount = nowNs < this.#periodEndNs + periodNs ? this.#provenCount : 0;
@@ -73,7 +79,7 @@ class Account {
 
 /** Decides the turns among callers, or among the sessions of one caller. */
 class Line {
-  /** The virtual time of the queue. No account that takes part counts as having used less time than this. */
+  /** The virtual time of the queue. An account in the queue counts as having used at least this much service time. */
   clockNs = 0;
   /** The lowest total time that any waiting account will have used after its next message. */
   turnNs = Number.POSITIVE_INFINITY;
@@ -113,7 +119,7 @@ export class SessionAccount extends Account {
   readonly caller: CallerAccount;
   /** The average service time of the session's recent calls. */
   callNs: number;
-  /** The sum of the prices (expected run times) of the session's calls that are ahead. */
+  /** The sum of the prices (expected run times) of the session's calls that are admitted but not yet done. */
   pricedNs = 0;
   /** The estimated time for the session's waiting message. */
   wantedNs = 0;
@@ -149,7 +155,7 @@ export class SessionAccount extends Account {
 /** A message or a query, as admission weighs it. */
 export interface Load {
   readonly callCount: number;
-  /** The sum of the prices of its calls; 0 if the service names none. */
+  /** The sum of the prices (expected run times) of the message's calls; 0 if the service reports no prices. */
   readonly pricedNs: number;
   readonly length: number;
 }
@@ -165,7 +171,7 @@ interface Admitted extends Load {
 export type Way = 'log' | 'queries';
 
 export class Turns {
-  /** The estimated time of all that is admitted and not done. */
+  /** The estimated service time of all work that is admitted but not yet done. */
   aheadNs = 0;
   /** The sessions whose next message waits. */
   readonly held = new Set<SessionAccount>();
@@ -185,7 +191,10 @@ export class Turns {
    */
   #delayNs = 0;
   #lastDelayNs = 0;
-  /** The longest recent delay. A window must cover it, or a service on a busy machine would run out of work. */
+  /**
+   * The longest recent value of `#delayNs`. A window must hold enough work for this long, or a service on a busy
+   * machine would run out of work.
+   */
   #peakDelayNs = 0;
 
   constructor(maxAheadNs: number) {
@@ -214,14 +223,15 @@ export class Turns {
   }
 
   /**
-   * Returns the session's window, in calls. It limits both the calls that the session may have ahead before it adds a
-   * message, and the calls in that message.
+   * Returns the session's window, as a number of calls. The window sets two limits: how many of the session's calls may
+   * be admitted but unfinished when it adds a message, and how many calls that message may contain.
    */
   windowOf(session: SessionAccount): number {
     if (!session.isMeasured) {
       return FIRST_WINDOW;
     }
-    // The window grows by the work that others have ahead. Otherwise this session would get less time than they do.
+    // The window grows by the unfinished work of the other sessions. Otherwise this session would get less service time
+    // than they do.
     const usefulNs = BUSY_NS + DELAYS_PER_WINDOW * this.#peakDelayNs + this.aheadNs - session.aheadNs;
     const earned = session.earnedWindow(this.#nowNs, this.#periodNs);
     return Math.max(SESSION_WINDOW, Math.min(earned, Math.ceil(usefulNs / Math.max(session.callNs, 1))));
@@ -251,7 +261,10 @@ export class Turns {
     return (isTurn && this.#hasRoom && this.#isWithinWindows(session)) || this.hold(session);
   }
 
-  /** Marks the session as waiting. Call it if a message may go, but its route to the services has no room. */
+  /**
+   * Marks the session as waiting. Call it if the session's message may be admitted, but the route to the services has
+   * no room.
+   */
   hold(session: SessionAccount): false {
     session.heldPass = this.#pass;
     this.held.add(session);
@@ -363,8 +376,8 @@ export class Turns {
   }
 
   /**
-   * Applies the session's new estimate to its calls that are already ahead, so that a caller whose calls become costly
-   * is stopped at once.
+   * Applies the session's new cost estimate to its calls that are admitted but not yet done. So a caller whose calls
+   * become costly is stopped at once.
    */
   #reprice(session: SessionAccount): void {
     const changeNs = Math.max(Math.round(session.aheadCount * session.callNs), session.pricedNs) - session.aheadNs;

@@ -128,8 +128,8 @@ async function runRound(cluster: FaultedCluster, faults: readonly FaultName[]): 
 }
 
 /**
- * Takes a snapshot, and restarts one follower from it. This reveals state that the snapshot leaves out, which shows
- * only if one member has loaded the snapshot and another has not.
+ * Takes a snapshot, and restarts one follower from it. This reveals any state that the snapshot leaves out. Such an
+ * omission shows only if one member has loaded the snapshot and another has not.
  */
 async function restartFromSnapshot(cluster: FaultedCluster): Promise<void> {
   await cluster.advance(LAST_LOAD_MS);

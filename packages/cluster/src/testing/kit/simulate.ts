@@ -11,7 +11,7 @@ const MAX_NODES = 9;
 const DEFAULT_TIME_LIMIT_MS = 600_000;
 const SHOWN_TRACE_LINES = 12;
 
-/** The course of a simulation. The same seed gives the same report. */
+/** A summary of what happened in a simulation. The same seed gives the same report. */
 export interface SimulationReport {
   /** The seed of the run. */
   readonly seed: number;

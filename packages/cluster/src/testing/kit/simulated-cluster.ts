@@ -373,8 +373,8 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /**
-   * @internal Makes each duty cycle take this long while the cluster is calm: no stream changes, and nothing is
-   * reported.
+   * @internal Makes each duty cycle take this long while the cluster is calm. The cluster is calm while no stream is
+   * changing and nothing is being reported.
    */
   setCalmStep(stepMs: number): void {
     this.#timeline.calmStepMs = stepMs;

@@ -47,7 +47,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
   #services: readonly Service[] = [];
   #failure: Error | undefined;
   #cpuShare = 1;
-  /** Identifies the crash that waits for an election state. */
+  /** Identifies the pending crash that `crashOnElectionState` has scheduled. */
   #electionCrash: object | undefined;
 
   /** @internal */
@@ -124,7 +124,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     return this.isRunning ? this.#process?.counter(name) : undefined;
   }
 
-  /** Starts the node with new services and with what its disk has. No-op if it runs. */
+  /** Starts the node with new service instances and with the data on its disk. Does nothing if the node is running. */
   start(): void {
     if (this.isRunning) {
       return;
@@ -160,7 +160,10 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     this.#process?.kill();
   }
 
-  /** Ends the process. Writes that were not synced are lost or torn at random, or all lost. */
+  /**
+   * Cuts the power, which ends the process. With `random`, writes that were not synced are lost or torn at random. With
+   * `lost`, all of them are lost.
+   */
   losePower(unsynced: 'random' | 'lost' = 'random'): void {
     this.#note('loses power');
     this.host.losePower(unsynced);

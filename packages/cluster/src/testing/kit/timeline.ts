@@ -46,7 +46,7 @@ export class Timeline {
     return this.world.nowNs / NS_PER_MS;
   }
 
-  /** Marks an event whose timing matters, which keeps the next steps short. */
+  /** Notes an event whose timing matters. The timeline then keeps its next steps short. */
   stir(): void {
     this.#stirredMs = this.nowMs;
   }

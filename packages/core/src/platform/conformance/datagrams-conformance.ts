@@ -246,7 +246,7 @@ function exchanging(make: MakeSubject): void {
   test('a blocking wait ends when a datagram arrives for a polled socket', async (subject) => {
     const { datagrams, clock } = subject.platform;
     if (datagrams.wait === undefined) {
-      return; // see the previous test
+      return; // the previous test covers transports that have no blocking wait
     }
     const sender = await openSocket(subject, { bind: LOOPBACK });
     const receiver = await openSocket(subject, { bind: LOOPBACK });

@@ -184,7 +184,8 @@ export function clockConformance(name: string, make: MakeSubject): void {
       const { clock } = subject.platform;
       const startNs = clock.nanoTime();
       const startMs = clock.epochMs();
-      const afterStartNs = clock.nanoTime(); // the thread can be paused between two readings
+      // Read the clock again, because the thread may have been paused between the two readings above.
+      const afterStartNs = clock.nanoTime();
       await eventually(subject, '20 ms pass', () => clock.nanoTime() - afterStartNs >= 20 * NS_PER_MS);
       const elapsedMs = clock.epochMs() - startMs;
       expect(elapsedMs).toBeGreaterThan(15);

@@ -13,8 +13,8 @@ const SHARED_MEMORY_FRACTION = 2 / 5;
 const ROOT = '/sys/fs/cgroup';
 
 /**
- * The cached memory limit. Reading the limit takes several files, and members check their free space many times a
- * second.
+ * The memory limit. It is cached because determining it means reading several files, and cluster members check their
+ * free space many times a second.
  */
 let memoryLength: number | undefined;
 

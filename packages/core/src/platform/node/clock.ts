@@ -57,8 +57,8 @@ export class NodeClock implements Clock {
   readonly #zero = zeroWords();
   readonly #pauses = pauseWords();
   /**
-   * Element 0 is the total time that is left out. Element 1 is the real time at which this thread next looks for a
-   * pause.
+   * Element 0 is the total duration of the pauses that `nanoTime` does not count. Element 1 is the real time at which
+   * this thread next checks for a pause.
    */
   readonly #times = new Float64Array(2);
 
@@ -93,7 +93,8 @@ export class NodeClock implements Clock {
       const now = (Math.floor(realNs / TICK_NS) - leftOut) | 0;
       const last = Atomics.load(pauses, LAST_READING);
       if (Atomics.load(pauses, LEFT_OUT) !== leftOut) {
-        continue; // this thread was stopped in between, and another one has found the pause
+        // This thread was suspended between the loads, and another thread has accounted for the pause. Read again.
+        continue;
       }
       if (now - last > PAUSE_TICKS && Atomics.load(pauses, REQUEST_COUNT) > 0) {
         Atomics.compareExchange(pauses, LEFT_OUT, leftOut, leftOut + now - last - COUNTED_TICKS);

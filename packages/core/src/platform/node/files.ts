@@ -195,8 +195,8 @@ function statsOf(name: string): fs.Stats | undefined {
 }
 
 /**
- * Whether the error says that a part of the path is a file, so the path does not exist. Only some versions of Node
- * throw in that case.
+ * Whether the error says that a parent in the path is a file instead of a directory, so the path does not exist. Only
+ * some versions of Node throw an error for such a path.
  */
 function isBelowFile(error: unknown): boolean {
   return (error as NodeJS.ErrnoException).code === 'ENOTDIR';

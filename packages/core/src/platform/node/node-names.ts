@@ -78,7 +78,7 @@ function addressesInHostsFile(host: string): LookupAddress[] {
   try {
     text = readFileSync(HOSTS_FILE, 'utf8');
   } catch {
-    return []; // the operating system answers instead
+    return []; // Ignore the error, because the operating system then resolves the name instead.
   }
   return text.split('\n').flatMap((line) => {
     const [address = '', ...names] = line.replace(/#.*/, '').trim().toLowerCase().split(/\s+/);

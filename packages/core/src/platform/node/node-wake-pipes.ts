@@ -10,7 +10,10 @@ import { type FileAccess, modesFor } from './native/file-access.ts';
 import { POLLIN } from './native/native-sockets.ts';
 
 const WRITE_BITS = 0o222;
-/** Word indexes of three `struct pollfd`. The upper half of the second word holds the result. */
+/**
+ * The word indexes at which three `struct pollfd` records begin. In each record, the upper half of the second word
+ * holds the result (`revents`).
+ */
 const PIPE = 0;
 const SOCKETS = 2;
 const EVENT_LOOP = 4;

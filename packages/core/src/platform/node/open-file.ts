@@ -162,7 +162,11 @@ const boundSeek = boundOnce((): Seek | Error =>
   bindKoffi((koffi: SeekingKoffi) => koffi.load(null).func('int64_t lseek(int, int64_t, int)')),
 );
 
-/** @returns undefined if the platform or the file system does not support it; see `OpenFile.nextHole`. */
+/**
+ * Finds the next data or the next hole in a file, from `position` on. See `OpenFile.nextHole`.
+ *
+ * @returns undefined if the platform or the file system does not report holes.
+ */
 function seekInFile(descriptor: number, position: number, what: 'data' | 'hole'): number | undefined {
   const whence = WHENCE_BY_PLATFORM[process.platform];
   const seek = boundSeek();

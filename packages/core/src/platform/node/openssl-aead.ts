@@ -110,7 +110,8 @@ export class OpenSslAead implements Aead {
   }
 
   close(): void {
-    this.#ssl.free(this.#context); // erases the key, and accepts 0
+    // `free` erases the key. It also accepts a null context (0), so closing twice is safe.
+    this.#ssl.free(this.#context);
     this.#context = 0;
   }
 }

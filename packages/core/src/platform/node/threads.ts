@@ -145,8 +145,8 @@ export function threadModule(name: string, sourceFolder: string, callerUrl: stri
 }
 
 /**
- * Whether a thread could run the module at this URL. It can't if a bundler such as esbuild has kept no trace of the
- * installed files, or if the module could not import its dependencies.
+ * Whether a thread could run the module at this URL. The result is false if the module's file is missing, as can happen
+ * after bundling with esbuild, or if the module would be unable to import its dependencies.
  */
 export function isModulePresent(url: string): boolean {
   return url.startsWith('file:') && existsSync(new URL(url)) && hasLinks(url);

@@ -174,7 +174,7 @@ export class SimulatedDisk {
     return this.#journal.startSync(path);
   }
 
-  /** Paths of all files below a directory, sorted. No fault affects it. */
+  /** Returns the sorted paths of all files below a directory. Simulated disk faults do not affect this call. */
   filesBelow(path: string): string[] {
     return this.#below(path)
       .filter((each) => this.#nodes.get(each) !== 'directory')
@@ -248,7 +248,10 @@ export class SimulatedDisk {
     return inode;
   }
 
-  /** Changes names in one step; undefined deletes one. All are on the same volume. */
+  /**
+   * Points several names to new nodes in one step. A name whose node is undefined is deleted. All names must be on the
+   * same volume.
+   */
   #setNames(names: readonly NameAndNode[]): void {
     const changes = names.map(([path]) => ({ path, before: this.#nodes.get(path) }));
     for (const [path, node] of names) {

@@ -162,7 +162,10 @@ export class Inode {
     this.modifiedMs = nowMs;
   }
 
-  /** Reserves space for the first `length` bytes and extends a shorter file. @returns whether there was enough. */
+  /**
+   * Reserves space for the first `length` bytes. If the file is shorter, it is extended.
+   * @returns whether the volume had enough free space.
+   */
   reserve(length: number, nowMs: number): boolean {
     if (length - this.allocated > this.volume.free) {
       return false;

@@ -5,7 +5,7 @@
  */
 
 const SLAB_LENGTH = 32 * 1024;
-/** V8 keeps shorter arrays in its heap, where they are cheap. */
+/** V8 keeps typed arrays of up to this many bytes in its own heap, where they are cheap to allocate. */
 const MAX_HEAP_ARRAY_LENGTH = 64;
 /**
  * The longest array that is reused. Longer files stay mostly untouched, so clearing their memory would cost more than

@@ -8,8 +8,8 @@ export interface LinkModel {
   /** Probability that a datagram is duplicated. */
   readonly duplicateRate: number;
   /**
-   * Probability that a datagram is delayed by up to `reorderNs`, so that others can overtake it. All others keep their
-   * order.
+   * The probability that a datagram is delayed by up to `reorderNs`, so that later datagrams can overtake it. Datagrams
+   * that are not delayed in this way keep their order.
    */
   readonly reorderRate: number;
   readonly reorderNs: number;

@@ -40,7 +40,7 @@ export class SimulatedNetwork {
   readonly sockets = new SocketTable();
   /** Maximum length of a datagram in bytes. Longer ones fail with EMSGSIZE. */
   datagramLengthMax = 65507;
-  /** Value of `runLimit` for sockets, to test drivers with runs. */
+  /** The `runLimit` of all sockets. A value above 1 tests drivers that send and receive several datagrams at once. */
   runLimit = 1;
   /** Value of `burstLength` for sockets. */
   burstLength = UNBOUNDED_BURST;
@@ -313,7 +313,7 @@ function sourceFor(socket: SimulatedSocket, target: SocketAddress): string {
   return socket.host.addresses.find((address) => address.includes(':') === isIPv6) ?? '';
 }
 
-// One direction between two addresses. Decides for each datagram when and how often it arrives, if at all.
+// One direction of the link between two addresses. It decides whether each datagram arrives, and when and how often.
 
 const BITS_PER_BYTE = 8;
 
@@ -337,7 +337,10 @@ class Link {
     return bandwidth === 0 ? 0 : (Math.max(0, this.#freeAtNs - nowNs) * bandwidth) / NS_PER_SECOND / BITS_PER_BYTE;
   }
 
-  /** Calls `arrive` for each copy that arrives, with its delay. */
+  /**
+   * Sends a datagram over the link, which may lose or duplicate it. For each copy that gets through, `arrive` is called
+   * with the delay of that copy.
+   */
   carry(length: number, nowNs: number, arrive: (delayNs: number) => void): void {
     const { model } = this;
     const random = this.#random;

@@ -33,7 +33,7 @@ export class SimulatedNameService {
     this.#table.delete(name);
   }
 
-  /** Lets look-ups of the name fail with this code, e.g. EAI_AGAIN, until it is set again. */
+  /** Makes look-ups of the name fail with this code, e.g. EAI_AGAIN, until `set` is called for the name. */
   fail(name: string, code: string): void {
     this.#failures.set(name, code);
   }

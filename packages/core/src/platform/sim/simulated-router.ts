@@ -15,7 +15,10 @@ export interface Place {
 /** What a router does. */
 export interface RouterModel {
   readonly inside: readonly SimulatedHost[];
-  /** The address that the outside sees. Without it the router only filters. */
+  /**
+   * The router's address as outside hosts see it. If it is left out, the router filters datagrams but does not
+   * translate addresses.
+   */
   readonly address?: string | undefined;
   /** The inside sockets that outside hosts may reach unasked, keyed by their port at the router's address. */
   readonly published?: ReadonlyMap<number, Place>;

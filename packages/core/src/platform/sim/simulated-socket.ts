@@ -46,7 +46,8 @@ export class SimulatedSocket implements DatagramSocket {
   readonly options: DatagramOptions;
   readonly receiveBufferLength: number;
   readonly sendBufferLength: number;
-  readonly droppedCount = 0; // the network drops datagrams if the receive buffer is full, as a kernel does
+  // Always 0: drops at a full receive buffer simulate the kernel's drops, which this count excludes.
+  readonly droppedCount = 0;
   state: DatagramSocket['state'] = 'opening';
   error: Error | undefined = undefined;
   localAddress: SocketAddress | undefined = undefined;

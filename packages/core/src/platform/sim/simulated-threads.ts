@@ -13,7 +13,9 @@ import { NS_PER_MS } from '../time-units.ts';
 import type { SeededRandom } from './seeded-random.ts';
 import type { SimulatedProcess } from './simulated-host.ts';
 
-/** The probability that an agent begins to lag before a stage that has work. */
+/**
+ * The probability that an agent begins to lag. It applies each time that the agent is about to run a stage with work.
+ */
 const LAG_RATE = 0.08;
 /**
  * The probability that a lag is long. Most lags last one pass, which swaps the order of two agents. A long lag lets a
@@ -166,7 +168,7 @@ export class SimulatedLag implements Lag {
 export class SimulatedThreads implements Threads {
   /** False, as on a main thread, because all agents of a world share one thread. */
   readonly mayBlock = false;
-  /** Total time and number of parks. Parking does not move virtual time. */
+  /** The total duration of all parks. `parkCount` is their number. Parking does not move virtual time. */
   parkedNs = 0;
   parkCount = 0;
   readonly newLag: (() => Lag) | undefined;

@@ -77,7 +77,8 @@ export class SimulatedWorld {
     this.#startEpochMs = options.epochMs ?? DEFAULT_EPOCH_MS;
     this.network = new SimulatedNetwork(this.#events, this.#portRandom.fork());
     this.names = new SimulatedNameService(this.#events);
-    // Lags have their own generator, so that `hasFixedOrder` changes no other decision.
+    // The simulated lags of agents have their own random generator, so that turning them off with `hasFixedOrder`
+    // changes no other random decision.
     const lagRandom = new SeededRandom(-seed - 1);
     const clock = { nanoTime: () => this.#events.nowNs };
     this.#shared = {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Finds the caller that a token names. When a token expires or is revoked, it ends the connections and requests that
- * use the token. See ADR 283.
+ * Finds the caller that a token names. When a token expires or is revoked, this module ends the connections and
+ * requests that use the token. See ADR 283.
  */
 import { createPublicKey, type KeyObject } from 'node:crypto';
 import { BlockList, isIPv6 } from 'node:net';
@@ -51,7 +51,7 @@ export interface Pass {
 export interface Bearer {
   /** The remote address of the socket. */
   readonly address: string;
-  /** The client's network. The check of a signature waits in the queues of this network. */
+  /** The client's network. Each network has its own queues for checking the signatures of tokens. */
   readonly network: string;
   readonly hasEnded: boolean;
   end(reason: CallError): void;

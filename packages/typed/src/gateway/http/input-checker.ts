@@ -10,8 +10,8 @@ import type { InputAnswer, InputQuestion } from '../plan/input-checks.ts';
 import type { Exchange } from './exchange.ts';
 
 /**
- * After a check, the checker rests three times as long as the check took. The caller's permission has not been checked
- * at this point, so these checks get at most a quarter of the time of the service's thread.
+ * After a check, the checker rests three times as long as the check took. So input checks use at most a quarter of the
+ * time of the service's thread. The limit is needed because they run before the caller's permission is checked.
  */
 const REST_PER_WORK = 3;
 const MIN_REST_MS = 4;

@@ -47,8 +47,8 @@ const MAX_COUNT = 1000;
 /** The most takes whose receipts one report may contain. It is limited because each take needs a command of its own. */
 const MAX_REPORTED_TAKES = 100;
 /**
- * The shortest time that a take waits. Even if messages are ready, the leader may first have to tell the members about
- * them.
+ * The shortest timeout for a take. Even messages that are ready take some time to arrive, because the leader may first
+ * have to tell the other members about them.
  */
 const MIN_WAIT_MS = 250;
 const PATH = '/topics/{topic}/consumers/{consumer}';
@@ -161,9 +161,9 @@ const take = route({
 });
 
 /**
- * Confirms that the lease has arrived and extends it, and stops its worker.
+ * Sends one take that confirms the arrival of the lease, extends the lease, and stops the worker.
  *
- * @returns the messages.
+ * @returns the leased messages.
  */
 async function confirm({ link }: RouteCall, worker: Worker, leased: Leased, leaseMs: number, scope: number) {
   const { lease, ids, hidden, unread, offsets, timesMs, maxDeliveries } = leased;

@@ -23,7 +23,7 @@ import { WebSocketPeer } from './web-socket.ts';
 
 const CHECK_INTERVAL_MS = 1000;
 const WARNING_INTERVAL_MS = 60_000;
-/** The time for clients to read that the gateway is ending. */
+/** When the gateway shuts down, clients get this long to read the notice before their sockets are closed. */
 const CLOSE_MS = 500;
 /**
  * The length of the queue of pending TCP connections. It is long, because all clients connect at once after a restart.
@@ -72,7 +72,7 @@ const WEB_SOCKET_OPTIONS = {
 };
 
 /**
- * Serves WebSocket and HTTP. Commands of the service over HTTP need `serveInputChecks` in some thread.
+ * Serves WebSocket and HTTP. The service's commands work over HTTP only if some thread runs `serveInputChecks`.
  *
  * @throws ConfigurationError if a file or the address can't be used.
  */

@@ -50,11 +50,11 @@ export class WebSocketPeer extends Visit implements Peer {
   #opening: Promise<void> | undefined;
   #strangerLength = 0;
   /**
-   * The bytes received since the last complete message. Pings and pongs count too, because a buffered fragment keeps
-   * the whole chunk in memory in which it arrived.
+   * The bytes received since the last complete message. Pings and pongs count too, because they can arrive in the same
+   * chunk as a fragment, and a buffered fragment keeps its whole chunk in memory.
    */
   #partLength = 0;
-  /** The bytes of the messages that the present chunk has completed. */
+  /** The total length on the wire of the messages that ended in the current chunk from the socket. */
   #completedLength = 0;
   #unsentCount = 0;
   readonly #onSent = (): unknown => this.#unsentCount--;

@@ -4,19 +4,23 @@
 /** The options of a gateway. Every second, the gateway rereads all files that these options name. */
 export interface GatewayOptions {
   /**
-   * `host:port` to listen at. The default is `localhost` with the port of `self` plus 80, or with a free port if that
-   * one is taken. Any host but loopback needs tokens, and `tls` or `proxies`.
+   * The `host:port` at which the gateway listens. The default host is `localhost`. The default port is the port of
+   * `self` plus 80, or any free port if that port is taken. On a host other than loopback, the gateway must require
+   * tokens, and you must also give `tls` or `proxies`.
    */
   readonly address?: string | undefined;
   /** The certificate chain and its private key, as PEM files. */
   readonly tls?: { readonly certFile: string; readonly keyFile: string } | undefined;
   /**
    * The addresses or networks of the proxies that terminate TLS, such as `10.0.0.0/8`. If proxies are given, the
-   * gateway demands tokens. If `tls` is not given as well, it serves only requests from these proxies, except for
-   * `/ready`.
+   * gateway requires tokens. With proxies but without `tls`, the gateway serves only requests from these proxies,
+   * except for `/ready`.
    */
   readonly proxies?: readonly string[] | undefined;
-  /** The web pages that may use the gateway, such as `https://app.example.com`. `*` needs tokens. Default: none. */
+  /**
+   * The origins of the web pages that may use the gateway, such as `https://app.example.com`. The wildcard `*` is
+   * allowed only if the gateway requires tokens. Default: none.
+   */
   readonly origins?: readonly string[] | undefined;
   /**
    * A peers file. Each key that has the role `client` in it can issue tokens for its own name. Default:
@@ -25,9 +29,15 @@ export interface GatewayOptions {
   readonly peersFile?: string | undefined;
   /** Accepts the tokens of an identity provider too. */
   readonly provider?: IdentityProvider | undefined;
-  /** Each line of this file is the name of a caller or the `jti` of a token that the gateway refuses. */
+  /**
+   * A file of the callers and tokens that the gateway refuses. Each line is the name of a caller, or the `jti` of a
+   * token.
+   */
   readonly revokedFile?: string | undefined;
-  /** Default: 10,000. The gateway never takes more than half of the file descriptors of the process. */
+  /**
+   * The maximum number of connections; default 10,000. The gateway never takes more than half of the file descriptors
+   * of the process.
+   */
   readonly maxConnections?: number | undefined;
 }
 

@@ -5,7 +5,7 @@ import type { CallErrorCode, ClientHost } from '@aeron/services/internal';
 
 /** The client's end of a connection: a WebSocket, or a pipe to a client in this thread. */
 export interface Peer {
-  /** The memory of the frames that `send` has taken, and that have not left this process. */
+  /** The memory, in bytes, of the frames that were passed to `send` but have not left this process yet. */
   readonly bufferedLength: number;
   /**
    * Sends a frame to the client. The peer may keep the frame, but must not change it. The peer must not call the
@@ -59,12 +59,12 @@ export interface Upstream {
 
 export interface UpstreamListener {
   /**
-   * Called when a leader takes messages. Everything that was sent before may be lost, and each session must be
-   * requested again.
+   * Called when the gateway has reached a leader that accepts messages. Everything that was sent before may be lost,
+   * and each session must be requested again.
    *
    * @param ownSessionId the id of the gateway's own session, which has the rights of a member.
    * @param isNewSession whether the gateway's own session is new. If so, the relayed sessions have ended together with
-   * its previous session.
+   * the gateway's previous session.
    */
   onLeader(ownSessionId: number, isNewSession: boolean): void;
   onOpened(connectionId: number, sessionId: number): void;

@@ -88,7 +88,7 @@ export class Sessions implements UpstreamListener {
   readonly #lines = new Map<string, Line>();
   readonly #busyLines = new Set<Line>();
   readonly #heldCallers = new Set<string>();
-  /** The connections whose request to open or to close has not been sent. */
+  /** The connections for which the request to open or close a session has not been sent yet. */
   readonly #unannounced = new Set<number>();
   readonly #asked = new Map<number, { readonly session: Session; readonly onOutcome: (outcome: Outcome) => void }>();
   #nextConnectionId = 0;
@@ -120,7 +120,7 @@ export class Sessions implements UpstreamListener {
     }
   }
 
-  /** Sends the message now or later, unless the session has no leader. */
+  /** Sends the message, or queues it to be sent later. If the session has no leader, the message is dropped. */
   send(session: Session, message: Uint8Array, isQuery: boolean): void {
     const { line } = session;
     if (session.id === undefined || (line.busy.size === 0 && this.#offer(session, message, isQuery) === 'sent')) {
@@ -246,8 +246,8 @@ export class Sessions implements UpstreamListener {
   }
 
   /**
-   * Asks the leader to open or to close the session of a connection. Without a leader, the request need not be
-   * remembered, because a new leader closes all sessions that are not requested again.
+   * Asks the leader to open or to close the session of a connection. While there is no leader, the request is dropped.
+   * That is safe, because a new leader closes all sessions that are not requested again.
    */
   #announce(connectionId: number): void {
     if (this.own.id !== undefined) {

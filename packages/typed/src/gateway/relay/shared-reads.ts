@@ -35,8 +35,8 @@ const MAX_CALLER_FOLLOWER_COUNT = 20_000;
 const MAX_READ_LENGTH = 256 * 1024;
 const MIN_READ_LENGTH = 4 * 1024;
 /**
- * Reads are sized so that one answer to each follower of a caller, or of a shared read, adds up to about this many
- * bytes.
+ * A budget in bytes that limits the size of answers. It is divided by the number of followers, either those of the
+ * caller or those of the shared read. The result is roughly the limit for one answer.
  */
 const ANSWERS_LENGTH = 16 * 1024 ** 2;
 /**
@@ -45,7 +45,10 @@ const ANSWERS_LENGTH = 16 * 1024 ** 2;
  */
 const TAILS_LENGTH = 32 * 1024 ** 2;
 const TAIL_AGE_MS = 3000;
-/** A follower that is behind by more than this many messages keeps several reads in flight, if their answers fit. */
+/**
+ * A follower that is behind by more than this many messages keeps several reads in flight, if their answers fit into
+ * `ANSWERS_LENGTH`.
+ */
 const BACKLOG_COUNT = 1000;
 /**
  * After delivering this many bytes of answers in a row, the gateway yields, so that the sockets of all other clients
@@ -58,9 +61,12 @@ export type FollowInput = Pick<CallInput<'aeron.read'>, 'topic' | 'maxBytes' | '
 /** The connection of a follower. */
 export interface FollowerOwner {
   readonly session: Session;
-  /** Its followers, by the ids that the client has given them. */
+  /** The followers of this connection, by the ids that the client has given them. */
   readonly followers: Map<number, Follower>;
-  /** Whether its client has left too much unread. Its followers then get nothing until `resume`. */
+  /**
+   * Whether the client has left too much data unread. If so, the connection's followers get nothing until `resume` is
+   * called.
+   */
   readonly awaitsDrain: boolean;
   /** Sends an answer to the client. This call may close the connection. */
   answer(requestId: number, outcome: Outcome): void;
@@ -73,7 +79,10 @@ export interface Follower {
   readonly input: FollowInput;
   /** The requests that wait, oldest first. */
   readonly requestIds: number[];
-  /** Where its last answer has ended. Undefined until the leader has found its start. */
+  /**
+   * The place at which the follower's last answer ended. Undefined until the leader has resolved where the follower
+   * starts.
+   */
   place: Place | undefined;
   shared: SharedRead | undefined;
   /** Set while the follower reads a backlog. This function passes its waiting requests on to the leader. */
@@ -91,7 +100,7 @@ interface SharedRead {
   /** The followers that have reached the end of the tail, and wait for new messages. */
   readonly waiting: Set<Follower>;
   tail: TopicTail;
-  /** The reader on the leader, which goes on where the tail ends. */
+  /** The reader on the leader that fetches the messages after the end of `tail`. */
   reader: { readonly id: number; readonly session: Session } | undefined;
   cancelQuery: (() => void) | undefined;
 }
@@ -112,7 +121,11 @@ export class SharedReads {
     this.#host = host;
   }
 
-  /** Takes a read that waits for messages. @returns false if the leader must serve it. */
+  /**
+   * Tries to serve a client's waiting read in the gateway.
+   *
+   * @returns false if the read must be passed on to the leader instead.
+   */
   tryAdd(owner: FollowerOwner, id: number, requestId: number, input: FollowInput): boolean {
     let follower = owner.followers.get(id);
     if (follower === undefined) {
@@ -223,8 +236,9 @@ export class SharedReads {
   }
 
   /**
-   * Reads a follower's backlog with several requests in flight. It uses a reader on the leader, which continues from
-   * its last answer. After any unexpected answer, it falls back to a single read, which finds the cause.
+   * Reads a follower's backlog with several requests in flight. The requests share one reader on the leader, so each
+   * answer continues where the previous one ended. After any unexpected answer, this method falls back to a single
+   * read, which finds the cause.
    */
   #readBacklog(follower: Follower, from: Place, endOffset: number, maxBytes: number): void {
     const { owner, requestIds } = follower;

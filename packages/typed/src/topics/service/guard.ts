@@ -88,7 +88,10 @@ export class Guard {
     return valid;
   }
 
-  /** Demands the right that the row of the call names. The fields must have been checked. */
+  /**
+   * Requires the right that `BUILT_IN_CALLS` lists for the call. The call's input fields must already have been
+   * checked.
+   */
   requireRight(name: BuiltInName, { topic, consumer = null }: Subject = {}): void {
     const { right } = BUILT_IN_CALLS[name];
     if (right === 'none' || right === 'member' || right === 'admin') {
@@ -245,8 +248,8 @@ export class Guard {
   }
 
   /**
-   * Whether the caller may be able to see some event. An event's own permission needs the event's data, so it is
-   * assumed to pass here, and the filter checks it for each event.
+   * Whether the caller might be allowed to see at least one event. A permission for a specific event needs that event's
+   * data. So this method assumes that such a permission passes, and the filter checks it later for each event.
    */
   #maySeeAnyEvent(): boolean {
     const { events, permissions } = this.#host.rules;

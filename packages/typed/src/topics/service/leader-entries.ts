@@ -93,7 +93,7 @@ export function isLeaderEntry(message: unknown): message is LeaderEntry {
   return Array.isArray(message) && message[0] === LEADER_ENTRY;
 }
 
-/** Call it at the end of each entry that has made leader entries due. */
+/** Offers the leader entries that are due. Call it at the end of each log entry during which any have become due. */
 export function offerLeaderEntries({ cluster, executor, state: { topics } }: TopicDependencies): void {
   for (const subject of topics.leaderEntries.due.splice(0)) {
     // All members must offer the same number of leader entries, so that number depends only on the replicated state.
@@ -164,8 +164,8 @@ function retentionOf(topics: Topics, subject: LeaderEntrySubject, nowMs: number)
 }
 
 /**
- * Reads the findings for a shared consumer, and spreads them over several leader entries. The last entry is filled
- * first, so its message index is empty only if nothing could be read.
+ * Reads what a shared consumer needs from the topic's files, and spreads these findings over several leader entries.
+ * The last entry is filled first, so its part of the message index is empty only if nothing could be read.
  */
 function workFindingsOf(topics: Topics, consumer: SharedConsumer, leadingCount: number, room: number): Findings[] {
   const { topic, messageIndex } = sourceOf(consumer);

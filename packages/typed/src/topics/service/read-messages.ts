@@ -25,8 +25,8 @@ import type { TopicReader } from '../store/topic-reader.ts';
 import type { RecordFilter } from './guard.ts';
 
 /**
- * The longest message at the shortest term length. It is assumed while a new leader is still opening its stream to a
- * client.
+ * The maximum message length of a stream with the shortest term length. This limit is assumed while a new leader is
+ * still opening its stream to a client.
  */
 const SHORTEST_MESSAGE_LIMIT = 8 * 1024;
 /** The most records, and the most bytes, that one read skips because of its filter. */
@@ -78,7 +78,7 @@ export function readFrom(
     if (batch === undefined) {
       break;
     }
-    // Without a filter, a run is as long as there is room. With one, it is a single record.
+    // Without a filter, a run has as many records as fit. With a filter, each run is a single record.
     for (let first = next.offset; first < batch.nextOffset; first = next.offset) {
       const end = filter === undefined ? endWithin(batch, first, room - RUN_LENGTH) : first + 1;
       const records = batch.records.subarray(batch.startOf(first), batch.startOf(end));
@@ -112,7 +112,11 @@ function endWithin(batch: Batch, first: number, room: number): number {
   return end;
 }
 
-/** The newest message that the filter lets through. @throws Rejection LIMIT_REACHED if it refuses too many. */
+/**
+ * Returns the newest message that passes the filter.
+ *
+ * @throws Rejection LIMIT_REACHED if the filter refuses too many messages.
+ */
 function lastOf(reader: TopicReader, filter: RecordFilter | undefined): ReadResult {
   const { log, name } = reader.topic;
   const next = log.end;
@@ -141,7 +145,10 @@ function lastOf(reader: TopicReader, filter: RecordFilter | undefined): ReadResu
   return { runs: [], start: next, next };
 }
 
-/** A message with its bytes. For a dead letter that was sent back, offset and time are those of its first copy. */
+/**
+ * Returns the offset, the time and the record of a message. For a dead letter that was sent back, the offset and the
+ * time are those of the original message.
+ */
 export function originOf(batch: Batch, { offset, isSentBack }: Pick<MessagePlace, 'offset' | 'isSentBack'>) {
   const record = batch.recordAt(offset);
   if (!isSentBack) {
@@ -155,7 +162,7 @@ export function originOf(batch: Batch, { offset, isSentBack }: Pick<MessagePlace
 export function verifyFrom(reader: TopicReader, firstOffset: number | null): Verified {
   const { log } = reader.topic;
   if (firstOffset === null) {
-    reader.askAgain(); // an operator may have repaired another member since it was last asked
+    reader.askAgain(); // an operator may have repaired another member's copy in the meantime
     return { damage: [], nextOffset: 0, firstOffset: log.firstOffset, endOffset: log.nextOffset };
   }
   const damage: Damage[] = [];

@@ -18,8 +18,8 @@ export interface PermissionQuestion {
 }
 
 /**
- * One version of the service. In its methods, `isInLog` is false for a call that runs on the leader alone, and must
- * change nothing replicated.
+ * One version of the service. In its methods, `isInLog` is false for a call that runs on the leader alone. Such a call
+ * must not change the replicated state.
  */
 export interface TopicHost {
   readonly rules: RulesInForce;
@@ -27,8 +27,8 @@ export interface TopicHost {
   /** Runs a built-in call, and turns what it throws into its outcome. */
   runBuiltIn(isInLog: boolean, run: () => Execution): Execution;
   /**
-   * Asks a permission of the service. Call it within `runBuiltIn`. The permission gets a frozen copy of the question's
-   * value.
+   * Runs one of the service's permission functions, and returns whether it allows the call. That function gets a frozen
+   * copy of the question's value. Call this method only within `runBuiltIn`.
    */
   allows(caller: string, question: PermissionQuestion, isInLog: boolean): boolean;
 }

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Who decides the settings of a topic: an operator, the programs that open it, or its first message. See ADR 272. */
+/**
+ * Decides which settings a topic gets. A setting can come from an operator, from a program that opens the topic, or
+ * from the topic's first message. See ADR 272.
+ */
 import {
   encode,
   isPackedAt,
@@ -45,8 +48,8 @@ export function withOrigin(setBy: SettingOrigins, changes: Changes, origin: 'pro
 }
 
 /**
- * Selects those of a program's declared settings that the topic accepts. It accepts no limit that would delete a
- * message at once, so starting a program never does that.
+ * Returns the settings that a program has declared and that the topic accepts. The topic accepts no limit that would
+ * delete a message at once, so merely starting a program never deletes messages.
  */
 export function declaredChangesOf({ settings, setBy, log }: Topic, given: Changes, nowMs: number): Changes {
   const { access, ...others } = given;

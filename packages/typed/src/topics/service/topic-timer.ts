@@ -16,8 +16,8 @@ const TIMER_INTERVAL_MS = 10;
 const JOBS_PER_ENTRY = 32;
 
 /**
- * Runs the jobs that are due, the earliest first. If more are due than one log entry takes, their owners take turns.
- * Each job gets an equal share of the entry's work.
+ * Runs the jobs that are due, the earliest first. If more jobs are due than one log entry may run, their owners take
+ * turns. Each job gets an equal share of the entry's work budget.
  */
 export function onTopicsTimer({ executor: { moment, rules }, state }: TopicDependencies): void {
   const { topics } = state;
@@ -38,7 +38,10 @@ export function onTopicsTimer({ executor: { moment, rules }, state }: TopicDepen
   }
 }
 
-/** Call it at the end of each entry. One timer serves all topics, and is set for the earliest of their times. */
+/**
+ * Sets the one timer that all topics share, for the earliest time that any of them needs. Call this function at the end
+ * of each log entry.
+ */
 export function setTopicsTimer({ cluster, executor, replies, state: { topics } }: TopicDependencies): void {
   if (topics.wakeAtMs === Number.POSITIVE_INFINITY) {
     return;

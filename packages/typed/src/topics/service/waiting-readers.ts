@@ -97,7 +97,7 @@ interface WaitInfo {
   readonly epoch: number | undefined;
 }
 
-/** An audience is the set of callers that may read a topic. It keeps its id while these values stay the same. */
+/** The set of callers that may read a topic. An audience gets a new `id` when any of its other fields changes. */
 interface Audience extends Pick<WaitInfo, 'settings' | 'rightsChangeCount'>, Pick<Topic, 'owner'> {
   readonly id: number;
   readonly isReadAlike: boolean;
@@ -267,8 +267,9 @@ export class WaitingReaders {
       const { session, wait, servedLength } = reader;
       const identity = identityOf(session);
       if (sent.isFull(identity, SERVED_LENGTH)) {
-        // The caller has had its share of this entry, so the wait ends with an empty answer. A woken instance then asks
-        // for its name or its work, and so learns what has changed.
+        // The caller has used up its share of the bytes that are sent after one log entry, so the wait ends with an
+        // empty answer. A consumer's instance then asks again for the consumer's name or for work, and so learns what
+        // has changed.
         const woken = wait.call === 'aeron.await' ? DONE : TAKE_AGAIN;
         this.#end(reader, wait.call === 'aeron.read' ? nothingAt(wait.from) : woken);
       } else {

@@ -99,7 +99,10 @@ function owesTake(
   return hasDue(deliveries, instance, nowMs) || (hasUnseen && ownerUsage.roomLengthOf(consumer) >= ROW_LENGTH);
 }
 
-/** Whether the worker has room, but the next message is deleted, or no leader entry about it is on its way. */
+/**
+ * Whether the worker has room for messages but can't get the next one. There are two causes. Either that message has
+ * been deleted, or it is missing from the message index and no leader entry has been requested to add it.
+ */
 function isStuck({ leaderEntries }: Topics, consumer: SharedConsumer, instance: Instance): boolean {
   const { workers, scalars } = consumer.deliveries;
   const { topic, messageIndex, endOffset } = sourceOf(consumer);

@@ -64,7 +64,7 @@ import { type Instance, type Lease, Workers } from './workers.ts';
  * retry options do not apply.
  */
 const REFUSAL_POLICY = { backoffMs: 1000, maxBackoffMs: 30_000 };
-/** The shortest wait before a message that can't become a dead letter now is delivered again. */
+/** If a message can't be stored as a dead letter now, it is delivered again after at least this long. */
 const KEPT_WAIT_MS = 10_000;
 /** The error text of a dying message is cut to this length while memory is scarce. */
 const SHORT_ERROR_LENGTH = 200;
@@ -78,7 +78,10 @@ export interface Circumstances {
 
 /** Where a message is stored. */
 export interface MessagePlace {
-  /** Whether it is a dead letter that was sent back. Then the offset is one of the consumer's dead letters. */
+  /**
+   * Whether the message is a dead letter that was sent back. If so, `offset` refers to the consumer's dead-letter
+   * topic.
+   */
   readonly isSentBack: boolean;
   readonly offset: number;
   /** The length of the message's record, in bytes. */
@@ -331,7 +334,7 @@ export class Deliveries {
     }
   }
 
-  /** Whether `done` would end a delivery of this message for the first time. */
+  /** Whether a call of `done` with these arguments would be the first to mark the message as done. */
   isOpen(lease: number, id: number): boolean {
     const row = this.table.find(id);
     return (
@@ -453,8 +456,8 @@ export class Deliveries {
   }
 
   /**
-   * Ends a message for an operator. `isNext` must be true for it. This acts like a late report of `done` from a worker
-   * that never held the message.
+   * Ends a message at an operator's request. `isNext(row)` must be true. The effect is the same as a late report of
+   * `done` from a worker that never held the message.
    */
   skip(row: number, nowMs: number): void {
     const { id, state } = this.table.columns;
@@ -484,7 +487,7 @@ export class Deliveries {
     this.expire(instance, circumstances, Number.POSITIVE_INFINITY);
   }
 
-  /** A dying message can't be stored now, so it is delivered again after a wait. */
+  /** Schedules another delivery, after a wait, for a dying message that can't be stored as a dead letter now. */
   keep({ id, error }: Dying, { policy, nowMs, isScarce }: Circumstances): void {
     const row = this.table.find(id);
     const waitMs = this.#backoffMsOf(row, this.table.columns.failureCount[row], policy);

@@ -28,7 +28,11 @@ export interface Supply {
   readonly unseenCount: number;
   /** Adds the next message. @returns its row, whose mark is its due time; NONE if it is no longer stored. */
   takeIn(): number;
-  /** @returns whether the message is still stored. If not, this call has ended the message. */
+  /**
+   * Checks whether the row's message is still stored in its topic, and ends the row if it is not.
+   *
+   * @returns true if the message is still stored.
+   */
   keeps(row: number): boolean;
   /**
    * Estimates the number of the span that holds a message. A span is the part of a topic's file that is read as a
@@ -104,7 +108,7 @@ class Grant {
     this.#lease = {
       number: supply.nextLease(),
       instance,
-      // Subtract 1 ms, because both cluster times are rounded down.
+      // Subtract 1 ms, because `nowMs` and `takenMs` are rounded down, so their difference can be too large.
       startMs: clockMs + Math.max(0, nowMs - (instance.takenMs ?? nowMs) - 1),
       untilMs: nowMs + leaseMs,
       ids: [],

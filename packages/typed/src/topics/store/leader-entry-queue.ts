@@ -15,7 +15,7 @@ export interface LeaderEntrySubject {
 }
 
 export class LeaderEntryQueue {
-  /** The subjects for which the present entry has to offer a leader entry. */
+  /** The subjects for which a leader entry must be offered while the current log entry is applied. */
   readonly due: LeaderEntrySubject[] = [];
   readonly #byOwner = new Map<string, Map<string, LeaderEntrySubject>>();
 

@@ -42,7 +42,7 @@ export class MessageIndex {
   count = 0;
   /** The length of the records of all its messages. */
   recordsLength = 0;
-  /** The bytes of its rows never change, so a snapshot can keep a view of them. */
+  /** Holds the rows of the index. A written row never changes, so a snapshot can keep a view of this buffer. */
   #buffer = NO_ROWS;
   #view = viewOf(NO_ROWS);
   #start = 0;

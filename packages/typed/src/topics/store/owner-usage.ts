@@ -160,7 +160,10 @@ export class OwnerUsage {
     }
   }
 
-  /** When the oldest deleted letters stop counting; null if there are none. */
+  /**
+   * The time at which the oldest deleted dead letters stop counting against their owner's quota; null if there are
+   * none.
+   */
   get dueMs(): number | null {
     return this.deletedLetters.size === 0 ? null : (this.deletedLetters.values().next().value?.untilMs ?? null);
   }

@@ -201,7 +201,7 @@ export class TopicLog {
     Object.assign(this.scalars, cut);
   }
 
-  /** The offset behind the segments that have only messages from before the time. */
+  /** Returns the first offset after the segments whose messages were all stored before `timeMs`. */
   endOfSegmentsBefore(timeMs: number): number {
     return this.#segments.find(({ lastTimeMs }) => lastTimeMs >= timeMs)?.firstOffset ?? this.nextOffset;
   }
@@ -244,7 +244,10 @@ export class TopicLog {
     return loss !== undefined && loss.firstOffset <= offset ? loss : undefined;
   }
 
-  /** The first offset from this one on whose message was not given up, or the end of the topic. */
+  /**
+   * Skips the messages that an operator has accepted as lost. Returns the first offset at or after `offset` whose
+   * message is not lost, or the end of the topic.
+   */
   skipLost(offset: number): number {
     let next = offset;
     for (let loss = this.lossAt(next); loss !== undefined; loss = this.lossAt(next)) {

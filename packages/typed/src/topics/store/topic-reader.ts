@@ -238,9 +238,10 @@ export class TopicReader {
   }
 
   /**
-   * Reads the span that has this offset from the disk, and after the last span of a segment also the index.
+   * Reads from the disk the span that contains this offset. If it is the last span of a segment, the segment's index is
+   * read too.
    *
-   * @returns the damage that was not given up, and the first offset of the next span.
+   * @returns the damage that no operator has accepted as lost, and the first offset of the next span.
    * @throws Rejection BEING_REPAIRED.
    */
   verifySpanAt(offset: number): { readonly damage: readonly Damage[]; readonly nextOffset: number } {
@@ -357,7 +358,10 @@ export class TopicReader {
     return findStretch(this.#last, offset) ?? fail(`a topic was read beyond its end: offset=${offset}`);
   }
 
-  /** Reads the last span of the segment for whose start `isReached` is true, or the first span if there is none. */
+  /**
+   * Reads one span of a segment. It chooses the last span whose start satisfies `isReached`, or the first span if no
+   * start does.
+   */
   #spanOf(
     segmentNumber: number,
     isReached: (start: Boundary) => boolean,

@@ -265,7 +265,10 @@ function loadConsumer(topics: Topics, topic: Topic, row: ConsumerRow): void {
   }
 }
 
-/** A consumer can have a million messages. So they are copied now, and encoded in small steps later. */
+/**
+ * Returns the snapshot rows for the messages of all shared consumers. A consumer can have a million messages, so they
+ * are only copied now, and are encoded later in small steps.
+ */
 function messageRowsOf(topics: readonly Topic[]): Iterable<readonly [string, unknown]> {
   const tables = topics.flatMap(({ name: topic, consumers }) =>
     [...consumers.values()].flatMap((each) =>

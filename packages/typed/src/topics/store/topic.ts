@@ -31,7 +31,7 @@ interface ConsumerBase {
   readonly name: string;
   /** The caller that owns the consumer. The consumer's dead letters always have the same owner. */
   owner: string;
-  /** Whether a caller other than its owner has ever run it. */
+  /** Whether the consumer has ever been run by a caller other than its owner. */
   hasOtherUsers: boolean;
   /** The latest instances that an operator has evicted. It is replaced, never changed. */
   evicted: readonly number[];
@@ -52,8 +52,8 @@ export interface SingleConsumer extends ConsumerBase {
    */
   firstEpoch: number;
   /**
-   * An instance that had already lost the consumer's name has handled the messages before this offset. The next
-   * instance begins here at the earliest.
+   * The next instance begins at this offset at the earliest. The messages before it were handled by an instance that
+   * had already lost the consumer's name.
    */
   lateOffset: number;
   instance: number;
@@ -80,14 +80,20 @@ export interface SharedConsumer extends ConsumerBase {
    */
   readonly messageIndex: MessageIndex;
   readonly deadLetterIndex: MessageIndex;
-  /** The parts that have arrived so far of the oldest dying message, if its record is too long for one leader entry. */
+  /**
+   * If the record of the oldest dying message is too long for one leader entry, it arrives in parts. This field holds
+   * the parts that have arrived so far.
+   */
   letter: { readonly id: number; readonly parts: readonly Uint8Array[] } | null;
   /**
    * When the timer must look at this consumer next. No lease ends before that time, and neither does a message's wait
    * while a worker has room.
    */
   dueMs: number | null;
-  /** The dead letters from this offset up to their `sentBackOffset` have yet to be delivered. */
+  /**
+   * The offset of the next sent-back dead letter to deliver. The letters from here up to `dead.sentBackOffset` have yet
+   * to be delivered.
+   */
   deadOffset: number;
   /** Whether the consumer lacked the memory for its next message when it was last served. */
   isAtLimit: boolean;
@@ -103,7 +109,10 @@ interface TopicBase {
   setBy: SettingOrigins;
   /** When retention by age looks at the topic next. */
   dueMs: number | null;
-  /** Whether `keepUnread` keeps a message that is too old. Then only the progress of a consumer can free it. */
+  /**
+   * Whether `keepUnread` prevents the deletion of a message that is too old. That message can then be deleted only when
+   * a consumer makes progress.
+   */
   isHeldBack: boolean;
   readonly log: TopicLog;
   readonly consumers: Map<string, Consumer>;

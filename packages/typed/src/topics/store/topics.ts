@@ -63,7 +63,7 @@ export class Topics {
   readonly dueWork = new Set<SharedConsumer>();
   /** Counts the changes of grants and owners in this process. Waiting readers are checked again after each. */
   rightsChangeCount = 0;
-  /** The earliest time for which the present entry needs the timer. */
+  /** The earliest time for which the current log entry has requested the topics' timer. */
   wakeAtMs = Number.POSITIVE_INFINITY;
   readonly #files: TopicFiles;
   readonly #keys: IdempotencyKeys;
@@ -140,7 +140,7 @@ export class Topics {
     }
   }
 
-  /** Deletes a topic with its consumers, its ids and its dead letters. */
+  /** Deletes a topic with its consumers, its stored message ids and its dead letters. */
   delete(topic: Topic, nowMs: number): void {
     for (const consumer of topic.consumers.values()) {
       this.#removeConsumer(topic, consumer);

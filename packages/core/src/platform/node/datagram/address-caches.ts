@@ -13,7 +13,7 @@ import { ADDRESS_TEXT_LENGTH, type SocketNames } from './socket-names.ts';
 // Converts the source addresses of datagrams to text. There are only a few distinct addresses, so each text is created
 // once and cached. Address records are compared word by word, and only an unknown address is decoded.
 
-/** Maximum number of texts. When it is exceeded, all are removed. */
+/** The maximum number of cached address texts. A cache that would exceed it is cleared. */
 const KNOWN_MAX = 4096;
 const IPV6_WORDS = [2, 3, 4, 5, 6] as const; // address and scope
 const [WORD_2, WORD_3, WORD_4, WORD_5, WORD_6] = IPV6_WORDS;
@@ -114,9 +114,10 @@ export class TargetNames {
   }
 
   /**
-   * Writes the address of the target's record to a register. The record is valid until the next call.
+   * Stores a pointer to the native socket address of `target` in `registers[register]`. The pointer is valid until the
+   * next call.
    *
-   * @throws Error unless the address is numeric.
+   * @throws Error unless the target's IP address is numeric.
    */
   locate(target: SocketAddress, registers: Float64Array, register: number): void {
     registers[register] = this.#block.address + (this.#offsets.get(target) ?? this.#add(target));

@@ -33,7 +33,10 @@ export interface BatchDependencies {
   readonly receiveBatch: ReceiveBatch;
   readonly sendBatch: SendBatch;
   readonly readiness: Readiness;
-  /** Maximum length of datagrams that the kernel splits from one message; 0 if it can't. */
+  /**
+   * The maximum length of each datagram when the kernel splits one message into several datagrams. 0 if the kernel
+   * can't split messages.
+   */
   readonly segmentLengthMax: number;
   readonly isCoalescing: boolean;
 }
@@ -50,7 +53,10 @@ const RUN_LIMIT = 64;
  */
 export const BURST_LENGTH = 64 * 1024;
 
-/** Errors if the kernel, the path or the device can't split a message. */
+/**
+ * The error codes that a send returns if the kernel, the network path or the device can't split a message into
+ * datagrams.
+ */
 const { EINVAL, EIO, EMSGSIZE, EOPNOTSUPP, ENOPROTOOPT } = os.constants.errno;
 const NOT_CUT: ReadonlySet<number> = new Set([EINVAL, EIO, EMSGSIZE, EOPNOTSUPP, ENOPROTOOPT]);
 
@@ -62,7 +68,8 @@ export class BatchSocket implements DatagramSocket {
   reconnectError: Error | undefined;
   receiveBufferLength: number;
   sendBufferLength: number;
-  readonly droppedCount = 0; // the kernel drops datagrams if the receive buffer is full
+  // Always 0: only the kernel drops datagrams of this socket, and this count excludes the kernel's drops.
+  readonly droppedCount = 0;
   readonly runLimit = RUN_LIMIT;
   readonly #dependencies: BatchDependencies;
   readonly #options: DatagramOptions;

@@ -94,8 +94,8 @@ function unusable(kind: BatchTransportKind, reason: string, cause: unknown): Aer
   return new AeronError('CONFIGURATION', `datagram transport can't be used: transport=${kind}: ${reason}`, { cause });
 }
 
-// Tests the kernel by sending datagrams over loopback when a transport is created. A sandbox may have a system call,
-// but reject its use.
+// Tests the kernel by sending datagrams over loopback when a transport is created. The test is needed because a sandbox
+// may forbid a system call even though the call exists.
 
 const LOOPBACK: SocketAddress = { family: 'IPv4', address: '127.0.0.1', port: 0 };
 /**

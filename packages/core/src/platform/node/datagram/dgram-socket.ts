@@ -29,7 +29,8 @@ export interface DgramLimits {
   readonly sendCountMax: number;
 }
 
-const PORT_TRIES = 4; // another process can take the port before it is bound
+// How often to retry binding a free port. Another process can take the port before this socket is bound to it.
+const PORT_TRIES = 4;
 const PAYLOAD_LENGTH_MAX = { IPv4: 65507, IPv6: 65527 } as const;
 
 /**
@@ -345,7 +346,7 @@ function bindAddress({ bind, multicast }: DatagramOptions): string {
   if (bind.family === 'IPv4') {
     return multicast.group.address;
   }
-  // Linux refuses an interface-local or link-local group without its interface.
+  // Append the interface as a scope. Without it, Linux refuses to bind to an interface-local or link-local group.
   const scope = scoped(multicast).split('%')[1];
   return scope === undefined ? bind.address : `${multicast.group.address.split('%')[0]}%${scope}`;
 }
@@ -396,7 +397,10 @@ const SLOT_LENGTH_MIN = 2048;
 /** Callback of dgram, with an error or null. */
 export type Completion = (error: Error | null) => void;
 
-/** Has at most `countMax` slots. Each grows to the length of its longest datagram. */
+/**
+ * Reusable slots for outgoing datagrams, at most `countMax` of them. Each slot grows to the length of the longest
+ * datagram that it has held.
+ */
 class SendPool {
   readonly #free: Slot[] = [];
   #created = 0;

@@ -85,8 +85,9 @@ export class SendBatch {
    * Sends the datagrams that start at the address in `registers[CONTENT]`, and advances that address.
    *
    * @param lengths the lengths of the datagrams. The datagrams from index `from` to before index `to` are sent.
-   * @param segmentLengthMax maximum length of datagrams that the kernel splits; 0 if it can't.
-   * @returns number of datagrams sent; 0 if it failed, see `errno`.
+   * @param segmentLengthMax the maximum length of each datagram when the kernel splits a message into datagrams; 0 if
+   * the kernel can't split messages.
+   * @returns the number of datagrams sent; 0 if the call failed, see `errno`.
    */
   send(descriptor: number, lengths: Int32Array, from: number, to: number, segmentLengthMax: number): number {
     const start = this.registers[CONTENT] as number;

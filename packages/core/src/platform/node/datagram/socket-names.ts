@@ -21,10 +21,10 @@ export class SocketNames {
   }
 
   /**
-   * Writes the record of an address.
+   * Writes an address as a `sockaddr` record.
    *
    * @returns number of bytes written.
-   * @throws Error unless the address is numeric and of its family.
+   * @throws Error unless `address` is a numeric address of the given `family`.
    */
   encode(block: NativeBlock, offset: number, { family, address, port }: SocketAddress): number {
     const [text, scope] = address.split('%') as [string, string?];
@@ -74,8 +74,8 @@ export class SocketNames {
   }
 
   /**
-   * Returns the index of an interface by name, index or address. 0 for the wildcard address: then the system selects
-   * one.
+   * Returns the index of an interface. The interface is found by `scope`, which is a name or an index, or else by
+   * `address`. The result is 0 for the wildcard address, which lets the system select an interface.
    */
   indexOfInterface(scope: string | undefined, address: string): number {
     if (scope !== undefined) {

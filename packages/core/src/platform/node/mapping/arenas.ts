@@ -13,7 +13,10 @@ import { unmapAtThreadEnd } from '../native/thread-end.ts';
 /** The length of an arena. It is below 2 GiB, so that offsets in an arena stay 32-bit integers. */
 const ARENA_LENGTH = 2 ** 31 - 2 ** 21;
 const MIN_LENGTH = 8 * 1024 * 1024;
-/** The first long mappings of a thread get their own ArrayBuffer, so most programs never reserve an arena. */
+/**
+ * The number of long mappings in a thread that get an ArrayBuffer of their own before arenas are used. Most programs
+ * therefore never reserve an arena.
+ */
 const SINGLE_COUNT = 16;
 /** The alignment of slots. It is a multiple of all page sizes, including those of hugetlbfs. */
 const SLOT_ALIGNMENT = 2 * 1024 * 1024;
@@ -54,8 +57,9 @@ function cancelling(unmap: () => void): () => void {
 }
 
 /**
- * Puts all further long mappings of this thread into arenas. The full garbage collection then happens at the first long
- * mapping, and not later when an election maps new logs. See ADR 288.
+ * Puts all further long mappings of this thread into arenas. Creating an arena causes a full garbage collection. After
+ * this call, that collection happens at the first long mapping, and not later when an election maps new logs. See ADR
+ * 288.
  */
 export function preferArenas(): void {
   if (!areAddressesScarce((path) => readFileSync(path, 'latin1'))) {

@@ -85,7 +85,8 @@ export class MmapIoMapper implements FileMapper {
   }
 
   create(path: string, length: number, options: { readonly sparse: boolean }): MappedFile {
-    assertWithinLimit(path, { offset: 0, length }); // before disk space is reserved
+    // Check the limit first, so that no disk space is reserved for a file that can't be mapped.
+    assertWithinLimit(path, { offset: 0, length });
     return withNewFile(path, length, { ...options, access: this.#access }, (range) => {
       const mmapIo = this.#mmapIo;
       return this.#mapRange(path, range, mmapIo.PROT_READ | mmapIo.PROT_WRITE, mmapIo.MAP_SHARED);

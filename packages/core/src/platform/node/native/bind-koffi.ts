@@ -23,8 +23,9 @@ export function bindKoffi<Koffi, Bound>(bind: (koffi: Koffi) => Bound): Bound | 
 
 /**
  * Loads `koffi`. If that fails, it loads the package with koffi's binary for this platform, which has the same
- * functions. The fallback serves deployments that a file tracer has built. They leave out the package `koffi`, which
- * only chooses the binary, because its code makes @vercel/nft fail in a pnpm project (ADR 247).
+ * functions. The fallback serves deployments that a file tracer has built. Such deployments leave out the package
+ * `koffi`, because its code makes @vercel/nft fail in a pnpm project. That package does nothing but choose the binary
+ * (ADR 247).
  */
 function loadKoffi(): OptionalModule {
   const koffi = loadOptionalModule('koffi');

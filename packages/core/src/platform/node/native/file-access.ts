@@ -61,7 +61,8 @@ export function openForWriting(name: string, flags: number, access?: FileAccess)
       }
     }
   }
-  // If the file has gone meanwhile, or a link leads nowhere, these calls create it.
+  // With O_CREAT, the calls below create the file if it was deleted since the check above, or if `name` is a dangling
+  // symbolic link.
   try {
     return fs.openSync(name, flags | O_NOFOLLOW, MODES.owner.file);
   } catch (error) {

@@ -19,7 +19,8 @@ export class MemoryAddresses {
   }
 
   /**
-   * Writes the address to a register, because returning such a large number would allocate.
+   * Writes the memory address of `source[offset]` to `registers[register]`. The address is not returned, because
+   * returning such a large number would allocate.
    *
    * @throws RangeError if the range is not inside of the view, for example after the memory was unmapped.
    */

@@ -4,8 +4,10 @@
 /** Functions of the C library. Addresses are bigints. Failures are returned, not thrown. */
 export interface NativeMemory {
   /**
-   * @param at an address from `reserveAddresses`, whose pages the file replaces.
-   * @returns the address; undefined if it failed, see `errorCode`.
+   * Maps a range of a file into memory.
+   *
+   * @param at an address from `reserveAddresses`. The mapping replaces the reserved pages at that address.
+   * @returns the address of the mapping, or undefined after a failure. See `errorCode` for the reason.
    */
   map(
     length: number,

@@ -43,14 +43,17 @@ export function cancelCloseAtThreadEnd(descriptor: number): void {
 /**
  * Unmaps the memory when this thread ends.
  *
- * @returns a function that unmaps the memory at once. Do not unmap it in any other way. Undefined if no hook was
- * registered.
+ * @returns a function that unmaps the memory at once, or undefined if no hook could be registered. If a function is
+ * returned, do not unmap the memory in any other way.
  */
 export function unmapAtThreadEnd(address: bigint, length: number): (() => void) | undefined {
   return hooks()?.addUnmap(address, length);
 }
 
-/** @returns undefined on the main thread, which ends with the process, and where the hooks are not known to work. */
+/**
+ * Returns the hooks, or undefined on platforms where they are not known to work. It also returns undefined on the main
+ * thread, which needs no hooks because it ends with the process.
+ */
 function hooks(): Hooks | undefined {
   const found = loaded();
   return found instanceof Error ? undefined : found;

@@ -45,7 +45,8 @@ function bind(koffi: Koffi): Win32 {
   const kernel = koffi.load('kernel32.dll');
   const call = (result: string, name: string, parameters: string) =>
     kernel.func(`${result} __stdcall ${name}(${parameters})`);
-  // Node has a C library of its own, so only Node knows the handle of a descriptor.
+  // Node has its own copy of the C library, so only a function of Node can convert a file descriptor to a Windows
+  // handle.
   const handleOf = koffi.load(process.execPath).func('intptr_t uv_get_osfhandle(int)');
   const createMapping = call('intptr_t', 'CreateFileMappingW', 'intptr_t, void *, uint32, uint32, uint32, void *');
   const mapView = call('void *', 'MapViewOfFile', 'intptr_t, uint32, uint32, uint32, size_t');
