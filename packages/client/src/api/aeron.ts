@@ -161,7 +161,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return this.#conductor.waits;
   }
 
-  /** @internal Waits for the delivery of offered messages. For the other packages of this project. */
+  /** @internal The object through which our other packages wait for the delivery of offered messages. */
   get deliveries(): Deliveries {
     return this.#conductor.deliveries;
   }

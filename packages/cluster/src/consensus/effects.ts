@@ -3,9 +3,9 @@
  * The effects: all actions that the consensus rules can request. The adapter carries out the effects of a step in
  * order.
  *
- * An effect marked "synced" is on disk before the adapter begins the next effect, because later messages make promises
- * that rely on it. If a synced effect fails, the adapter must stop the member, because its disk may no longer match its
- * promises.
+ * An effect marked "synced to disk" is on disk before the adapter begins the next effect, because later messages make
+ * promises that rely on it. If a synced effect fails, the adapter must stop the member, because its disk may no longer
+ * match its promises.
  *
  * The adapter only starts an effect marked "log operation" (see inputs.ts), and reports its end as an input. Log
  * operations have no time limit of their own: the rules watch the time, and cancel an operation with `closeLog`.
@@ -26,8 +26,8 @@ export interface Send {
 }
 
 /**
- * Synced. Raises the candidate term in node-state.dat. This member will never again vote in this term or an earlier
- * one.
+ * Synced to disk. Raises the candidate term in node-state.dat. This member will never again vote in this term or an
+ * earlier one.
  */
 export interface StoreCandidateTerm {
   readonly type: 'storeCandidateTerm';
@@ -36,8 +36,8 @@ export interface StoreCandidateTerm {
 }
 
 /**
- * Synced. Adds an open term to recording.log, and closes the previous term at `termBaseLogPosition`. Terms that the log
- * has skipped are filled in as empty terms, for the sake of other tools.
+ * Synced to disk. Adds an open term to recording.log, and closes the previous term at `termBaseLogPosition`. Terms that
+ * the log has skipped are filled in as empty terms, for the sake of other tools.
  *
  * If the log has no recording yet, the adapter may delay storing the first term until the recording exists. It must
  * store the term before it reports `logJoined` or any progress. The delay is safe, because the log is empty until then.
@@ -53,8 +53,8 @@ export interface StoreTerm {
 }
 
 /**
- * Synced. Replaces the configuration. From then on, this member exchanges messages only with members that have the same
- * configuration.
+ * Synced to disk. Replaces the configuration. From then on, this member exchanges messages only with members that have
+ * the same configuration.
  */
 export interface StoreConfiguration {
   readonly type: 'storeConfiguration';
@@ -243,7 +243,8 @@ export interface TerminateServices {
 }
 
 /**
- * Synced. Writes the end of the current term to recording.log, stops the recording, and shuts the member down cleanly.
+ * Synced to disk. Writes the end of the current term to recording.log, stops the recording, and shuts the member down
+ * cleanly.
  */
 export interface Terminate {
   readonly type: 'terminate';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The strategies that wait for the slowest receiver: min, of all of them, and tagged, of those that carry the group's
- * tag.
+ * Two strategies of flow control. `min` waits for the slowest of all receivers. `tagged` waits for the slowest of the
+ * receivers that carry the group's tag.
  *
  *   status message ─▶ known receiver: update     ┐
  *                     new, close enough: track it ├▶ limit = max(limit, slowest receiver's window end)
@@ -9,7 +9,7 @@
  *   idle pass      ─▶ drop the silent and the leaving ─▶ limit = slowest receiver's window end, exactly
  *
  * A receiver that requests a SETUP from a running stream would be overrun before its first status message. So the limit
- * at the time of the SETUP counts as one more receiver, until a receiver joins or the receiver timeout has passed.
+ * stays where it was at the time of the SETUP, until a receiver joins or the receiver timeout has passed.
  *
  * @hot
  */

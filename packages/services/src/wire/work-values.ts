@@ -15,11 +15,9 @@ export const MAX_ERROR_LENGTH = 1000;
 export const MAX_HOST_LENGTH = 64;
 /** The maximum number of topics to which one handler may publish. */
 export const MAX_OUTPUT_COUNT = 16;
-/**
- * Upper bounds in bytes for the data that a lease has about each message, not counting the record. The second bound is
- * for the extra data about a message that is delivered again.
- */
+/** The most bytes that a lease adds for each of its messages, beside the message itself. */
 export const LEASED_LENGTH = 32;
+/** The most bytes that it adds on top of that for a message that is delivered again. */
 export const REPEAT_LENGTH = 96;
 
 /** The replicated state stores a reason as its index in this list, so add new reasons at the end. */

@@ -20,8 +20,8 @@ const TURN_SLACK_NS = 2 * NS_PER_MS;
 const FIRST_CALL_NS = 5 * NS_PER_MS;
 const FIRST_WINDOW = 2;
 /**
- * The smallest windows, in calls, of a measured session and of a caller. They must exceed the number of messages that a
- * service may leave unreported.
+ * The least number of calls that a session may have in flight once its calls have been timed, and the same for a
+ * caller. A service reports its progress only after several messages, so a smaller window would fill up and stall.
  */
 const SESSION_WINDOW = 16;
 const CALLER_WINDOW = 32;

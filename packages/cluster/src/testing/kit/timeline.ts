@@ -18,8 +18,8 @@ export class Timeline {
   /** The number of times that a script was resumed. */
   resumeCount = 0;
   /**
-   * The shortest step while the cluster is calm. Most of the work is heartbeats then, and a long step handles several
-   * of them together.
+   * A lower bound for the step while nothing happens in the cluster. Raising it makes the simulation faster, because
+   * one step then handles several heartbeats together.
    */
   calmStepMs = 1;
   /** The length of the current step. No agent runs again before the step has ended. */

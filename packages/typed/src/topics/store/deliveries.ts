@@ -56,16 +56,9 @@ import {
   WAS_DELAYED,
   wellFormed,
 } from './message-table.ts';
-import { backoffMsOf, maxDeliveriesOf, type Waits } from './retry-policy.ts';
+import { backoffMsOf, KEPT_WAIT_MS, maxDeliveriesOf, REFUSAL_POLICY, type Waits } from './retry-policy.ts';
 import { type Instance, type Lease, Workers } from './workers.ts';
 
-/**
- * The backoff for a message whose outputs could not be published. Such a message has not failed, so the consumer's
- * retry options do not apply.
- */
-const REFUSAL_POLICY = { backoffMs: 1000, maxBackoffMs: 30_000 };
-/** If a message can't be stored as a dead letter now, it is delivered again after at least this long. */
-const KEPT_WAIT_MS = 10_000;
 /** The error text of a dying message is cut to this length while memory is scarce. */
 const SHORT_ERROR_LENGTH = 200;
 

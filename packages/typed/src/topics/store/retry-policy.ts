@@ -2,6 +2,14 @@
 /** The defaults for the retry options of a shared consumer. None of them overrides a given option. See ADR 269. */
 import type { RetryPolicy } from '@aeron/services/internal';
 
+/**
+ * The backoff for a message whose outputs could not be published. Such a message has not failed, so the consumer's
+ * retry options do not apply.
+ */
+export const REFUSAL_POLICY = { backoffMs: 1000, maxBackoffMs: 30_000 };
+/** If a message can't be stored as a dead letter now, it is delivered again after at least this long. */
+export const KEPT_WAIT_MS = 10_000;
+
 const DEFAULT_DELIVERIES = 5;
 const DEFAULT_BACKOFF_MS = 1000;
 const DEFAULT_MAX_BACKOFF_MS = 300_000;
