@@ -137,7 +137,7 @@ function startNode(id: number, clusterMembers: string, options: DevClusterOption
     // Ctrl-C must not reach the nodes: this process ends them, and a second signal would prevent a clean shutdown.
     detached: true,
     windowsHide: true,
-    // This makes the node behave as if npx had started it, so that it also ends when this parent process is killed.
+    // The node then believes that npx has started it, so it also ends when this parent process is killed.
     env: { ...environment, npm_command: 'exec' },
   });
   for (const output of [node.stdout, node.stderr] as const) {
