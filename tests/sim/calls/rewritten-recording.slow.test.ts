@@ -338,7 +338,7 @@ it('a reader of events fails after a restore unless the backup has all that it h
     cluster.permitLoss();
     await stage.restoreAll();
     const other = await connect();
-    const changed = { code: 'RECORDING_REWRITTEN' };
+    const changed = { code: 'INCARNATION_CHANGED' };
     await expect(next(other.events.read({ from: checkpoints[2] }))).rejects.toMatchObject(changed);
     for (const id of [11, 12, 13]) {
       await other.transfer(pay(id));
