@@ -66,7 +66,7 @@ async function sweep(site: Site): Promise<void> {
 
 function startArchive(site: Site): string {
   const directory = `${site.memory}/driver`;
-  // The defaults allow 20 of each, as those of Java Aeron do.
+  // By default an archive allows only 20 recordings and 20 replays at a time, and the sweep needs far more.
   const limits = { 'aeron.archive.max.concurrent.recordings': '4000', 'aeron.archive.max.concurrent.replays': '4000' };
   site.start(aeronArchive({ ...limits, 'aeron.dir': directory, 'aeron.archive.dir': `${site.disk}/archive` }));
   return directory;

@@ -38,7 +38,7 @@ const RETIRED_WORDS: readonly (readonly [retired: RegExp, standard: string])[] =
   [/\b(callback|raw|plain) services?\b/, 'clustered service'],
   [/\b(engine|hold|release) levels?\b/, 'feature level, which an operator can hold or finalize'],
   [
-    // The golden bytes of tests/golden contain the text "a message of the reference".
+    // "A message of the reference" is allowed, because that text is part of the captured bytes in tests/golden.
     /(?<!a message of |remove )\bthe reference\b(?![\s*/]+(pages?|ids?|counts?|to)\b)|\breference (implementation|peer|member|version)s?\b/,
     'Java Aeron, or Aeron for its protocol, names and formats',
   ],

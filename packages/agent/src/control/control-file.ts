@@ -116,7 +116,7 @@ export class ControlFile {
   }
 
   /**
-   * Changes the request generation atomically.
+   * Sets the request generation to `to` if it is still `from`. That is atomic, because several processes may try it.
    *
    * @returns false when another process has changed the generation first.
    */
