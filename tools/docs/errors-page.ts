@@ -3,11 +3,11 @@
 import { ARCHIVE_ERROR_CODES, ArchiveError } from '../../packages/archive/src/common/archive-error.ts';
 import {
   AeronError,
-  type AeronErrorCode,
   AgentTerminationError,
   ConfigurationError,
   ERROR_CODES,
 } from '../../packages/base/src/values/aeron-error.ts';
+import { WARNING_CODES } from '../../packages/base/src/values/warning-codes.ts';
 import { OFFER_RESULTS } from '../../packages/client/src/publication/offer-result.ts';
 import {
   ChannelEndpointError,
@@ -30,6 +30,10 @@ class or message. \`message\` names what failed, with \`name=value\` pairs, and 
 is \`FATAL\` when the client or driver can't go on, \`ERROR\`, or \`WARN\`. Some codes have a class that carries more.
 
 Wrong types, and states that can't be, are no \`AeronError\`: they are mistakes of a program (\`TypeError\`, \`AssertionError\`).`;
+
+const WARNINGS = `## Warnings
+
+A warning is an \`AeronError\` too. A member prints its code in brackets, also with each reason why it is not ready.`;
 
 const DRIVER_ERRORS = `## Reasons of the driver
 
@@ -58,11 +62,13 @@ const CLASSES: readonly AeronError[] = [
 ];
 
 export function errorsPage(): string {
-  const codes = Object.keys(ERROR_CODES) as AeronErrorCode[];
+  const codes = Object.keys(ERROR_CODES) as (keyof typeof ERROR_CODES)[];
   return [
     INTRODUCTION,
     AERON_ERRORS,
     markdownTable(['code', 'category', 'meaning', 'class'], codes.map(codeRow)),
+    WARNINGS,
+    conditionsTable(WARNING_CODES),
     DRIVER_ERRORS,
     reasonsTable(ERROR_CODE_ROWS),
     ARCHIVE_ERRORS,
@@ -95,7 +101,14 @@ function reasonsTable(
   );
 }
 
-function codeRow(code: AeronErrorCode): readonly string[] {
+function conditionsTable(conditions: Readonly<Record<string, string>>): string {
+  return markdownTable(
+    ['code', 'reported only if'],
+    Object.entries(conditions).map(([code, condition]) => [`\`${code}\``, condition]),
+  );
+}
+
+function codeRow(code: keyof typeof ERROR_CODES): readonly string[] {
   const { category, doc } = ERROR_CODES[code];
   return [`\`${code}\``, category, doc, classText(CLASSES.find((each) => each.code === code))];
 }

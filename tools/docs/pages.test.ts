@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ERROR_CODES } from '../../packages/base/src/values/aeron-error.ts';
+import { WARNING_CODES } from '../../packages/base/src/values/warning-codes.ts';
 import { readSourceFiles } from '../tidy/source-files.ts';
 import { PAGES } from './pages.ts';
 import { basicSettings, settingsPage } from './settings-page.ts';
@@ -16,7 +17,7 @@ it.each(Object.entries(PAGES))('docs/reference/%s is up to date; if not, run `np
 it('every error code is used', () => {
   const sources = readSourceFiles(root).filter(({ path, isTest }) => path.startsWith('packages/') && !isTest);
   const text = sources.map((source) => source.text).join('\n');
-  const unused = Object.keys(ERROR_CODES).filter((code) => !text.includes(`'${code}'`));
+  const unused = Object.keys({ ...ERROR_CODES, ...WARNING_CODES }).filter((code) => !text.includes(`'${code}'`));
   expect(unused).toEqual([]);
 });
 

@@ -26,3 +26,4 @@ export {
   SIZE_FORMS,
   type Size,
 } from './values/quantities.ts';
+export { WARNING_CODES } from './values/warning-codes.ts';

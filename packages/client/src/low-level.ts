@@ -53,6 +53,7 @@ export {
   MAX_COUNTER_LABEL_LENGTH,
   NULL_COUNTER_ID,
   ReadableCounter,
+  WARNING_CODES,
 } from '@aeron/core';
 export type { DriverActivityOptions, DriverDirectoryOptions, DriverInfo } from './api/driver-directory.ts';
 export type { WritablePublication } from './api/node-streams.ts';

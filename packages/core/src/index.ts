@@ -20,6 +20,7 @@ export {
   parseSize,
   SIZE_FORMS,
   type Size,
+  WARNING_CODES,
 } from '@aeron/base';
 export * from './agent/agent.ts';
 export * from './agent/idle-strategy.ts';

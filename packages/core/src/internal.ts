@@ -36,6 +36,7 @@ export {
   TURN_BUDGET_NS,
   Turns,
   toError,
+  WARNING_CODES,
   widenTexts,
 } from '@aeron/base/internal';
 export * from './agent/agent-invoker.ts';

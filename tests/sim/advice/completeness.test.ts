@@ -123,3 +123,8 @@ it('the tests and the words that rows point to exist', () => {
   expect(tests.filter(({ path, title }) => !read(path).includes(title))).toEqual([]);
   expect(Object.keys(OTHER_ADVICE).filter((words) => !SOURCES.some(({ code }) => code.includes(words)))).toEqual([]);
 });
+
+it('no warning has a general code, which states no condition: it needs a row in WARNING_CODES', () => {
+  const general = /new AeronError\(\s*'(AERON|ARCHIVE|CLUSTER)'(?:(?!;\n).)*'WARN'/s;
+  expect(SOURCES.filter(({ code }) => general.test(code)).map(({ path }) => path)).toEqual([]);
+});

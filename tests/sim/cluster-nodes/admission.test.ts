@@ -242,7 +242,7 @@ it('is not ready, and says why, while its service is far behind @nightly', () =>
     const batch = new Batch(50, () => call(heavy, 20));
     await cluster.until(() => !follower.isReady);
     expect(readProblems(follower.aeron?.countersReader as never, 0)).toEqual([
-      'its service is more than 3 s behind the committed log',
+      'its service is more than 3 s behind the committed log [SERVICE_BEHIND]',
     ]);
     expect(cluster.leader?.isReady).toBe(true);
     await batch.ended;

@@ -4,6 +4,7 @@
  * installed twice.
  */
 
+import type { WARNING_CODES } from './warning-codes.ts';
 import { widenTexts } from './widen-texts.ts';
 
 /** Severity, as in Java Aeron. */
@@ -165,7 +166,7 @@ export const ERROR_CODES = /* @__PURE__ */ widenTexts({
 } as const satisfies Record<string, { category: ErrorCategory; doc: string }>);
 
 /** Code of an {@link AeronError}. The meaning of a code never changes. */
-export type AeronErrorCode = keyof typeof ERROR_CODES;
+export type AeronErrorCode = keyof typeof ERROR_CODES | keyof typeof WARNING_CODES;
 
 /** Optional properties of an AeronError. */
 export interface AeronErrorOptions {
@@ -183,7 +184,7 @@ export class AeronError extends Error {
   constructor(code: AeronErrorCode, message: string, options: AeronErrorOptions = {}) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
-    this.category = options.category ?? ERROR_CODES[code].category;
+    this.category = options.category ?? ERROR_CODES[code as keyof typeof ERROR_CODES]?.category ?? 'WARN';
   }
 
   /** Whether the category is FATAL: the client or driver can't continue. */
@@ -200,7 +201,9 @@ export function isAeronError(error: unknown, code?: AeronErrorCode): error is Ae
   if (!(error instanceof Error) || !('code' in error) || !('category' in error)) {
     return false;
   }
-  return code === undefined ? (error.code as string) in ERROR_CODES : error.code === code;
+  return code === undefined
+    ? (error.code as string) in ERROR_CODES || error.name === 'AeronError'
+    : error.code === code;
 }
 
 /** An invalid setting, or an invalid combination of settings. */

@@ -99,9 +99,7 @@ export class BackupRound {
       yield* this.#follow(source);
       ({ configuration, response } = yield* this.#query([endpoint]));
     }
-    throw new AeronError('CLUSTER', `the endpoint now belongs to another member or log: endpoint=${endpoint}`, {
-      category: 'WARN',
-    });
+    throw new AeronError('BACKUP_NO_SOURCE', `the endpoint now belongs to another member or log: endpoint=${endpoint}`);
   }
 
   *#query(endpoints: readonly string[]): Task<BackupSource> {
@@ -173,7 +171,7 @@ export class BackupRound {
       return yield* readFileLists(this.#archive, REPLAY_PLACE, set);
     } catch (cause) {
       const text = `a snapshot in the backup can't be read: ${toError(cause).message}`;
-      this.#dependencies.onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
+      this.#dependencies.onError(new AeronError('SNAPSHOT_DISCARDED', text, { cause }));
       return [];
     }
   }
@@ -319,8 +317,8 @@ class LiveLog {
     }
     const { failure: cause, position } = this.#recording;
     if (cause !== undefined) {
-      const text = 'the member has stopped sending the log: it is down or in an election';
-      throw isAeronError(cause, 'CLUSTER') ? new AeronError('CLUSTER', text, { category: 'WARN' }) : cause;
+      const text = 'the member has stopped sending the log: it may be in an election, down or out of reach';
+      throw isAeronError(cause, 'RECORDING_STOPPED') ? new AeronError('BACKUP_NO_SOURCE', text) : cause;
     }
     if (position > counters.logPosition.get()) {
       counters.logPosition.set(position);

@@ -57,9 +57,7 @@ export function* findSource(dependencies: QueryDependencies, endpoints: readonly
     }
   }
   const advice = 'Check the endpoints. If the members have keys, the backup needs one with the role replica';
-  throw new AeronError('CLUSTER', `no member serves the backup: ${problems.join('; ')}. ${advice}`, {
-    category: 'WARN',
-  });
+  throw new AeronError('BACKUP_NO_SOURCE', `no member serves the backup: ${problems.join('; ')}. ${advice}`);
 }
 
 /**

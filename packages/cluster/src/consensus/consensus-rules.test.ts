@@ -329,7 +329,7 @@ describe('a leader that lacks committed entries', () => {
     expect(member.effects.filter(({ type }) => type === 'closeLog')).toMatchObject([{ truncatePosition: -1 }]);
     expect(member.rules).toMatchObject({
       electionState: 'CANVASS',
-      problem: expect.stringContaining('lacks committed'),
+      problem: { code: 'LEADER_LACKS_ENTRIES' },
     });
   });
 

@@ -23,7 +23,7 @@ import {
 import { FOLLOWING } from './following.ts';
 import type { Input, LogProgress } from './inputs.ts';
 import { identifyPeer } from './java-peers.ts';
-import { problemOf } from './leader-progress.ts';
+import { type Problem, problemOf } from './leader-progress.ts';
 import { LEADER_INIT, LEADER_LOG_REPLICATION, LEADER_READY, LEADER_REPLAY } from './leader-states.ts';
 import { followerDisks, followersInStep, leadershipTransferRules } from './leadership-transfer.ts';
 import { LEADING } from './leading.ts';
@@ -52,7 +52,7 @@ export interface ConsensusView {
   /** Whether clients' requests, timers and service messages may be appended to the log. */
   readonly isAppending: boolean;
   /** The reason why the member is not ready, apart from its election state. */
-  readonly problem: string | undefined;
+  readonly problem: Problem | undefined;
   readonly voters: Voters;
   /**
    * Whether this member knows that a quorum has stored its configuration. If so, no election can undo the
@@ -172,7 +172,7 @@ export class ConsensusRules implements ConsensusView {
     );
   }
 
-  get problem(): string | undefined {
+  get problem(): Problem | undefined {
     return problemOf(this.#member);
   }
 

@@ -125,31 +125,38 @@ export function defersToOthers(member: Member): boolean {
   return nowMs - asElector.sinceMs < patienceMs && (hasRival || haveOthersQuorum(member));
 }
 
+export interface Problem {
+  readonly code: 'LEADER_LACKS_ENTRIES' | 'STORAGE_SPACE' | 'NO_QUORUM_HEARD' | 'LOG_STALLED';
+  readonly text: string;
+}
+
 /** See `ConsensusView.problem`. The text stays the same while the problem lasts. */
-export function problemOf(member: Member): string | undefined {
+export function problemOf(member: Member): Problem | undefined {
   const { electionState, role, settings } = member;
   if (role.name === 'ELECTOR' && role.refusal !== undefined) {
-    return role.refusal.reason;
+    return { code: 'LEADER_LACKS_ENTRIES', text: role.refusal.reason };
   }
   if (member.diskLevel !== DISK_OK && electionState !== 'CLOSED') {
-    return `member ${member.memberId} waits for an election, which its low disk may hold up (aeron.cluster.storage.reserve.bytes)`;
+    const text = `member ${member.memberId} waits for an election, which its low disk may hold up (aeron.cluster.storage.reserve.bytes)`;
+    return { code: 'STORAGE_SPACE', text };
   }
   if (electionState === 'CANVASS') {
-    return missingVotersText(member);
+    return missingVoters(member);
   }
   if (electionState !== 'CLOSED' || member.stalledMs < settings.leaderHeartbeatTimeoutMs / 2) {
     return undefined;
   }
-  return role.name === 'LEADER' ? stallReason(member) : 'the follower does not receive or record the log';
+  const text = role.name === 'LEADER' ? stallReason(member) : 'the follower does not receive or record the log';
+  return { code: 'LOG_STALLED', text };
 }
 
-function missingVotersText({ isPaused, nowMs, peers, timeInStateMs, voters }: Member): string | undefined {
+function missingVoters({ isPaused, nowMs, peers, timeInStateMs, voters }: Member): Problem | undefined {
   const silent = peers.voters.filter(({ lastHeardMs }) => nowMs - lastHeardMs >= SILENT_VOTERS_MS);
   if (isPaused || timeInStateMs < SILENT_VOTERS_MS || voters.ids.length - silent.length >= voters.quorum) {
     return undefined;
   }
   const details = `voterIds=${voters.ids} silentIds=${silent.map(({ memberId }) => memberId)}`;
-  return `the member hears no leader and no majority of the voters: ${details}`;
+  return { code: 'NO_QUORUM_HEARD', text: `the member hears no leader and no majority of the voters: ${details}` };
 }
 
 function stallReason(member: Member): string {

@@ -108,7 +108,7 @@ export class MemberFiles {
     this.#directory = directory;
     this.#onError = options.onError;
     for (const text of NAMES.flatMap((name) => replaceIfUnreadable(files, this.#pathOf(name)) ?? [])) {
-      this.#onError(new AeronError('FILE_ACCESS', text, { category: 'WARN' }));
+      this.#onError(new AeronError('FILE_DAMAGED', text));
     }
     this.#record = this.#recover(options, randomId(host));
     this.#commitPosition = this.#record.commitPosition;
@@ -453,7 +453,7 @@ export class MemberFiles {
   #reportRestored(names: readonly Name[]): void {
     for (const name of names) {
       const text = `a damaged file was restored: path=${this.#pathOf(name)}`;
-      this.#onError(new AeronError('FILE_ACCESS', text, { category: 'WARN' }));
+      this.#onError(new AeronError('FILE_DAMAGED', text));
     }
   }
 }

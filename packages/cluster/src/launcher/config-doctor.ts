@@ -285,7 +285,7 @@ function loggedProblems({ aeronDirectoryName }: DriverConfig, platform: Platform
     const cnc = mapCncFile(platform, cncFilePath(aeronDirectoryName), { access: 'read-only' });
     readErrorLog(cnc.errorLog, (_count, _firstMs, lastMs, text) => {
       const ageMs = platform.clock.epochMs() - lastMs;
-      const problem = /\[SECURITY\]: (?:WARN - )?(.*)/.exec(text)?.[1];
+      const problem = /\[SECURITY\w*\]: (?:WARN - )?(.*)/.exec(text)?.[1];
       if (problem !== undefined && ageMs < RECENT_MS) {
         findings.push(found('warning', `${Math.round(ageMs / 1000)} s ago the driver has logged: ${problem}`));
       }

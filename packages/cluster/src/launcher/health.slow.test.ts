@@ -28,12 +28,15 @@ it('a member is ready only with a quorum, and healthy as long as it runs', () =>
       ...target,
     );
     const read = () => reader.read();
-    readiness.report('disk', 'the disk is full');
-    readiness.report('disk', 'the disk is full');
-    expect(read()).toMatchObject({ isHealthy: true, isReady: false, problem: 'the disk is full' });
+    readiness.report('disk', 'STORAGE_SPACE', 'the disk is full');
+    readiness.report('disk', 'STORAGE_SPACE', 'the disk is full');
+    expect(read()).toMatchObject({ isHealthy: true, isReady: false, problem: 'the disk is full [STORAGE_SPACE]' });
     mapperUses = 0;
     readiness.clear('disk');
-    expect(lines).toEqual(['not ready, because the disk is full', 'this problem is over: the disk is full']);
+    expect(lines).toEqual([
+      'not ready, because the disk is full [STORAGE_SPACE]',
+      'this problem is over: the disk is full [STORAGE_SPACE]',
+    ]);
     await aeron.close();
     expect(read()).toMatchObject({ isHealthy: true, isReady: true, role: 'LEADER' });
     cluster.partition(leader);

@@ -208,7 +208,7 @@ export class EffectActions {
         // Keep this wording: programs written for Java Aeron look for it in the error.
         const details = `leaderCommitPosition=${effect.commitPosition} quorumPosition=${effect.quorumPosition}`;
         const text = `quorum position went backwards: ${details}; commits wait until a follower has caught up`;
-        this.#dependencies.onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
+        this.#dependencies.onError(new AeronError('QUORUM_BEHIND', text));
         break;
       }
       case 'resetControl':

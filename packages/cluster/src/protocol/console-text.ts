@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { isAeronError } from '@aeron/core/internal';
+import { isAeronError, WARNING_CODES } from '@aeron/core/internal';
 import { isRestartRequest } from './restart-request.ts';
 
 /** The most causes that are followed, because a chain of causes can be circular. */
@@ -8,7 +8,8 @@ const REFUSAL_CODES = ['CONFIGURATION', 'FORMAT_TOO_NEW', 'TERMINATED'] as const
 
 /**
  * Returns the message of an error. The stack of its root cause is added if the error is unexpected, ends the node, or
- * comes from a service. A deliberate refusal of the settings or of the data gets no stack.
+ * comes from a service. A deliberate refusal of the settings or of the data gets no stack. A warning begins with its
+ * code, under which ERRORS.md explains it.
  */
 export function consoleText(error: Error): string {
   let origin = error;
@@ -21,5 +22,7 @@ export function consoleText(error: Error): string {
     !isRestartRequest(error) &&
     !(isRefusal && !isAeronError(error, 'CLUSTER_SERVICE')) &&
     (!('code' in origin) || isAeronError(error, 'TERMINATED') || isAeronError(error, 'CLUSTER_SERVICE'));
-  return showsStack ? `${error.message}\ncaused by ${origin.stack}` : error.message;
+  const isWarning = isAeronError(error) && (error.category === 'WARN' || error.code in WARNING_CODES);
+  const text = isWarning ? `[${error.code}] ${error.message}` : error.message;
+  return showsStack ? `${text}\ncaused by ${origin.stack}` : text;
 }

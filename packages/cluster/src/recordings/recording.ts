@@ -74,9 +74,7 @@ export class Recording {
   get failure(): Error | undefined {
     const hasStopped = this.#hasStopped || (this.#counterId !== NULL_COUNTER_ID && !this.#isActive);
     if (this.#laterError === undefined && hasStopped) {
-      return new AeronError('CLUSTER', `the recording has stopped: recordingId=${this.#recordingId}`, {
-        category: 'WARN',
-      });
+      return new AeronError('RECORDING_STOPPED', `the recording has stopped: recordingId=${this.#recordingId}`);
     }
     return this.#laterError;
   }

@@ -246,7 +246,7 @@ export class FileKeeper {
     if (this.#retryAtNs === undefined) {
       const text = `a file of a service can't be written; the member tries again: path=${filePath(store.directory, file.name)}`;
       onError(new AeronError('FILE_ACCESS', `${text}: ${error.message}`, { cause: error }));
-      readiness.report(SUBJECT, "its disk takes no writes to the service's files");
+      readiness.report(SUBJECT, 'FILE_ACCESS', "its disk takes no writes to the service's files");
     } else if (nowNs < this.#retryAtNs) {
       return false;
     }

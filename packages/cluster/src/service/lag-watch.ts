@@ -36,7 +36,11 @@ export class LagWatch {
       this.#markPosition = commitPosition ?? 0;
       this.#markNs = nowNs;
     } else if (lagNs >= FAR_BEHIND_SECONDS * 1e9) {
-      this.#readiness.report(SUBJECT, `its service is more than ${FAR_BEHIND_SECONDS} s behind the committed log`);
+      this.#readiness.report(
+        SUBJECT,
+        'SERVICE_BEHIND',
+        `its service is more than ${FAR_BEHIND_SECONDS} s behind the committed log`,
+      );
     }
   }
 }

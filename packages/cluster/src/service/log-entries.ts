@@ -149,7 +149,7 @@ export class LogEntries {
     const session = sessions.remove(clusterSessionId);
     if (session === undefined) {
       const details = `clusterSessionId=${clusterSessionId} reason=${reason} logPosition=${header.position}`;
-      onError(new AeronError('CLUSTER', `the log closes a session that is not open: ${details}`, { category: 'WARN' }));
+      onError(new AeronError('SERVICE_UNKNOWN_SESSION', `the log closes a session that is not open: ${details}`));
       return;
     }
     if (service.onSessionClose !== undefined) {
@@ -297,7 +297,7 @@ class VersionWatch {
     if (this.#isNewlyReported) {
       this.#isNewlyReported = false;
       this.#readyAtNs = nowNs + VOTE_DURATION_NS;
-      readiness.report(SUBJECT, 'it has just begun to apply entries of another version');
+      readiness.report(SUBJECT, 'SERVICE_OTHER_VERSION', 'it has just begun to apply entries of another version');
     } else if (nowNs >= this.#readyAtNs) {
       this.#readyAtNs = Number.POSITIVE_INFINITY;
       readiness.clear(SUBJECT);
@@ -323,6 +323,6 @@ class VersionWatch {
     this.#reportedVersion = this.logVersion;
     this.#isNewlyReported = true;
     const text = `the service applies entries of another version: ${details}. If its rules have changed, confirmed results change. Then ${UPGRADE_ADVICE}`;
-    this.#onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
+    this.#onError(new AeronError('SERVICE_OTHER_VERSION', text));
   }
 }

@@ -367,7 +367,7 @@ export class OnlineFileRepair implements DamageListener {
       unverified.reported = found.damaged.reduce(withRange, unverified.reported);
       this.#mark(file.name, 'unverified');
       const text = `${fileDamageText(store.directory, file.name, foundText(found))}; the member looks for a copy`;
-      onError(new AeronError('FILE_ACCESS', text, { category: 'WARN' }));
+      onError(new AeronError('FILE_DAMAGED', text));
     }
   }
 

@@ -5,7 +5,7 @@
  */
 import type { Counter } from '@aeron/client';
 import { NOT_READY_MARK, problemInLabel } from '@aeron/codecs/internal';
-import type { CountersReader } from '@aeron/core';
+import type { AeronErrorCode, CountersReader } from '@aeron/core';
 import { readCounters } from '@aeron/core/internal';
 import { CLUSTER_KEY, findClusterCounter } from './cluster-counter-details.ts';
 import { CLUSTER_COUNTERS } from './cluster-counters.ts';
@@ -26,9 +26,10 @@ export class Readiness {
    * Reports a problem. The member is not ready until `clear` is called for the same subject. Each new reason is
    * printed, so a reason should not contain values that change.
    *
-   * @param reason completes "not ready, because …".
+   * @param text completes "not ready, because …".
    */
-  report(subject: string, reason: string): void {
+  report(subject: string, code: AeronErrorCode, text: string): void {
+    const reason = `${text} [${code}]`;
     if (this.#reasons.get(subject) !== reason) {
       this.#reasons.set(subject, reason);
       this.#notice(`not ready, because ${reason}`);

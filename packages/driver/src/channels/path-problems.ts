@@ -32,7 +32,7 @@ export function longDatagramsWarning(stream: DroppedStream, lostLength: number, 
     `${LONG_DATAGRAMS}: short ones arrive, but lost data is never repaired, so the stream has stopped. ` +
     `Add the publication again with mtu=${mtuLength} in its channel, or repair the path: ` +
     `streamId=${stream.streamId} sessionId=${stream.sessionId} lostLength=${lostLength} channel=${channel}`;
-  return new AeronError('AERON', text, { category: 'WARN' });
+  return new AeronError('LONG_DATAGRAMS_DROPPED', text);
 }
 
 // When an interface is deleted and created again, for example by a VPN or a container runtime, its multicast sockets
@@ -69,6 +69,6 @@ export class MulticastMembership {
   }
 
   #warning(text: string): AeronError {
-    return new AeronError('AERON', `${text}: channel=${this.#channel}`, { category: 'WARN' });
+    return new AeronError('MULTICAST_INTERFACE', `${text}: channel=${this.#channel}`);
   }
 }

@@ -149,7 +149,7 @@ export class AgentEvents {
       `onPublicationError: registrationId=${registrationId}, destinationRegistrationId=${destinationId}, ` +
       `sessionId=${sessionId}, streamId=${streamId}, receiverId=${receiverId}, groupId=${groupTag}, ` +
       `errorCode=${errorCode}, errorMessage=${event.message}`;
-    this.#dependencies.onError(new AeronError('AERON', text, { category: 'WARN' }));
+    this.#dependencies.onError(new AeronError('IMAGE_REJECTED', text));
     this.#dependencies.clientProxy.onPublicationError({
       registrationId,
       destinationRegistrationId: destinationId,
@@ -246,9 +246,8 @@ function* reResolve(request: ReResolutionRequest, dependencies: ConductorDepende
   const { address } = yield* resultOf(dependencies.natives.resolveAddress(text, parameter, true));
   if (address === undefined) {
     throw new AeronError(
-      'AERON',
+      'NAME_UNRESOLVED',
       `could not re-resolve the host name, so its last address stays in use: ${parameter}=${text}`,
-      { category: 'WARN' },
     );
   }
   if (before !== undefined && isSameSocketAddress(before, address)) {

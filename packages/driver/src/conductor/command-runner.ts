@@ -233,9 +233,7 @@ export class CommandRunner {
       command.isReported = true;
       const problem =
         'the name server is slow, so a command waits for the address of its host while other commands go on';
-      this.#dependencies.onError(
-        new AeronError('AERON', `${problem}: channel=${command.channel}`, { category: 'WARN' }),
-      );
+      this.#dependencies.onError(new AeronError('NAME_SERVER_SLOW', `${problem}: channel=${command.channel}`));
     }
   }
 

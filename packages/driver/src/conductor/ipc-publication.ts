@@ -101,7 +101,7 @@ export class IpcPublication extends Publication<IpcFlow> {
     const text =
       `image rejected: registrationId=${registrationId} sessionId=${sessionId} streamId=${streamId} ` +
       `errorCode=${ErrorCode.IMAGE_REJECTED} errorMessage=${reason}`;
-    dependencies.onError(new AeronError('AERON', text, { category: 'WARN' }));
+    dependencies.onError(new AeronError('IMAGE_REJECTED', text));
     dependencies.clientProxy.onPublicationError({
       registrationId,
       destinationRegistrationId: NULL_VALUE,

@@ -166,7 +166,10 @@ export function hooksOf(
   const { notice = printNotice, onTerminationRequested = close } = dependencies;
   // By default, print security errors. People read the error log only after something has failed, and a key revocation
   // that did not take effect causes no visible failure.
-  const { errorHandler = (error) => isAeronError(error, 'SECURITY') && notice('stderr', error.message) } = dependencies;
+  const {
+    errorHandler = (error) =>
+      isAeronError(error) && error.code.startsWith('SECURITY') && notice('stderr', `[${error.code}] ${error.message}`),
+  } = dependencies;
   return {
     onError: (error) => {
       diagnostics.publish('aeron:driver:error', error);

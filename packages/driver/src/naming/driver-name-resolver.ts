@@ -288,7 +288,7 @@ class BootstrapNeighbor {
     this.address = found;
     if (found === undefined) {
       const problem = unresolvedProblem('endpoint', this.text, this.#resolver);
-      onError(new AeronError('AERON', problem, { category: 'WARN' }));
+      onError(new AeronError('NAME_UNRESOLVED', problem));
     }
     return true;
   }

@@ -107,7 +107,7 @@ export class GossipSocket {
       }
     } catch (error) {
       const message = `can't send names: target=${target.address}:${target.port} ${toError(error).message}`;
-      this.#dependencies.onError(new AeronError('AERON', message, { category: 'WARN', cause: error }));
+      this.#dependencies.onError(new AeronError('SEND_FAILED', message, { cause: error }));
     }
   }
 

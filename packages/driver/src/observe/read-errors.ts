@@ -10,7 +10,10 @@ const ERROR_TEXT_LENGTH = 4000;
 /** Advice by error text. The first matching pattern is used. The patterns cover our texts and those of Java Aeron. */
 const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/\[SECURITY\].*aeron\.security\.\w+\.file=/, 'Correct the file. The driver reads it again every second.'],
-  [/\[SECURITY\]/, 'Compare the keys and peers files of both drivers with `aeron-key list`. See the security guide.'],
+  [
+    /\[SECURITY\w*\]/,
+    'Compare the keys and peers files of both drivers with `aeron-key list`. See the security guide.',
+  ],
   [/name server is slow/, 'Check the name servers in /etc/resolv.conf, or use an IP address in the channel.'],
   [/multicast interface is back/, 'No action is needed. Subscribers may have missed what was sent meanwhile.'],
   [/multicast interface has gone/, 'Bring the interface up again, with the same address.'],

@@ -143,8 +143,7 @@ function multicastTtl({ channel, defaultTtl }: TransportOptions): number {
 /** The error for a datagram that could not be sent. */
 export function sendError(error: unknown, { address, port }: SocketAddress): AeronError {
   const cause = error instanceof Error ? error.message : String(error);
-  return new AeronError('AERON', `failed to send datagram to ${address}:${port}, cause: ${cause}`, {
-    category: 'WARN',
+  return new AeronError('SEND_FAILED', `failed to send datagram to ${address}:${port}, cause: ${cause}`, {
     cause: error,
   });
 }

@@ -17,21 +17,21 @@ const WATCHED_PEERS_MAX = 64;
 const SUSPICION_MS = 3000;
 
 const SUBJECTS = {
-  plain: 'a peer sends without security. Give it keys, or add security=off to the channel',
-  encrypted:
+  SECURITY_PLAIN_PEER: 'a peer sends without security. Give it keys, or add security=off to the channel',
+  SECURITY_ENCRYPTED_PEER:
     'a peer sends with security, and this channel has none. Set aeron.security.key.file and aeron.security.peers.file here, ' +
     'or add security=off to the channel on both sides',
-  otherKey:
+  SECURITY_OTHER_KEY:
     'a peer does not expect the key of this driver. Add it to the peers file there, as a member unless this is a client',
-  unknownKey: 'the key of a peer is not in the peers file',
-  refused: 'a peer may not use the channel',
-  misdirected:
+  SECURITY_UNKNOWN_KEY: 'the key of a peer is not in the peers file',
+  SECURITY_REFUSED: 'a peer may not use the channel',
+  SECURITY_MISDIRECTED:
     'a handshake was sent to another address. If the network translates addresses, ' +
     'add that address to the line of this driver in its peers file, and a translated port to aeron.security.published.ports',
-  unanswered:
+  SECURITY_NO_ANSWER:
     'a peer does not answer handshakes. It is not running, its channel is not open, it has no keys, or a peers file lacks a key. If it runs, read its error log',
-  newer: 'a peer offers a handshake of a newer release. Install that release here',
-  unsent: "can't send a handshake or a keepalive",
+  SECURITY_NEWER_PEER: 'a peer offers a handshake of a newer release. Install that release here',
+  SECURITY_SEND_FAILED: "can't send a handshake or a keepalive",
 } as const;
 
 export type Subject = keyof typeof SUBJECTS;
@@ -66,7 +66,7 @@ export class Explanations {
     if (lastMs === undefined || (nowMs - lastMs >= REPEAT_MS && nowMs - state.lastMs >= PAUSE_MS)) {
       state.lastMs = nowMs;
       state.texts.set(text, nowMs);
-      this.#onError(new AeronError('SECURITY', `${SUBJECTS[subject]}: ${text}`));
+      this.#onError(new AeronError(subject, `${SUBJECTS[subject]}: ${text}`));
     }
   }
 
@@ -94,7 +94,7 @@ export class Explanations {
       if (nowMs - firstMs >= SUSPICION_MS) {
         this.#watchedPeers.delete(name);
         if (!isCleared && lastMs - firstMs >= SUSPICION_MS / 2) {
-          this.explain('otherKey', nowMs, `address=${address} ownKey=${own}`);
+          this.explain('SECURITY_OTHER_KEY', nowMs, `address=${address} ownKey=${own}`);
         }
       }
     }

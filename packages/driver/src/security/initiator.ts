@@ -128,7 +128,7 @@ export class Initiator {
     const hosts = [link.host, hostOf(address)];
     const refusal = dependencies.keyring.refusal(peer, table.policy, hosts, answer.sendsForClients);
     if (refusal !== undefined) {
-      dependencies.refuse('refused', `${refusal}: key=${peer} address=${address}`);
+      dependencies.refuse('SECURITY_REFUSED', `${refusal}: key=${peer} address=${address}`);
       return;
     }
     const info = {
@@ -209,7 +209,7 @@ export class Initiator {
     const isWorthReport = !hasProvenKeys && !link.wasReported && !link.mayBeSilent;
     if (isWorthReport && nowMs - link.firstAttemptMs >= UNANSWERED_REPORT_MS) {
       link.wasReported = true;
-      dependencies.explain('unanswered', `address=${name.address} port=${name.port}`);
+      dependencies.explain('SECURITY_NO_ANSWER', `address=${name.address} port=${name.port}`);
     }
   }
 
@@ -233,7 +233,7 @@ export class Initiator {
     });
     const noise = initiate(dependencies.crypto, own.pair, peer.publicKey, prologueOf(start), offer);
     if (noise === undefined) {
-      dependencies.explain('refused', `its line in the peers file has no usable key: key=${peer}`);
+      dependencies.explain('SECURITY_REFUSED', `its line in the peers file has no usable key: key=${peer}`);
       return;
     }
     const datagram = joined(start, noise.message, new Uint8Array(2 * MAC_LENGTH));

@@ -175,7 +175,7 @@ export class LinkTable {
     } catch (error) {
       const { code = toError(error).message } = error as { code?: string };
       if (!mayFail) {
-        this.dependencies.explain('unsent', `address=${target.address} cause=${code}`);
+        this.dependencies.explain('SECURITY_SEND_FAILED', `address=${target.address} cause=${code}`);
       }
     }
   }

@@ -69,7 +69,7 @@ export class Responder {
     if (peer === undefined) {
       dependencies.guard.onFailedHandshake();
       dependencies.refuse(
-        'unknownKey',
+        'SECURITY_UNKNOWN_KEY',
         `key=${fingerprintOf(dependencies.crypto, initiation.remoteKey)} address=${address}`,
       );
       return;
@@ -171,11 +171,14 @@ export class Responder {
         ? `its key has ${SESSIONS_PER_KEY} sessions`
         : dependencies.keyring.refusal(peer, policy, [renews?.host ?? source, source], offer.sendsForClients);
     if (refusal !== undefined) {
-      dependencies.refuse('refused', `${refusal}: ${who} localPort=${this.#table.socket.localAddress?.port}`);
+      dependencies.refuse('SECURITY_REFUSED', `${refusal}: ${who} localPort=${this.#table.socket.localAddress?.port}`);
       return false;
     }
     if (renews === undefined && !this.#isTarget(offer, own) && !this.#isPublished(offer, own, peer)) {
-      dependencies.refuse('misdirected', `sentTo=${hostText(offer.targetHost)} port=${offer.targetPort} ${who}`);
+      dependencies.refuse(
+        'SECURITY_MISDIRECTED',
+        `sentTo=${hostText(offer.targetHost)} port=${offer.targetPort} ${who}`,
+      );
       return false;
     }
     const isNew = peer.timestamps.accept(offer.timestamp, dependencies.nowMs);

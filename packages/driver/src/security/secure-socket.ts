@@ -350,14 +350,14 @@ export class SecureSocket implements DatagramSocket {
       this.#initiator.onCookie(bytes.subarray(offset, offset + length));
     } else if (length >= HEADER_LENGTH && bytes[offset + MARK_OFFSET] === 0) {
       dependencies.counters.plain.increment();
-      dependencies.explain('plain', `address=${address} localPort=${this.localAddress?.port}`);
+      dependencies.explain('SECURITY_PLAIN_PEER', `address=${address} localPort=${this.localAddress?.port}`);
     } else {
       dependencies.counters.forged.increment();
       const { magic, version } = FORMATS.security;
       const found = versionOfInitiation(bytes, offset, length);
       if (found > version) {
         dependencies.explain(
-          'newer',
+          'SECURITY_NEWER_PEER',
           `format=${magic} version=${found} supportedVersion=${version} address=${address}`,
         );
       }

@@ -105,7 +105,7 @@ export class ConductorOutbox extends AgentOutbox<ConductorCommand> {
   onInvalidPacket(bytes: Uint8Array, offset: number, length: number, address: string, nowNs: number): void {
     if (isInitiation(bytes, offset, length)) {
       this.#explanations ??= new Explanations((error) => this.onError(error, true));
-      this.#explanations.explain('encrypted', nowNs / NS_PER_MS, `address=${address}`);
+      this.#explanations.explain('SECURITY_ENCRYPTED_PEER', nowNs / NS_PER_MS, `address=${address}`);
     }
   }
 }

@@ -480,7 +480,10 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
       if (acquired.lost !== null && plan.checkpoint === undefined) {
         const details = `topic=${topic} consumer=${consumer} offset=${acquired.offset} reason=lost`;
         const { host, pid } = acquired.lost;
-        link.warn(`messages may come again, because an instance has not finished: ${details} host=${host} pid=${pid}`);
+        link.warn(
+          'CONSUMER_TAKEN_OVER',
+          `messages may come again, because an instance has not finished: ${details} host=${host} pid=${pid}`,
+        );
       }
       cursor = new Cursor(source, { ...plan, from: await startOf(plan, acquired) }, consumer, acquired.epoch);
       for (;;) {
@@ -516,7 +519,7 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
         return rethrowUnlessClosed(error, signal);
       }
       const text = `this instance has lost the name of its consumer, and waits for it again: topic=${topic} consumer=${consumer}`;
-      link.warn(text, error);
+      link.warn('CONSUMER_TAKEN_OVER', text, error);
     } finally {
       tenure?.onHandled();
       cursor?.close();

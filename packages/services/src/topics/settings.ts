@@ -102,6 +102,6 @@ export async function declare(
     const details = `topic=${topic} ${[...differences.values()].join(' ')}`;
     const advice = 'Leave the setting out, or change it with configure() or aeron-topics configure';
     const text = `the topic keeps other settings than this program has given: ${details}. ${advice}`;
-    link.report(new AeronError('CLUSTER', text, { category: 'WARN' }));
+    link.report(new AeronError('TOPIC_SETTINGS_DIFFER', text));
   }
 }

@@ -233,8 +233,10 @@ class Sink {
       const text = `the sink stops at a message for which the command can't run: ${details}. ${advice}`;
       throw new CallError(code, text, { outcome, data: { offset }, cause: error });
     }
-    const { onRefused = () => this.#warn(`the command has refused a message, which is done: ${details}`, error) } =
-      this.#plan;
+    const {
+      onRefused = () =>
+        this.#source.link.warn('MESSAGE_FAILED', `the command has refused a message, which is done: ${details}`, error),
+    } = this.#plan;
     try {
       await onRefused(error, message);
     } catch (cause) {
@@ -259,7 +261,11 @@ class Sink {
       const details = `topic=${topic} consumer=${consumer} code=${error.code}`;
       // The message of INCARNATION_CHANGED is replaced, because its advice is for loops that end, and a sink continues.
       const reason = error.code === 'INCARNATION_CHANGED' ? 'the cluster was restored' : error.message;
-      this.#warn(`the sink was interrupted, and tries again from the cluster's position: ${details}: ${reason}`, error);
+      this.#source.link.warn(
+        'SINK_INTERRUPTED',
+        `the sink was interrupted, and tries again from the cluster's position: ${details}: ${reason}`,
+        error,
+      );
     }
     let cancel = (): void => undefined;
     const waited = new Promise<void>((resolve) => {
@@ -284,9 +290,5 @@ class Sink {
       const { epoch, offset } = acquired;
       await this.#source.link.command('aeron.commit', { ...this.#named, epoch, offset, isLast: true }, PATIENT);
     }
-  }
-
-  #warn(text: string, cause: unknown): void {
-    this.#source.link.report(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
   }
 }

@@ -5,6 +5,7 @@
  */
 import {
   AeronError,
+  type AeronErrorCode,
   DURATION_FORMS,
   type Duration,
   parseDurationMs,
@@ -151,8 +152,8 @@ export class TopicLink {
     this.host.report(error);
   }
 
-  warn(text: string, cause?: unknown): void {
-    this.report(new AeronError('CLUSTER', text, { category: 'WARN', ...(cause !== undefined && { cause }) }));
+  warn(code: AeronErrorCode, text: string, cause?: unknown): void {
+    this.report(new AeronError(code, text, { category: 'WARN', ...(cause !== undefined && { cause }) }));
   }
 
   /**
@@ -186,7 +187,11 @@ export class TopicLink {
         }
         if (!this.#isDiskFull) {
           this.#isDiskFull = true;
-          this.warn(`workers and consumers wait until the cluster has disk space: ${messageOf(error)}`, error);
+          this.warn(
+            'STORAGE_SPACE',
+            `workers and consumers wait until the cluster has disk space: ${messageOf(error)}`,
+            error,
+          );
         }
       }
       await new Promise<void>((resolve) => this.host.after(FULL_DISK_WAIT_MS, resolve, true));

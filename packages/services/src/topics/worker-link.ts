@@ -133,7 +133,10 @@ export class WorkerLink {
         if (isAtLimit && !knowsLimit) {
           this.#warnedMs = link.nowMs();
           const details = `topic=${topic} consumer=${member.consumer} name=heldMemoryBytes`;
-          link.warn(`newer messages wait, because those that wait already have reached a limit: ${details}`);
+          link.warn(
+            'LIMIT_REACHED',
+            `newer messages wait, because those that wait already have reached a limit: ${details}`,
+          );
         }
         if (isUnknown) {
           this.#checkIncarnation();
@@ -243,7 +246,10 @@ export class WorkerLink {
       if (expired !== null) {
         const details = `topic=${input.topic} consumer=${input.consumer} count=${expired.count} offset=${expired.firstOffset}`;
         const advice = 'To keep such messages, give the topic keepUnread or higher limits';
-        link.warn(`retention has deleted messages while they waited for the workers: ${details}. ${advice}`);
+        link.warn(
+          'MESSAGES_EXPIRED',
+          `retention has deleted messages while they waited for the workers: ${details}. ${advice}`,
+        );
       }
     }).finally(() => extended.forEach(({ resolve }) => void resolve(undefined)));
   }

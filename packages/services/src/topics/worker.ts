@@ -557,7 +557,7 @@ export class Worker implements WorkerListener, DeliveryHost {
         reason in UNREPORTED
           ? `a message comes again: ${details} reason=${reason}: ${UNREPORTED[reason]}`
           : `a message has failed, so ${consequence}: ${details}${limit} reason=${reason}: ${cause}`;
-      link.report(new AeronError('CLUSTER', text, { category: isLast ? 'ERROR' : 'WARN', cause: error }));
+      link.report(new AeronError('MESSAGE_FAILED', text, { category: isLast ? 'ERROR' : 'WARN', cause: error }));
     } catch (thrown) {
       this.onFailure(thrown);
     }

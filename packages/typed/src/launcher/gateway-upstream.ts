@@ -109,7 +109,7 @@ export class GatewayUpstream implements Upstream {
     if (!this.#hasReported && !isAeronError(cause, 'TIMEOUT')) {
       this.#hasReported = true;
       const text = `the gateway can't connect to its cluster, and keeps trying: ${this.#cause}`;
-      this.#host.report(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
+      this.#host.report(new AeronError('CLUSTER_UNREACHABLE', text, { cause }));
     }
   }
 

@@ -143,7 +143,7 @@ export class Announcer {
     if (!this.#isReported && (++this.#failureCount > QUIET_TIMEOUTS || !isAeronError(cause, 'TIMEOUT'))) {
       this.#isReported = true;
       const text = `this member can't announce its code, and keeps trying: version=${version} featureLevel=${featureLevel}: ${messageOf(cause)}`;
-      this.#cluster.context.onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
+      this.#cluster.context.onError(new AeronError('SERVICE_NOT_ANNOUNCED', text, { cause }));
     }
   }
 }

@@ -234,7 +234,7 @@ export class Observer {
     const problem = heapProblem(rules, aeron.platform.host.heapBytes);
     if (problem !== undefined) {
       this.#warned.add(HEAP_WARNING);
-      context.onError(new AeronError('CLUSTER', problem, { category: 'WARN' }));
+      context.onError(new AeronError('SERVICE_HEAP_SMALL', problem));
     } else if (this.#warned.delete(HEAP_WARNING)) {
       context.notice('the limits of the service have been lowered, and now fit the heap of this member');
     }
@@ -312,7 +312,7 @@ export class Observer {
     } else if (used >= WARNING_FRACTION * limit && !this.#warned.has(resource)) {
       this.#warned.add(resource);
       const text = `a limit of the service is near: ${usageText(resource, usage)}`;
-      context.onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
+      context.onError(new AeronError('SERVICE_NEAR_LIMIT', text));
     }
   }
 }

@@ -82,7 +82,7 @@ export class CheckpointFile {
     }
     if (result === 'unsupported') {
       const text = `the file system has no locks, so nothing keeps a second loop from using this name: ${details}`;
-      warn(new AeronError('AERON', text, { category: 'WARN' }));
+      warn(new AeronError('NO_FILE_LOCKS', text));
     }
     return file;
   }

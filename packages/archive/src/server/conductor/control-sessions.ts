@@ -254,7 +254,7 @@ export class ControlSessions {
         this.#archive.dependencies.warn(image.identity, () => toError(error));
       } else if (error.errorCode === 'UNAUTHORISED_ACTION') {
         const details = `action=${templateId} controlSessionId=${session.sessionId}: ${error.message}`;
-        const warning = () => new AeronError('ARCHIVE', `unauthorised archive ${details}`, { category: 'WARN' });
+        const warning = () => new AeronError('REQUEST_REFUSED', `unauthorised archive ${details}`);
         this.#archive.dependencies.warn(image.identity, warning);
       }
     }
@@ -376,7 +376,7 @@ export class ControlSessions {
 
   #warn(text: string, { sourceIdentity, sessionId, identity }: Image): void {
     const message = `${text}: sourceIdentity=${sourceIdentity} sessionId=${sessionId}`;
-    this.#archive.dependencies.warn(identity, () => new AeronError('ARCHIVE', message, { category: 'WARN' }));
+    this.#archive.dependencies.warn(identity, () => new AeronError('REQUEST_REFUSED', message));
   }
 }
 

@@ -112,7 +112,7 @@ class BindCheck implements Session {
       return 0;
     } catch (cause) {
       const problem = `replication will fail: the endpoint must be an address of this machine: ${this.#setting}`;
-      throw new AeronError('ARCHIVE', `${problem}: ${toError(cause).message}`, { category: 'WARN', cause });
+      throw new AeronError('ENDPOINT_UNAVAILABLE', `${problem}: ${toError(cause).message}`, { cause });
     }
   }
 

@@ -314,10 +314,7 @@ export class ControlSession implements Session, SessionProxy {
       image.reject(this.#endReason).catch(onError);
     }
     const details = `controlSessionId=${this.sessionId} (controlResponseStreamId=${responseStreamId} controlResponseChannel=${responseChannel})`;
-    warn(
-      image.identity,
-      () => new AeronError('ARCHIVE', `${details} terminated: ${this.#endReason}`, { category: 'WARN' }),
-    );
+    warn(image.identity, () => new AeronError('CONTROL_SESSION_ENDED', `${details} terminated: ${this.#endReason}`));
   }
 }
 

@@ -101,8 +101,8 @@ export class HangWatch {
       } else if (service.checkCount === HANG_SECONDS) {
         const problem = `a service hangs on an entry of the log: serviceId=${serviceId} logPosition=${position}`;
         const advice = `If it never ends on any member, start all of them with aeron.cluster.service.skip.positions=${position}`;
-        readiness.report(`hang ${serviceId}`, problem);
-        onError(new AeronError('CLUSTER', `${problem}. ${advice}`, { category: 'WARN' }));
+        readiness.report(`hang ${serviceId}`, 'SERVICE_HANGS', problem);
+        onError(new AeronError('SERVICE_HANGS', `${problem}. ${advice}`));
       }
     });
   }
@@ -160,7 +160,7 @@ export class ServiceProgress {
     this.#position = position;
     const details = `serviceId=${serviceId} position=${position} commitPosition=${commitPosition} aeron.cluster.service.stall.timeout=${this.#timeoutNs / NS_PER_MS}ms`;
     if (this.#stalledChecks === CHECKS_PER_TIMEOUT / 2) {
-      this.#onWarning(new AeronError('CLUSTER', `a service does not read the log: ${details}`, { category: 'WARN' }));
+      this.#onWarning(new AeronError('SERVICE_BEHIND', `a service does not read the log: ${details}`));
     } else if (this.#stalledChecks > CHECKS_PER_TIMEOUT) {
       throw new AgentTerminationError(`a service hangs, so this member ends and another one will lead: ${details}`);
     }

@@ -48,7 +48,11 @@ interface GuardedMember {
 export function* pauseAfterDivergence({ memberFiles, platform, readiness }: ModuleDependencies): Task<void> {
   const count = memberFiles.record.divergence?.count ?? 0;
   if (count > 0) {
-    readiness.report(SUBJECT, 'its state has diverged, and no majority has confirmed the rebuilt one');
+    readiness.report(
+      SUBJECT,
+      'CLUSTER_DIVERGED',
+      'its state has diverged, and no majority has confirmed the rebuilt one',
+    );
     const endNs = platform.clock.nanoTime() + Math.min(2 ** count - 2, LONGEST_PAUSE_S) * 1e9;
     yield* until('PAUSE', () => platform.clock.nanoTime() >= endNs || undefined);
   }
@@ -212,7 +216,7 @@ export class DivergenceGuard {
     const who = `service ${own.serviceId} has diverged from members ${majority.map(({ memberId }) => memberId).sort()}`;
     const details = `fromPosition=${digests.agreedBefore(own)} toPosition=${own.logPosition}`;
     const reason = `${who}: ${DIFFERENCES[difference]}: ${details}`;
-    readiness.report(SUBJECT, reason);
+    readiness.report(SUBJECT, 'CLUSTER_DIVERGED', reason);
     try {
       const divergence = { logPosition: own.logPosition, count: (memberFiles.record.divergence?.count ?? 0) + 1 };
       memberFiles.change({ divergence }, () => recordingLog.removeSnapshotsAfter(own.startPosition));

@@ -171,7 +171,10 @@ export class MemberChanges {
   decide(request: MemberRequest): MemberAnswer {
     const { config, membership, view } = this.#dependencies;
     if (view.role !== 'LEADER' || !view.isConfigurationCommitted) {
-      return { code: 'ASK_AGAIN', text: view.problem === undefined ? ELECTING : `${view.problem}. ${NEEDS_LEADER}` };
+      return {
+        code: 'ASK_AGAIN',
+        text: view.problem === undefined ? ELECTING : `${view.problem.text}. ${NEEDS_LEADER}`,
+      };
     }
     const info = { leaderId: membership.memberId, idsInStep: view.followerIdsInStep };
     const plan = planChange(membership.configuration, request, info);

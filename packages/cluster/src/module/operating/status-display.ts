@@ -74,7 +74,7 @@ export class StatusDisplay {
     if (problem === undefined) {
       this.#dependencies.readiness.clear('consensus');
     } else {
-      this.#dependencies.readiness.report('consensus', problem);
+      this.#dependencies.readiness.report('consensus', problem.code, problem.text);
     }
   }
 
@@ -87,7 +87,7 @@ export class StatusDisplay {
     if (fraction >= NEARLY_FULL && !this.#hasWarnedOfSessions && this.#view.isAppending) {
       this.#hasWarnedOfSessions = true;
       const details = `sessionCount=${sessionCount} aeron.cluster.max.sessions=${config.maxConcurrentSessions}`;
-      onError(new AeronError('CLUSTER', `the cluster is near its limit of sessions: ${details}`, { category: 'WARN' }));
+      onError(new AeronError('SESSIONS_NEAR_LIMIT', `the cluster is near its limit of sessions: ${details}`));
     }
   }
 

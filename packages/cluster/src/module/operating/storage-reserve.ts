@@ -146,7 +146,11 @@ export class StorageReserve {
     admission.isDiskFull = this.#loggedLevel !== DISK_OK;
     if (isShut) {
       const problem = 'the cluster takes no messages while members have less free disk space than';
-      readiness.report(SUBJECT, `${problem} aeron.cluster.storage.reserve.bytes: memberIds=${this.lowMemberIds}`);
+      readiness.report(
+        SUBJECT,
+        'STORAGE_SPACE',
+        `${problem} aeron.cluster.storage.reserve.bytes: memberIds=${this.lowMemberIds}`,
+      );
     } else {
       readiness.clear(SUBJECT);
     }

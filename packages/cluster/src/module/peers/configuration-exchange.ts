@@ -221,7 +221,7 @@ export class ConfigurationExchange {
       if (nowNs >= this.#state.noticeAtNs && !this.#state.hasServed) {
         this.#state.noticeAtNs = Number.POSITIVE_INFINITY;
         const problem = `this member has moved, and reaches no other: addresses=${membership.others.map(addressOf).join(' ')}`;
-        onError(new AeronError('CLUSTER', `${problem}. ${REMEDIES.NAME_PEERS}`, { category: 'WARN' }));
+        onError(new AeronError('MOVED_MEMBER_ALONE', `${problem}. ${REMEDIES.NAME_PEERS}`));
       }
     }
   }

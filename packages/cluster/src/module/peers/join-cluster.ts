@@ -121,7 +121,7 @@ function answerReader(
           strangerNoticeAtNs = Number.POSITIVE_INFINITY;
           const details = `address=${addressOf(sender)} join=${config.join}`;
           const problem = `the new member waits for the cluster, and ignores a member that join does not name: ${details}`;
-          onError(new AeronError('CLUSTER', `${problem}. ${REMEDIES.UPDATE_JOIN}`, { category: 'WARN' }));
+          onError(new AeronError('JOIN_UNKNOWN_MEMBER', `${problem}. ${REMEDIES.UPDATE_JOIN}`));
         }
         return;
       }

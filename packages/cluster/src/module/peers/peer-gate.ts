@@ -153,7 +153,7 @@ export class PeerGate {
     if (!this.#differing.has(image)) {
       this.#differing.add(image);
       const text = `the member at ${image.sourceIdentity} would answer clients differently: it has ${difference}`;
-      this.#onError(new AeronError('CLUSTER', `${text}. Give all members the same settings`, { category: 'WARN' }));
+      this.#onError(new AeronError('SETTINGS_DIFFER', `${text}. Give all members the same settings`));
     }
     return undefined;
   }

@@ -118,7 +118,7 @@ function* fetchSnapshots(disk: Disk, { disks, plan, files, room }: Installation)
         throw cause;
       }
       const text = `the snapshots of member ${memberId} can't be copied; the member tries again: ${toError(cause).message}`;
-      onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
+      onError(new AeronError('COPY_FAILED', text, { cause }));
       yield* room.onFailedCopy(cause);
       continue;
     }

@@ -96,7 +96,7 @@ export class RepairRoom {
       const problem = `the disk of member ${membership.memberId} has no room for the data of the cluster`;
       const details = `neededBytes=${neededBytes} usableSpace=${usableBytesOf(this.#disk)}`;
       const advice = 'Delete data in the cluster, or give this member more space. It then goes on by itself';
-      readiness.report(SUBJECT, problem);
+      readiness.report(SUBJECT, 'STORAGE_SPACE', problem);
       onError(new AeronError('STORAGE_SPACE', `${problem}: ${details}. ${advice}`));
     }
     this.#isWaiting = !fits;

@@ -51,7 +51,7 @@ export function invalidateSnapshots(dependencies: ModuleDependencies, unusable: 
       recordingLog.invalidate((entry) => entry.type === 'SNAPSHOT' && entry.logPosition === logPosition),
     );
     const text = `the snapshots at logPosition=${logPosition} are no longer used: ${reason}`;
-    onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
+    onError(new AeronError('SNAPSHOT_DISCARDED', text));
   }
 }
 
@@ -282,7 +282,7 @@ export class RecoveryWatch {
       // snapshot.
       new ControlToggle(counters.controlToggle).tryRequest('SNAPSHOT');
     } else {
-      readiness.report(REPAIR_SUBJECT, reason);
+      readiness.report(REPAIR_SUBJECT, 'REPAIR_NEEDED', reason);
       yield* this.#transferLeadership();
       throw restartRequest(reason); // the next start finds the damage again, and repairs it
     }

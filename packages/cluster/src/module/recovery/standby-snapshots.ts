@@ -108,7 +108,7 @@ export function* fetchStandbySnapshots(
       yield* completeFiles(dependencies, archive, copies, isStarting ? source : undefined);
     } catch (cause) {
       const text = `standby snapshots can't be copied: archiveEndpoint=${archiveEndpoint}: ${toError(cause).message}`;
-      onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
+      onError(new AeronError('COPY_FAILED', text, { cause }));
       continue;
     }
     for (const copy of copies.reverse()) {

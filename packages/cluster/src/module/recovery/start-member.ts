@@ -199,8 +199,8 @@ function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
     const mayInstall = canRepair(disk) && installCount < (repairCause?.kind === 'EMPTY' ? 1 : MAX_INSTALL_COUNT);
     if (repairCause !== undefined && mayInstall) {
       if (repairCause.kind !== 'EMPTY') {
-        onError(new AeronError('CLUSTER', `this member needs a repair: ${repairCause.reason}`, { category: 'WARN' }));
-        readiness.report(REPAIR_SUBJECT, `it is being repaired: ${repairCause.reason}`);
+        onError(new AeronError('REPAIR_NEEDED', `this member needs a repair: ${repairCause.reason}`));
+        readiness.report(REPAIR_SUBJECT, 'REPAIR_NEEDED', `it is being repaired: ${repairCause.reason}`);
       }
       if (verdict.row === 'LOG_DAMAGED' && repairCause.kind === 'LOST') {
         // The cause is stored because the next start may not find it again: the log may look intact by now, and its
@@ -233,7 +233,7 @@ function* repairFiles(disk: Disk, { intactFiles: lists, incompleteFiles, log }: 
   if (reason === undefined || log === undefined) {
     return;
   }
-  disk.readiness.report(REPAIR_SUBJECT, `it is being repaired: ${reason}`);
+  disk.readiness.report(REPAIR_SUBJECT, 'REPAIR_NEEDED', `it is being repaired: ${reason}`);
   try {
     const { incomplete } = yield* new StartupFileRepair(disk, lists).copy(lists, undefined, CONNECT_LIMIT_NS);
     if (incomplete[0] !== undefined) {
@@ -281,8 +281,8 @@ function* inspectAndCompleteFiles(disk: Disk, member: StartingMember): Task<Insp
   if (incompleteFiles === undefined || memberFiles.record.repairCause !== undefined || membership.others.length === 0) {
     return info;
   }
-  onError(new AeronError('CLUSTER', `this member needs a repair: ${incompleteFiles.reason}`, { category: 'WARN' }));
-  readiness.report(REPAIR_SUBJECT, `it is being repaired: ${incompleteFiles.reason}`);
+  onError(new AeronError('REPAIR_NEEDED', `this member needs a repair: ${incompleteFiles.reason}`));
+  readiness.report(REPAIR_SUBJECT, 'REPAIR_NEEDED', `it is being repaired: ${incompleteFiles.reason}`);
   const isComplete = yield* polling(member, new StartupFileRepair(disk, intactFiles).complete(incompleteFiles.lists));
   return isComplete ? yield* inspect() : info;
 }

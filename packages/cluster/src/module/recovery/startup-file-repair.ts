@@ -96,7 +96,7 @@ export class StartupFileRepair {
     if (failure !== this.#lastFailure) {
       const remedy = needed === undefined ? '' : `. ${fileRemedy(config.clusterDirectoryName)}`;
       const text = `${incompleteText(first)}. The member tries again, also with newer snapshots${remedy}`;
-      onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
+      onError(new AeronError('COPY_FAILED', text));
     }
     this.#lastFailure = failure;
     return false;

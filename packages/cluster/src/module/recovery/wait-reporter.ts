@@ -48,13 +48,13 @@ export class WaitReporter {
         ...disks.flatMap((disk) => (disk.incarnationId === NO_INCARNATION || disk.hasLostData ? disk.memberId : [])),
       ];
       const problem = `a majority of the voters has empty directories or an unfinished repair, so the others may lack answered calls: lostIds=${lostIds}`;
-      onError(new AeronError('CLUSTER', `${problem}. ${REMEDIES.FORCE}. ${REMEDIES.RESTORE}`));
+      onError(
+        new AeronError('MAJORITY_LOST', `${problem}. ${REMEDIES.FORCE}. ${REMEDIES.RESTORE}`, { category: 'ERROR' }),
+      );
     } else if (awaitsIncarnation(memberFiles.record)) {
       const details = `voterIds=${membership.voters.ids} silentIds=${silentIds} withoutThisBackupIds=${restoredIds}`;
       const problem = `this member was restored, and waits until a majority of the voters runs with the same backup: ${details}`;
-      onError(
-        new AeronError('CLUSTER', `${problem}. ${REMEDIES.RESTORE}. ${REMEDIES.NAME_MEMBERS}`, { category: 'WARN' }),
-      );
+      onError(new AeronError('WAITING_FOR_RESTORE', `${problem}. ${REMEDIES.RESTORE}. ${REMEDIES.NAME_MEMBERS}`));
     } else if (repairCause?.kind === 'EMPTY' && ids.size === 0 && restoredIds.length > 0) {
       notice(
         `member ${config.clusterMemberId} has an empty directory and waits until the restored members are a majority: memberIds=${restoredIds}`,
@@ -62,15 +62,15 @@ export class WaitReporter {
     } else if (repairCause === undefined || repairCause.kind === 'EMPTY') {
       notice(`member ${config.clusterMemberId} has ${repairCause ? 'an empty' : 'an imported'} directory and ${text}`);
     } else if (silentIds.length > 0 || ids.size > 1) {
-      readiness.report(REPAIR_SUBJECT, `its repair ${text}: ${repairCause.reason}`);
+      readiness.report(REPAIR_SUBJECT, 'WAITING_FOR_MEMBERS', `its repair ${text}: ${repairCause.reason}`);
     } else {
       const problem = `no member is known to have an intact copy: ${repairCause.reason}`;
-      readiness.report(REPAIR_SUBJECT, problem);
+      readiness.report(REPAIR_SUBJECT, 'NO_INTACT_COPY', problem);
       const advice = repairCause.isForeign
         ? REMEDIES.OWN_ARCHIVE
         : `${remedyText('SALVAGE', config.clusterDirectoryName)}. ${REMEDIES.RESTORE}`;
       const fileAdvice = isFileDamage(repairCause.reason) ? `${fileRemedy(config.clusterDirectoryName)}. ` : '';
-      onError(new AeronError('CLUSTER', `${problem}. ${fileAdvice}${advice}`));
+      onError(new AeronError('NO_INTACT_COPY', `${problem}. ${fileAdvice}${advice}`, { category: 'ERROR' }));
     }
   }
 }

@@ -83,7 +83,7 @@ export class ConnectingClients {
     if (request.clientInfo.length > MAX_CLIENT_INFO_LENGTH || request.responseChannel.length > MAX_URI_LENGTH) {
       const details = `maxClientInfoLength=${MAX_CLIENT_INFO_LENGTH} maxChannelLength=${MAX_URI_LENGTH} identity=${request.identity}`;
       const text = `a connect request is ignored, because one of its texts is too long: ${details}`;
-      this.#dependencies.warn(request.identity, () => new AeronError('CLUSTER', text, { category: 'WARN' }));
+      this.#dependencies.warn(request.identity, () => new AeronError('REQUEST_REFUSED', text));
       return;
     }
     const deadlineMs = nowMs + config.sessionTimeoutNs / NS_PER_MS;

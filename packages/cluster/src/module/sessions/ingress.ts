@@ -386,7 +386,7 @@ export class ClientRequests {
     state.sessions.close(clusterSessionId, 'SERVICE_ACTION');
     const details = `clusterSessionId=${clusterSessionId} length=${length} maxMessageLength=${publisher.publication?.maxMessageLength}`;
     const text = `a message is too long for the log, so its session is closed. Raise term-length in aeron.cluster.log.channel: ${details}`;
-    onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
+    onError(new AeronError('REQUEST_REFUSED', text));
   }
 
   #isOpen(leadershipTermId: number, clusterSessionId: number, header: Header): boolean {
@@ -416,7 +416,7 @@ export class ClientRequests {
     }
     const details = `clusterSessionId=${clusterSessionId} sender=${image.identity}`;
     const text = `ingress ignored, because its session belongs to another publication: ${details}`;
-    this.#dependencies.warn(image.identity, () => new AeronError('CLUSTER', text, { category: 'WARN' }));
+    this.#dependencies.warn(image.identity, () => new AeronError('REQUEST_REFUSED', text));
     return false;
   }
 

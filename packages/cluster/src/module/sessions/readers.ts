@@ -134,7 +134,7 @@ export class Readers {
       });
     }
     const text = `a standby takes only queries, so the session is closed: clusterSessionId=${clusterSessionId}`;
-    warn(image.identity, () => new AeronError('CLUSTER', text, { category: 'WARN' }));
+    warn(image.identity, () => new AeronError('REQUEST_REFUSED', text));
     this.#sessions.close(clusterSessionId, 'SERVICE_ACTION');
     return true;
   }

@@ -43,7 +43,7 @@ export class ReplyPort {
       this.#pollAtNs = nowNs + RETRY_DELAY_NS;
       const problem = 'clients behind NAT or a firewall get no answers until the reply endpoint can be opened';
       const text = `${problem}: replyEndpoint=${this.#endpoint}: ${toError(cause).message}`;
-      this.#dependencies.onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
+      this.#dependencies.onError(new AeronError('ENDPOINT_UNAVAILABLE', text, { cause }));
     }
   }
 

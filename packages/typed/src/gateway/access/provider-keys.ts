@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The public keys of an identity provider, from a file or a URL. */
+import { AeronError } from '@aeron/base/internal';
 import { messageOf } from '@aeron/services/internal';
 import { createLocalJWKSet, createRemoteJWKSet, errors, type JWTVerifyGetKey } from 'jose';
 import { isUrl } from '../plan/plan.ts';
-import { type OnError, refusal, warning } from './refusal.ts';
+import { type OnError, refusal } from './refusal.ts';
 import { Watched } from './watched.ts';
 
 const REFRESH_MS = 60_000;
@@ -48,7 +49,12 @@ function fetchedKeys(url: string, onError: OnError): ProviderKeys {
         (error) => {
           if (!isDown) {
             const cause = messageOf(error.cause ?? error);
-            onError(warning(`the gateway can't fetch the keys of the identity provider: jwks=${url}: ${cause}`));
+            onError(
+              new AeronError(
+                'GATEWAY_KEYS',
+                `the gateway can't fetch the keys of the identity provider: jwks=${url}: ${cause}`,
+              ),
+            );
           }
           isDown = true;
         },

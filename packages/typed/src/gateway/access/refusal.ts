@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The errors that the gateway itself answers with. */
-import { AeronError } from '@aeron/base/internal';
 import { type Format, newerVersion } from '@aeron/core/internal';
 import { CallError, type CallErrorCode } from '@aeron/services/internal';
 
@@ -8,10 +7,6 @@ export type OnError = (error: Error) => void;
 
 export function refusal(code: CallErrorCode, text: string): CallError {
   return new CallError(code, text, { outcome: 'not-applied' });
-}
-
-export function warning(text: string): Error {
-  return new AeronError('CLUSTER', text, { category: 'WARN' });
 }
 
 /**

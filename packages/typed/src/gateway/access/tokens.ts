@@ -3,9 +3,10 @@
  * Finds the caller that a token names. When a token expires or is revoked, this module ends the connections and
  * requests that use the token. See ADR 283.
  */
+
 import { createPublicKey, type KeyObject } from 'node:crypto';
 import { BlockList, isIPv6 } from 'node:net';
-import { isName } from '@aeron/base/internal';
+import { AeronError, isName } from '@aeron/base/internal';
 import { decodeKey, KEY_TOKEN_TYPE, type PeerEntry, parsePeers, verifyingKeyOf } from '@aeron/codecs/internal';
 import { FORMATS, refuseNewer, versionOfText } from '@aeron/core/internal';
 import { CallError, MAX_TOKEN_LENGTH, messageOf } from '@aeron/services/internal';
@@ -13,7 +14,7 @@ import { decodeProtectedHeader, type JWTPayload, jwtVerify } from 'jose';
 import { type GatewayPlan, TOKEN_ADVICE } from '../plan/plan.ts';
 import { Queues } from './gateway-quotas.ts';
 import { type ProviderKeys, providerKeys } from './provider-keys.ts';
-import { asCallError, type OnError, refusal, warning } from './refusal.ts';
+import { asCallError, type OnError, refusal } from './refusal.ts';
 import { Watched } from './watched.ts';
 
 /**
@@ -84,7 +85,12 @@ export class Tokens {
     const peersOf = (text: string) => {
       const { peers, problems } = parsePeers(text);
       if (problems.length > 0) {
-        onError(warning(`the gateway does not trust some keys: file=${peersFile}: ${problems.slice(0, 5).join('; ')}`));
+        onError(
+          new AeronError(
+            'GATEWAY_KEYS',
+            `the gateway does not trust some keys: file=${peersFile}: ${problems.slice(0, 5).join('; ')}`,
+          ),
+        );
       }
       return new Map(peers.map((entry) => [entry.key, entry]));
     };

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reloads the files with keys, certificates and revocations, which can change while a gateway runs. */
+
 import { readFileSync, statSync } from 'node:fs';
-import { ConfigurationError } from '@aeron/base/internal';
+import { AeronError, ConfigurationError } from '@aeron/base/internal';
 import { messageOf } from '@aeron/services/internal';
-import { type OnError, warning } from './refusal.ts';
+import type { OnError } from './refusal.ts';
 
 const MAX_FILE_LENGTH = 4 * 1024 ** 2;
 
@@ -52,7 +53,7 @@ export class Watched<Value> {
     } catch (cause) {
       const problem = this.#describe(cause);
       if (problem !== this.#problem) {
-        onError(warning(`${problem}. It goes on with what it has read before`));
+        onError(new AeronError('GATEWAY_KEYS', `${problem}. It goes on with what it has read before`));
       }
       this.#problem = problem;
       return false;

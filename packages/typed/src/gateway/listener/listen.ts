@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The one TCP port of a gateway. */
+
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
@@ -7,12 +8,12 @@ import { createServer, IncomingMessage, type Server, STATUS_CODES } from 'node:h
 import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import { createSecureContext } from 'node:tls';
-import { ConfigurationError } from '@aeron/base/internal';
+import { AeronError, ConfigurationError } from '@aeron/base/internal';
 import { FORMATS } from '@aeron/core/internal';
 import { type CallError, GATEWAY_PROTOCOL, MAX_FRAME_LENGTH, messageOf } from '@aeron/services/internal';
 import { WebSocketServer } from 'ws';
 import { Gate } from '../access/gate.ts';
-import { type OnError, refusal, versionRefusal, warning } from '../access/refusal.ts';
+import { type OnError, refusal, versionRefusal } from '../access/refusal.ts';
 import { Watched } from '../access/watched.ts';
 import { errorBodyOf, RequestError, statusOf } from '../http/errors.ts';
 import { HttpApi } from '../http/http-api.ts';
@@ -91,7 +92,9 @@ export async function listen(
     if (!gate.sockets.add(socket) && performance.now() > warnedMs + WARNING_INTERVAL_MS) {
       warnedMs = performance.now();
       const details = `maxConnections=${maxConnections} address=${socket.remoteAddress}`;
-      onError(warning(`the gateway is full, and ends connections that no caller uses: ${details}`));
+      onError(
+        new AeronError('LIMIT_REACHED', `the gateway is full, and ends connections that no caller uses: ${details}`),
+      );
     }
   });
   server.on('request', (request, response) => api.onRequest(request, response));
@@ -169,7 +172,12 @@ async function bind(server: Server, plan: GatewayPlan, onError: OnError): Promis
       throw new ConfigurationError(problem, { cause });
     }
     const freePort = await bind(server, { ...plan, port: 0, isDefaultPort: false }, onError);
-    onError(warning(`${problem}. It listens at ${host}:${freePort} instead. Give it an address of its own`));
+    onError(
+      new AeronError(
+        'ENDPOINT_UNAVAILABLE',
+        `${problem}. It listens at ${host}:${freePort} instead. Give it an address of its own`,
+      ),
+    );
     return freePort;
   }
 }

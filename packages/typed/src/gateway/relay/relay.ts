@@ -144,7 +144,7 @@ export class Relay implements Entrance {
     connection.onClosed('LIMIT_REACHED', text);
     if (!this.#hasWarned) {
       this.#hasWarned = true;
-      this.#host.report(new AeronError('CLUSTER', text, { category: 'WARN' }));
+      this.#host.report(new AeronError('LIMIT_REACHED', text));
     }
   }
 }

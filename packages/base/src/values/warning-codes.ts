@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import { widenTexts } from './widen-texts.ts';
+
+/**
+ * The codes of warnings, and of the reasons why a member is not ready. Each row is the condition under which its code
+ * may be reported. A message must claim no more than that, and must word any other cause as possible. See ADR 264.
+ *
+ * These rows are apart from `ERROR_CODES`, so that a bundle for browsers does not carry their texts.
+ */
+export const WARNING_CODES = /* @__PURE__ */ widenTexts({
+  // The media driver.
+  LONG_DATAGRAMS_DROPPED: 'A long datagram was lost again and again, while short ones arrived.',
+  MULTICAST_INTERFACE: 'The interface of a multicast channel has gone, or is back.',
+  IMAGE_REJECTED: 'A receiver has rejected a stream of this driver.',
+  NAME_UNRESOLVED: 'The last lookup of a host name has failed.',
+  NAME_SERVER_SLOW: 'The lookup of a host name has not ended after 2 s.',
+  SEND_FAILED: 'The operating system has refused to send a datagram.',
+
+  // Transport security.
+  SECURITY_PLAIN_PEER: 'An unencrypted datagram has reached a channel with security.',
+  SECURITY_ENCRYPTED_PEER: 'An encrypted datagram has reached a channel without security.',
+  SECURITY_OTHER_KEY: 'Handshakes keep arriving from an address, and none is for the key of this driver.',
+  SECURITY_UNKNOWN_KEY: 'A peer has a key that the peers file of this driver does not list.',
+  SECURITY_REFUSED: 'The peers file does not allow the key of a peer on this channel, or from this address.',
+  SECURITY_MISDIRECTED: 'A handshake names an address or a port that this driver does not know as its own.',
+  SECURITY_NO_ANSWER: 'A peer has not answered handshakes for a while. The cause is not known yet.',
+  SECURITY_NEWER_PEER: 'A handshake has the format of a newer release.',
+  SECURITY_SEND_FAILED: 'The operating system has refused to send a handshake or a keepalive.',
+
+  // The archive and its client.
+  NO_FILE_LOCKS: 'The file system that holds the checkpoint of a consumer does not support locks.',
+  REQUEST_REFUSED: 'A server has refused a request that was invalid or not allowed. It goes on serving.',
+  CONTROL_SESSION_ENDED: 'An archive has ended a session that its client had not closed.',
+  ENDPOINT_UNAVAILABLE: 'A server could not open an endpoint that its settings name.',
+
+  // A member that waits for others.
+  WAITING_FOR_MEMBERS: 'A starting member lacks the answers that it needs to decide. Nothing is known to be lost.',
+  WAITING_FOR_RESTORE: 'This member was restored, and has not yet heard a majority with the same backup.',
+  MAJORITY_LOST: 'A majority of the voters has lost its data. Waiting does not help.',
+  NO_INTACT_COPY: "This member is damaged. All other voters have answered, and can't repair it.",
+  NO_QUORUM_HEARD: 'For 5 s, neither a leader nor the voters in `silentIds` were heard, and the rest is no majority.',
+  MOVED_MEMBER_ALONE: 'This member has a new address, and has not reached another member since its start.',
+  JOIN_UNKNOWN_MEMBER: 'A new member was called by a member that `aeron.cluster.join` does not name.',
+
+  // A running member.
+  SETTINGS_DIFFER: 'Another member has different settings for answering clients.',
+  LOG_STALLED:
+    "The log of this member has not advanced for half of the leader's heartbeat timeout, although it should.",
+  QUORUM_BEHIND: 'The members that the leader hears have confirmed less than it has committed.',
+  LEADER_LACKS_ENTRIES: 'This member has committed entries that the leader does not have.',
+  SESSIONS_NEAR_LIMIT: '90 % of the allowed sessions are open.',
+  RECORDING_STOPPED: 'The archive has stopped recording a stream that a member or a backup still needs.',
+  REPAIR_NEEDED: 'The data of this member is damaged or incomplete, or too old to catch up from the log.',
+  COPY_FAILED: 'Snapshots or files could not be copied from another member this time.',
+  SNAPSHOT_DISCARDED: "A snapshot can't be read, and is no longer used.",
+  FILE_DAMAGED: 'A file was unreadable or had wrong content. The message says whether it has been replaced.',
+  BACKUP_NO_SOURCE: 'No member sends the log to a backup at present.',
+
+  // A service.
+  SERVICE_HANGS: 'A service has spent longer than its limit on one entry. It may still finish.',
+  SERVICE_BEHIND: 'A service has not applied entries that were committed seconds ago.',
+  SERVICE_OTHER_VERSION: 'A service applies entries that were appended under another version of it.',
+  SERVICE_UNKNOWN_SESSION: 'The log closes a session that the service does not know as open.',
+  SERVICE_NOT_ANNOUNCED: 'A member could not yet tell the cluster which version of a typed service it runs.',
+  SERVICE_HEAP_SMALL: 'The limits of a typed service allow more state than the heap of this member holds.',
+  SERVICE_NEAR_LIMIT: 'A typed service uses most of what one of its limits allows.',
+
+  // Topics.
+  TOPIC_SETTINGS_DIFFER: 'A topic exists with other settings than a program has given.',
+  CONSUMER_TAKEN_OVER: 'An instance of a consumer has lost its name before it had finished. Messages may come again.',
+  MESSAGE_FAILED: 'A worker or a sink has not handled a message. The text says whether it comes again.',
+  MESSAGES_EXPIRED: 'Retention has deleted messages that workers had not done.',
+  SINK_INTERRUPTED: 'A call of a sink has failed, and the sink tries again.',
+
+  // The gateway.
+  GATEWAY_KEYS: "The gateway can't fetch, read or use some keys or certificates.",
+});
