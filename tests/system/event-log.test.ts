@@ -72,6 +72,20 @@ function countsOf(lines: readonly string[]): Record<string, number> {
 }
 
 describe('the log of a driver', () => {
+  it('needs only its setting in aeronmd', () =>
+    onStage(async (stage) => {
+      const driver = stage.launchDriver(
+        stage.newDirectory(),
+        {},
+        { env: { ...process.env, AERON_EVENT_LOG: 'admin' } },
+      );
+      await until(
+        () => driver.stdout.includes('DRIVER: START'),
+        () => `the first event: ${driver.stderr}`,
+      );
+      await stopDriver(driver);
+    }));
+
   /**
    * Events that no driver logs. Programs log texts, as the tests below do. For host names see docs/reference/EVENTS.md.
    */

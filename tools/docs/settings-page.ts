@@ -54,7 +54,7 @@ A size without a unit is bytes. A duration without a unit depends on its place, 
 Java does not know the units \`m\`, \`h\` and \`d\`. Our clients therefore write them as seconds when they pass a channel to a driver, an archive or a cluster: \`linger=1m\` arrives as \`linger=60s\`.
 Use seconds in a properties file that a Java process reads too.
 
-Booleans are \`true\` or \`false\`, also \`1\`/\`on\` and \`0\`/\`off\`.`;
+Booleans are \`true\` or \`false\`, also \`1\`/\`on\` and \`0\`/\`off\`. A number beyond its bounds is refused. Where Aeron's C driver takes the nearest bound of a property or variable instead, our driver does the same, and prints a warning.`;
 
 interface Part {
   readonly title: string;
@@ -101,7 +101,7 @@ const PARTS: readonly Part[] = [
   },
   {
     title: 'Event logging',
-    text: 'Of a process that was started with `--import @aeron/agent/register`, and options of `installEventLog`.',
+    text: 'Of our servers if `@aeron/agent` is installed, of any process that was started with `--import @aeron/agent/register`, and options of `installEventLog`.',
     tables: [agentSettings],
   },
 ];

@@ -15,7 +15,7 @@ const INSTALLED = Symbol.for('@aeron/agent');
  * properties files, and then calls that function with its settings.
  */
 const TAKE_SETTINGS = Symbol.for('@aeron/agent/settings');
-const PROGRAMS_WITH_PROPERTIES: ReadonlySet<string> = new Set(['aeronmd', 'aeron-archive']);
+const PROGRAMS_WITH_PROPERTIES: ReadonlySet<string> = new Set(['aeronmd', 'aeron-archive', 'aeron-cluster']);
 const EXIT_TIMEOUT_MS = 2000;
 
 type Settings = Pick<AgentSources, 'environment' | 'properties'>;

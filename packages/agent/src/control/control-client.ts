@@ -46,7 +46,9 @@ function openFile({ platform, aeronDirectory }: ControlCall): ControlFile {
     return file;
   } catch (error) {
     if (isAeronError(error, 'FILE_ACCESS')) {
-      const advice = 'start the driver with --import @aeron/agent/register';
+      const advice =
+        "start the driver with --import @aeron/agent/register if it runs in Node. This program can't switch " +
+        'the events of a Java or C driver: give that driver aeron.event.log or AERON_EVENT_LOG at its start';
       throw new AeronError('AERON', `no process with event logging found: aeron.dir=${aeronDirectory}; ${advice}`, {
         cause: error,
       });

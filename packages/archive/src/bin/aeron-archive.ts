@@ -39,6 +39,7 @@ void runProgram({
     'aeron-archive --existing-driver -Daeron.dir=/dev/shm/aeron',
   ],
   isServer: true,
+  logsEvents: () => true,
   onlyLogs: true,
   run: async (call) => {
     const launched = await launch(call);

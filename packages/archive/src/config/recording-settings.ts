@@ -7,6 +7,7 @@ import {
   durationInMs,
   fileAccessSetting,
   INT32_MAX,
+  ignored,
   int64,
   integer,
   list,
@@ -225,6 +226,10 @@ export const directorySettings = settingsTable(
       property: 'aeron.archive.id',
       doc: 'Identifies the archive in its counters and to its clients. Unset: an id that the media driver assigns at each start.',
     }),
+    maxCatalogEntries: ignored(
+      text({ property: 'aeron.archive.max.catalog.entries', doc: 'Number of entries in the catalog.' }),
+      'the catalog grows',
+    ),
     catalogCapacity: size({
       property: 'aeron.archive.catalog.capacity',
       default: '1m',

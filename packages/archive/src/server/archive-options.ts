@@ -2,9 +2,21 @@
 /** The options of `Archive.launch`: the settings, and the options that are code. */
 
 import type { Authenticator, AuthorisationService, ClientDependencies } from '@aeron/client/low-level';
+import { archiveEvents, missingAgentNotices } from '@aeron/codecs/internal';
 import { ConfigurationError, type ErrorHandler, type ServerDependencies } from '@aeron/core';
-import { isModulePresent, nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';
-import { type ArchiveConfig, type ArchiveSettingsOptions, resolveArchiveConfig } from '../config/archive-config.ts';
+import {
+  ignoredSettingNotices,
+  isModulePresent,
+  nodePlatform,
+  type Platform,
+  type ThreadUse,
+} from '@aeron/core/internal';
+import {
+  type ArchiveConfig,
+  type ArchiveSettingsOptions,
+  archiveSettings,
+  resolveArchiveConfig,
+} from '../config/archive-config.ts';
 import type { ArchiveHooks } from './archive-setup.ts';
 import { archiveThreadModule } from './archive-setup.ts';
 
@@ -77,6 +89,12 @@ export function planArchive(options: ArchiveOptions): ArchivePlan {
   const sources = { options: settings, environment, properties: { ...defaults, ...properties } };
   const config = resolveArchiveConfig(sources, platform);
   refuseUnusable(config, options);
+  for (const text of [
+    ...ignoredSettingNotices(archiveSettings, config),
+    ...missingAgentNotices(archiveEvents, sources, platform),
+  ]) {
+    notice(`WARNING: ${text}`);
+  }
   const onError: ErrorHandler = errorHandler ?? ((error) => notice(`archive: ${error.message}`));
   const dependencies = hasThreads ? options : withoutThreads(config, options, notice);
   return {

@@ -98,6 +98,7 @@ void runProgram({
     'aeron-cluster node ./service.js -D aeron.cluster.members=0,a:9002,a:9003,a:9004,a:9005,a:9001 -D aeron.cluster.member.id=0',
   ],
   isServer: true,
+  logsEvents: (args) => args.includes('node'),
   run: async (call) => {
     const wordCount = call.arguments[0] === 'config' ? 2 : 1;
     const command = call.arguments.slice(0, wordCount).join(' ');

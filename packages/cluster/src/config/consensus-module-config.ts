@@ -21,6 +21,7 @@ import {
 import { channelSettings } from './channel-settings.ts';
 import { type ClusterMember, endpointProblem, formatEndpoints, parseClusterMembers } from './cluster-members.ts';
 import { directorySettings } from './directory-settings.ts';
+import { ignoredSettings } from './ignored-settings.ts';
 import { electionSettings, operatingSettings, standbySettings } from './member-settings.ts';
 import { sessionSettings } from './session-settings.ts';
 import type { AppVersionValidator } from './versions.ts';
@@ -33,6 +34,7 @@ export const consensusModuleSettings = joinSettings(
   sessionSettings,
   operatingSettings,
   standbySettings,
+  ignoredSettings,
 );
 
 /**

@@ -10,7 +10,6 @@ import {
   type AgentInvoker,
   ConfigurationError,
   describeSettings,
-  ignoredSettingNotices,
   invokeServer,
   type RunningServer,
   runServer,
@@ -60,9 +59,6 @@ export class ConsensusModule implements AsyncDisposable {
     const plan = await planConsensusModule(options);
     const { config, notice, callingThread } = plan;
     plan.signal?.throwIfAborted();
-    for (const text of ignoredSettingNotices(consensusModuleSettings, config)) {
-      notice(`WARNING: ${text}`);
-    }
     const platform = threadPlatform(plan.platform);
     const server = await assembleModule(callingThread === 'invoked' ? plan : { ...plan, platform });
     const running =

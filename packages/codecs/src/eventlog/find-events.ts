@@ -3,7 +3,7 @@
  * Connects a component to the event log. A process that has loaded `@aeron/agent` provides shared memory for events,
  * which all its threads can find. In any other process, all events stay off.
  */
-import type { Platform } from '@aeron/core/internal';
+import { environmentNameOf, type Platform, type SettingsSources, selectsEvents } from '@aeron/core/internal';
 import { EVENT_MEMORY_NAME, EventMemory } from './event-memory.ts';
 import { EventSource } from './event-source.ts';
 import type { EventRows, EventTable } from './event-table.ts';
@@ -28,6 +28,22 @@ export function findEvents<R extends EventRows>(
   platform: Pick<Platform, 'clock' | 'host'>,
 ): EventSource<R> {
   return new EventSource(table, findEventMemory(platform), platform.clock);
+}
+
+/** @returns one line for the start of a component if the settings select its events but no agent is loaded. */
+export function missingAgentNotices(
+  { property }: Pick<EventTable, 'property'>,
+  { environment, properties }: Pick<SettingsSources<unknown>, 'environment' | 'properties'>,
+  { host }: Pick<Platform, 'host'>,
+): string[] {
+  const selection = environment?.[environmentNameOf(property)] ?? properties?.[property];
+  if (!selectsEvents(selection) || host.sharedMemory(EVENT_MEMORY_NAME) !== undefined) {
+    return [];
+  }
+  return [
+    `${property}=${selection} has no effect, because event logging is not loaded: install @aeron/agent. A program ` +
+      'of your own must also be started with node --import @aeron/agent/register',
+  ];
 }
 
 /**

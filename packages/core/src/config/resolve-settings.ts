@@ -28,6 +28,8 @@ export interface SettingsSources<T> {
   readonly properties?: Readonly<Record<string, string | undefined>>;
   /** Tells whether the process is being debugged, in which case `debugTimeoutNs` applies. Default: not debugged. */
   readonly host?: { isDebugged(): boolean };
+  /** Gets one line for each value that is replaced by a bound of its setting. */
+  readonly warn?: (text: string) => void;
 }
 
 /**
@@ -63,11 +65,14 @@ export function resolveSettings<T extends SettingsTable>(
   for (const [key, row] of Object.entries(table.rows)) {
     const found = find(key, row, options, sources);
     const parsed = found === undefined ? undefined : read(row, found.input);
-    if (found !== undefined && parsed?.problem !== undefined) {
+    if (found === undefined || parsed?.problem === undefined) {
+      values[key] = parsed === undefined ? row.defaultValue : parsed.value;
+    } else if (parsed.bound !== undefined && options[key] === undefined) {
+      sources.warn?.(`${found.name}=${String(found.input)} is ${parsed.problem}: using ${row.format(parsed.bound)}`);
+      values[key] = parsed.bound;
+    } else {
       problems.push(`${found.name}=${String(found.input)}: ${parsed.problem}${found.origin}`);
       defineUnknown(values, key);
-    } else {
-      values[key] = parsed === undefined ? row.defaultValue : parsed.value;
     }
   }
   const debugTimeoutNs = problems.length === 0 ? (values['debugTimeoutNs'] as number | undefined) : undefined;
@@ -167,4 +172,9 @@ function brokenRules<C>(config: C, rules: readonly SettingsRule<C>[]): string[] 
     }
   }
   return problems;
+}
+
+/** Whether the value of a setting such as `aeron.event.log` asks for any events. */
+export function selectsEvents(selection: string | undefined): boolean {
+  return selection !== undefined && !['', UNSET_TEXT, 'none'].includes(selection.trim().toLowerCase());
 }

@@ -15,6 +15,8 @@ import {
 } from '@aeron/base/internal';
 import type { Parsed, Setting, SettingInfo } from './settings.ts';
 
+const WHOLE_NUMBER = /^([+-]?\d+|0x[\da-f]+)$/i;
+
 interface Info<D> extends SettingInfo {
   /** The default value, in the format that users write. Without a default, the setting is unset. */
   readonly default?: D;
@@ -71,7 +73,9 @@ export function durationInMs<const S extends QuantityInfo>(info: S): Setting<Unl
 
 /** A size setting in bytes. An option can give it as a number, or as a text such as `'64k'`. */
 export function size<const S extends QuantityInfo>(info: S): Setting<Unless<S, number>, number> {
-  return quantity(info, parseSize, {
+  // The C driver reads only the first letter of a unit, so its users also write `16MB` or `16MiB`.
+  const read = (text: string) => parseSize(text.replace(/(?<=[kmg])i?b$/i, ''));
+  return quantity(info, read, {
     kind: 'size',
     expected: SIZE_FORMS,
     format: formatSize,
@@ -97,8 +101,9 @@ export function integer<const S extends IntegerInfo>(info: S): Setting<Unless<S,
   });
 }
 
+/** Reads a decimal or hexadecimal number, because the Java and C drivers read both. */
 function parseInteger(text: string): number | undefined {
-  const value = /^[+-]?\d+$/.test(text) ? Number(text) : Number.NaN;
+  const value = WHOLE_NUMBER.test(text) ? Number(text) : Number.NaN;
   return Number.isSafeInteger(value) ? value : undefined;
 }
 
@@ -123,7 +128,7 @@ export function decimal<const S extends IntegerInfo>(info: S): Setting<Unless<S,
 /** A setting for a number with all 64 bits, such as a tag. An option can give it as a bigint or a whole number. */
 export function int64<const S extends Info<bigint>>(info: S): Setting<Unless<S, bigint>, bigint | number> {
   const parse = (text: string): Parsed<bigint> => {
-    const value = /^[+-]?\d+$/.test(text) ? BigInt(text.replace('+', '')) : undefined;
+    const value = WHOLE_NUMBER.test(text) ? BigInt(text.replace('+', '')) : undefined;
     return value !== undefined && BigInt.asIntN(64, value) === value
       ? { value }
       : { problem: 'expected a whole number of at most 64 bits' };
@@ -255,7 +260,9 @@ function quantity<const S extends NumberInfo>(
 ): Setting<Unless<S, number>, number> {
   const bounded = (value: number): Parsed<number> => {
     if (!(value >= min && value <= max)) {
-      return { problem: value < min ? `less than ${format(min)}` : `more than ${format(max)}` };
+      const bound = value < min ? min : max;
+      const problem = `${value < min ? 'less' : 'more'} than ${format(bound)}`;
+      return info.isClamped && info.check?.(bound) === undefined ? { problem, bound } : { problem };
     }
     const problem = info.check?.(value);
     return problem === undefined ? { value } : { problem };

@@ -22,6 +22,11 @@ export interface SettingInfo {
    * (ADR 250).
    */
   readonly isBasic?: boolean;
+  /**
+   * Whether a property or variable beyond the bounds is replaced by the nearest bound, with a warning. Aeron's C driver
+   * does that, so existing configurations can contain such numbers. An option in code is still refused.
+   */
+  readonly isClamped?: boolean;
   /** One or two sentences for help and documentation. */
   readonly doc: string;
 }
@@ -51,10 +56,13 @@ export interface Setting<V, I = V> extends SettingInfo {
   format(value: V): string | undefined;
 }
 
-/** A value, or what is wrong with the input. The problem follows `name=value: ` in error messages. */
+/**
+ * A value, or what is wrong with the input. The problem follows `name=value: ` in error messages. If the setting is
+ * clamped, `bound` is the value to use instead.
+ */
 export type Parsed<V> =
   | { readonly value: V; readonly problem?: undefined }
-  | { readonly value?: undefined; readonly problem: string };
+  | { readonly value?: undefined; readonly problem: string; readonly bound?: V };
 
 // biome-ignore lint/suspicious/noExplicitAny: rows of all types meet here; their types come back through SettingsConfig
 export type SettingRows = Readonly<Record<string, Setting<any, any>>>;

@@ -5,7 +5,8 @@
  */
 import { readdirSync } from 'node:fs';
 import { isAeronError, toError } from '@aeron/base/internal';
-import type { SettingsTable } from '../config/settings.ts';
+import { selectsEvents } from '../config/resolve-settings.ts';
+import { environmentName, environmentNameOf, type SettingsTable } from '../config/settings.ts';
 import { type CommandLine, type CommandLineDefinition, ProgramExit, parseCommandLine } from './command-line.ts';
 import { EXIT_FAILURE, EXIT_SUCCESS, EXIT_USAGE } from './exit-status.ts';
 import { type Print, printer } from './json-output.ts';
@@ -16,6 +17,9 @@ import { loadProperties, type ProgramSettings } from './program-settings.ts';
 /** @aeron/agent, if loaded, sets this hook to receive the settings that a server reads from files. */
 const EVENT_LOG_SETTINGS = Symbol.for('@aeron/agent/settings');
 type WithEventLog = typeof globalThis & { readonly [EVENT_LOG_SETTINGS]?: (settings: ProgramSettings) => void };
+const AGENT_MODULE = '@aeron/agent/register';
+/** Matches the variables that select events, such as `AERON_EVENT_LOG` and `AERON_EVENT_CLUSTER_LOG`. */
+const EVENT_SELECTION = /^AERON_EVENT_(\w+_)?LOG$/;
 
 const JSON_SWITCH = { '--json': 'prints the results as JSON, one object on each line' };
 const STACK_SWITCH = { '--stack-trace': 'prints the stack of an error that ends the program' };
@@ -44,6 +48,8 @@ export interface Program<T extends SettingsTable = SettingsTable> extends Comman
    * other program has.
    */
   readonly onlyLogs?: boolean;
+  /** Whether these arguments make the program run a driver, an archive or a member, which can log events. */
+  readonly logsEvents?: (args: readonly string[]) => boolean;
   /** @returns lines that tell the user what to do about an error, if the program knows more than its message says. */
   readonly advise?: (error: Error) => readonly string[] | undefined;
   /**
@@ -134,8 +140,10 @@ async function prepare<T extends SettingsTable>(
     await loadProperties(commandLine.sources, source, program.presets);
   }
   warnAboutMisspeltNames(program, Object.keys(commandLine.sources.properties));
+  if (program.logsEvents?.(commandLine.arguments)) {
+    await startEventLog(commandLine.sources);
+  }
   if (program.isServer === true) {
-    (globalThis as WithEventLog)[EVENT_LOG_SETTINGS]?.(commandLine.sources);
     stopWithNpx(stopping);
   }
   return {
@@ -144,6 +152,28 @@ async function prepare<T extends SettingsTable>(
     signal: stopping.signal,
     print: printer(commandLine.has('--json'), (line) => console.log(line)),
   };
+}
+
+/**
+ * Loads @aeron/agent if the settings select events, because Aeron's programs need no more than such a setting. If that
+ * package is not installed, each component says so at its start.
+ */
+async function startEventLog(settings: ProgramSettings): Promise<void> {
+  const variables = Object.entries(settings.environment);
+  if (variables.some(([name, value]) => EVENT_SELECTION.test(name) && selectsEvents(value))) {
+    await importIfInstalled(AGENT_MODULE);
+  }
+  (globalThis as WithEventLog)[EVENT_LOG_SETTINGS]?.(settings);
+}
+
+async function importIfInstalled(name: string): Promise<void> {
+  try {
+    await import(/* webpackIgnore: true */ name);
+  } catch (error) {
+    if (!String((error as { code?: unknown }).code).endsWith('MODULE_NOT_FOUND')) {
+      throw error;
+    }
+  }
 }
 
 function withPropertiesFiles<T extends SettingsTable>(program: Program<T>): CommandLineDefinition<T> {
@@ -161,7 +191,10 @@ function warnAboutMisspeltNames(
 ): void {
   const rows = [settings, ...otherSettings].flatMap((table) => Object.values(table?.rows ?? {}));
   const known = rows.flatMap(({ property }) => property ?? []);
-  for (const misspelt of findMisspeltNames(names, known)) {
+  // A property also sets its environment variable, so the case of its letters does not matter, as in the C driver.
+  const variables = new Set(rows.map(environmentName));
+  const unknown = names.filter((given) => !variables.has(environmentNameOf(given)));
+  for (const misspelt of findMisspeltNames(unknown, known)) {
     console.error(`${name}: unknown setting ${misspelt.given} is ignored, did you mean ${misspelt.known}?`);
   }
 }

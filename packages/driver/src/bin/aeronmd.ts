@@ -24,6 +24,7 @@ void runProgram({
   presets: new URL('../../presets/', import.meta.url),
   versionText: `aeronmd <${VERSION}> major ${major} minor ${minor} patch ${patch} git ${COMMIT}`,
   isServer: true,
+  logsEvents: () => true,
   onlyLogs: true,
   run: async ({ sources, resolve, signal }) => {
     let endInOrder: () => void = () => undefined;

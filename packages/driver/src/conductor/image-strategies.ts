@@ -4,7 +4,6 @@ import { DRIVER_COUNTERS, SETUP_GROUP_FLAG, uriParameter } from '@aeron/codecs/i
 import type { AtomicCounter } from '@aeron/core/internal';
 import { parseChannel } from '../channels/parse-channel.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';
-import { NAK_DELAY_MIN_NS } from '../config/adjusted-settings.ts';
 import type { DriverConfig } from '../config/driver-config.ts';
 import { congestionControlName } from '../rules/network-subscription-rules.ts';
 import { type GroupConsideration, receiverWindowLength } from '../rules/subscription-params.ts';
@@ -22,6 +21,9 @@ import {
   StaticDelayGenerator,
 } from '../strategies/feedback-delay.ts';
 import type { BaseDependencies } from './base-dependencies.ts';
+
+/** The least base of the delay between two NAKs, because a channel may have `nak-delay=0`. */
+const NAK_DELAY_MIN_NS = 1000;
 
 /**
  * Whether there may be other receivers that lose the same data.

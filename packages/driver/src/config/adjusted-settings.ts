@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Settings that the driver corrects with a warning instead of refusing to start, as Java Aeron does. Pure. */
-import { formatDurationNs, ignoredSettingNotices } from '@aeron/core/internal';
+import { ignoredSettingNotices } from '@aeron/core/internal';
 import { hostAndPortProblem } from './checks.ts';
 import { type DriverConfig, driverSettings } from './driver-config.ts';
-
-/** Minimum delay before lost data is requested, and minimum base of the delay between two NAKs. */
-export const NAK_DELAY_MIN_NS = 1000;
 
 /** Pairs each loss rate with the setting that must be `debug` for the rate to take effect. */
 const LOSS_RATES = [
@@ -28,19 +25,9 @@ export interface AdjustedConfig {
   readonly warnings: readonly string[];
 }
 
-/** Raises NAK delays that are too short, and removes malformed bootstrap neighbors. */
+/** Removes malformed bootstrap neighbors, and names the settings that have no effect. */
 export function adjustSettings(config: DriverConfig): AdjustedConfig {
   const warnings = [...ignoredSettingNotices(driverSettings, config), ...unusedLossWarnings(config)];
-  const nakDelay = (property: string, delayNs: number): number => {
-    if (delayNs >= NAK_DELAY_MIN_NS) {
-      return delayNs;
-    }
-    const minimum = formatDurationNs(NAK_DELAY_MIN_NS);
-    warnings.push(`${property}=${formatDurationNs(delayNs)} is less than ${minimum}: using ${minimum}`);
-    return NAK_DELAY_MIN_NS;
-  };
-  const nakUnicastDelayNs = nakDelay('aeron.nak.unicast.delay', config.nakUnicastDelayNs);
-  const nakMulticastMaxBackoffNs = nakDelay('aeron.nak.multicast.max.backoff', config.nakMulticastMaxBackoffNs);
   const resolverBootstrapNeighbor = config.resolverBootstrapNeighbor.filter((neighbor) => {
     const problem = hostAndPortProblem(neighbor);
     if (problem !== undefined) {
@@ -48,15 +35,7 @@ export function adjustSettings(config: DriverConfig): AdjustedConfig {
     }
     return problem === undefined;
   });
-  return {
-    config: Object.freeze({
-      ...config,
-      nakUnicastDelayNs,
-      nakMulticastMaxBackoffNs,
-      resolverBootstrapNeighbor,
-    }),
-    warnings,
-  };
+  return { config: Object.freeze({ ...config, resolverBootstrapNeighbor }), warnings };
 }
 
 /**

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { environmentName } from '@aeron/core/internal';
+import { environmentName, resolveSettings } from '@aeron/core/internal';
 import { driverSettings } from './driver-config.ts';
 
 /** System properties of Aeron's Java driver, without `aeron.`. */
@@ -64,7 +64,10 @@ const VARIABLES = `
   THREAD_NAMING TIMER_INTERVAL UDP_CHANNEL_INCOMING_INTERCEPTORS UDP_CHANNEL_OUTGOING_INTERCEPTORS
   UDP_CHANNEL_TRANSPORT_BINDINGS_FIXED_LOSS_ARGS UDP_CHANNEL_TRANSPORT_BINDINGS_LOSS_ARGS
   UDP_CHANNEL_TRANSPORT_BINDINGS_MULTI_GAP_LOSS_ARGS UNICAST_FLOWCONTROL_SUPPLIER UNTETHERED_LINGER_TIMEOUT
-  UNTETHERED_RESTING_TIMEOUT UNTETHERED_WINDOW_LIMIT_TIMEOUT
+  UNTETHERED_RESTING_TIMEOUT UNTETHERED_WINDOW_LIMIT_TIMEOUT AGENT_ON_START_FUNCTION CONDUCTOR_CPU_AFFINITY
+  CONDUCTOR_UDP_CHANNEL_TRANSPORT_BINDINGS_MEDIA DRIVER_CPUSET_AFFINITY DRIVER_CPUSET_WARNINGS_AS_ERRORS
+  DRIVER_DYNAMIC_LIBRARIES DRIVER_NATIVE_RESOURCE_AGENT_CPU_AFFINITY NAME_RESOLVER_CSV_LOOKUP_TABLE_ARGS
+  RECEIVER_CPU_AFFINITY SENDER_CPU_AFFINITY SENDER_IO_VECTOR_CAPACITY UDP_CHANNEL_TRANSPORT_BINDINGS_MEDIA
 `;
 
 const words = (text: string): string[] => text.trim().split(/\s+/);
@@ -78,5 +81,22 @@ describe('the settings of Aeron', () => {
 
   it.each(words(VARIABLES))('has AERON_%s', (name) => {
     expect(rows.map((row) => environmentName(row))).toContain(`AERON_${name}`);
+  });
+});
+
+describe('a value that the C driver takes', () => {
+  it.each([
+    ['RECEIVER_IO_VECTOR_CAPACITY', '17', 'receiverIoVectorCapacity', 16, 'capacity=17 is more than 16: using 16'],
+    ['NETWORK_PUBLICATION_MAX_MESSAGES_PER_SEND', '17', 'maxMessagesPerSend', 16, 'using 16'],
+    ['MTU_LENGTH', '64k', 'mtuLength', 65_504, 'using 65504'],
+    ['ERROR_BUFFER_LENGTH', '1m', 'errorBufferLength', 4 * 2 ** 20, 'length=1m is less than 4m: using 4m'],
+    ['SOCKET_SO_RCVBUF', '2MB', 'socketReceiveBufferLength', 2 * 2 ** 20, undefined],
+    ['RECEIVER_GROUP_TAG', '0x10', 'receiverGroupTag', 16n, undefined],
+    ['MAX_RESEND', '0x20', 'maxResend', 32, undefined],
+  ] as const)('works here too: AERON_%s=%s', (name, text, key, value, warning) => {
+    const warnings: string[] = [];
+    const environment = { [`AERON_${name}`]: text };
+    expect(resolveSettings(driverSettings, { environment, warn: (line) => warnings.push(line) })[key]).toBe(value);
+    expect(warnings).toEqual(warning === undefined ? [] : [expect.stringContaining(warning)]);
   });
 });

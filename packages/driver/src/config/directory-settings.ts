@@ -90,6 +90,7 @@ export const cncSettings = settingsTable(
   {
     conductorBufferLength: size({
       property: 'aeron.conductor.buffer.length',
+      isClamped: true,
       default: CONDUCTOR_BUFFER_LENGTH,
       min: CONDUCTOR_BUFFER_LENGTH,
       max: String(INT32_MAX),
@@ -98,6 +99,7 @@ export const cncSettings = settingsTable(
     }),
     toClientsBufferLength: size({
       property: 'aeron.clients.buffer.length',
+      isClamped: true,
       default: TO_CLIENTS_BUFFER_LENGTH,
       min: TO_CLIENTS_BUFFER_LENGTH,
       max: String(INT32_MAX),
@@ -106,6 +108,7 @@ export const cncSettings = settingsTable(
     }),
     counterValuesBufferLength: size({
       property: 'aeron.counters.buffer.length',
+      isClamped: true,
       default: '8m',
       min: '1m',
       max: '500m',
@@ -114,6 +117,7 @@ export const cncSettings = settingsTable(
     }),
     errorBufferLength: size({
       property: 'aeron.error.buffer.length',
+      isClamped: true,
       default: '4m',
       min: '4m',
       max: String(INT32_MAX),
@@ -122,6 +126,7 @@ export const cncSettings = settingsTable(
     }),
     lossReportBufferLength: size({
       property: 'aeron.loss.report.buffer.length',
+      isClamped: true,
       default: '1m',
       min: '1m',
       max: String(INT32_MAX),
@@ -134,6 +139,7 @@ export const cncSettings = settingsTable(
     }),
     filePageSize: size({
       property: 'aeron.file.page.size',
+      isClamped: true,
       default: '4k',
       min: '4k',
       max: '1g',

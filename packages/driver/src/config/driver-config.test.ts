@@ -151,7 +151,7 @@ describe('the settings of the driver', () => {
 
   it('are found by the names of Aeron', () => {
     const properties = Object.values(driverSettings.rows).map((row) => row.property);
-    expect(properties.every((name) => name?.startsWith('aeron.'))).toBe(true);
+    expect(properties.every((name) => /^(aeron|agrona)\./.test(name ?? ''))).toBe(true);
     expect(new Set(properties).size).toBe(properties.length);
   });
 
@@ -191,7 +191,7 @@ describe('the settings of the driver', () => {
     ['resolverBootstrapNeighbor', Array.from({ length: 20 }, (_, i) => `h${i}:1`), undefined],
     ['publicationTermBufferLength', '100k', 'must be a power of two'],
     ['nakUnicastRetryDelayRatio', 0, 'less than 1'],
-    ['statusMessageTimeoutNs', 0, 'less than 1ns'],
+    ['statusMessageTimeoutNs', 0, 'less than 1us'],
     ['receiverGroupConsideration', 'maybe', 'expected one of infer, true, false'],
     ['applicationSpecificFeedback', '0102', 'must be 16 hexadecimal digits'],
     ['socketMulticastTtl', 256, 'more than 255'],

@@ -26,6 +26,7 @@ import {
   type SettingsSources,
 } from '@aeron/core/internal';
 import { cncSettings, directorySettings } from './directory-settings.ts';
+import { ignoredSettings } from './ignored-settings.ts';
 import { lossProblem, lossSettings } from './loss-settings.ts';
 import { namingSettings } from './naming-settings.ts';
 import { NETWORK_RULES } from './network-rules.ts';
@@ -49,6 +50,7 @@ export const driverSettings = joinSettings(
   peerSettings,
   threadSettings,
   lossSettings,
+  ignoredSettings,
 );
 
 /** Settings as users write them. Each one also has the property and the environment variable of Java Aeron. */
@@ -113,7 +115,7 @@ export function resolveDriverConfig(
   sources: SettingsSources<typeof driverSettings>,
   { host, files }: { readonly host: Host; readonly files: Pick<Files, 'canonical' | 'totalSpace'> },
 ): DriverConfig {
-  const given = resolveSettings(driverSettings, sources, DRIVER_RULES);
+  const given = resolveSettings(driverSettings, { ...sources, warn: () => undefined }, DRIVER_RULES);
   const aeronDirectoryName = files.canonical(given.aeronDirectoryName ?? defaultAeronDirectory(host));
   const properties = { ...sources.properties };
   for (const fitted of fittedDefaults(files.totalSpace(aeronDirectoryName))) {

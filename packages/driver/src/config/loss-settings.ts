@@ -154,7 +154,8 @@ function generators(
 }
 
 function interceptor(name: string, config: LossConfig, randomInt32: RandomInt32): LossGenerator {
-  switch (name) {
+  // The C driver also takes the name of the function that loads an interceptor.
+  switch (/^aeron_udp_channel_interceptor_(\w+)_load$/.exec(name)?.[1]?.replaceAll('_', '-') ?? name) {
     case 'loss': {
       const values = parseArgs(name, config.lossArgs, ['rate', 'seed', 'recv-msg-mask']);
       const random = new RandomLossGenerator(values.get('rate') ?? 0, values.get('seed') ?? randomInt32());

@@ -29,6 +29,7 @@ export const publicationSettings = settingsTable(
     }),
     mtuLength: size({
       property: 'aeron.mtu.length',
+      isClamped: true,
       isBasic: true,
       ...sizeParameter('mtu'),
       default: '1408',
@@ -36,12 +37,14 @@ export const publicationSettings = settingsTable(
     }),
     ipcMtuLength: size({
       property: 'aeron.ipc.mtu.length',
+      isClamped: true,
       ...sizeParameter('mtu'),
       default: '1408',
       doc: 'Maximum frame length of an IPC publication, including the header of 32 bytes. Must be a multiple of 32. Longer messages are fragmented.',
     }),
     publicationTermWindowLength: size({
       property: 'aeron.publication.term.window.length',
+      isClamped: true,
       uriParameter: 'pub-wnd',
       default: '0',
       max: '1g',
@@ -49,6 +52,7 @@ export const publicationSettings = settingsTable(
     }),
     ipcPublicationTermWindowLength: size({
       property: 'aeron.ipc.publication.term.window.length',
+      isClamped: true,
       uriParameter: 'pub-wnd',
       default: '0',
       max: '1g',
@@ -98,6 +102,7 @@ export const publicationSettings = settingsTable(
     }),
     maxResend: integer({
       property: 'aeron.max.resend',
+      isClamped: true,
       ...integerParameter('maxResend'),
       default: 16,
       doc: 'Maximum number of concurrent retransmits of a publication to a group.',
@@ -114,6 +119,7 @@ export const publicationSettings = settingsTable(
     }),
     sendToStatusMessagePollRatio: integer({
       property: 'aeron.send.to.status.poll.ratio',
+      isClamped: true,
       default: 6,
       min: 1,
       max: 255,
@@ -121,6 +127,7 @@ export const publicationSettings = settingsTable(
     }),
     maxMessagesPerSend: integer({
       property: 'aeron.network.publication.max.messages.per.send',
+      isClamped: true,
       default: 4,
       min: 1,
       max: 16,

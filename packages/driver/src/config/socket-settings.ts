@@ -18,6 +18,7 @@ export const socketSettings = settingsTable(
     }),
     socketReceiveBufferLength: size({
       property: 'aeron.socket.so_rcvbuf',
+      isClamped: true,
       isBasic: true,
       ...sizeParameter('socketRcvbufLength'),
       default: '128k',
@@ -25,12 +26,14 @@ export const socketSettings = settingsTable(
     }),
     socketSendBufferLength: size({
       property: 'aeron.socket.so_sndbuf',
+      isClamped: true,
       ...sizeParameter('socketSndbufLength'),
       default: '0',
       doc: 'Length of the send buffer of sockets. 0: default of the operating system. Must be at least the MTU.',
     }),
     socketMulticastTtl: integer({
       property: 'aeron.socket.multicast.ttl',
+      isClamped: true,
       ...integerParameter('ttl'),
       default: 0,
       doc: 'Maximum number of hops of multicast datagrams. 0: default of the operating system.',
@@ -52,6 +55,7 @@ export const socketSettings = settingsTable(
     }),
     receiverIoVectorCapacity: integer({
       property: 'aeron.receiver.io.vector.capacity',
+      isClamped: true,
       default: 4,
       min: 1,
       max: 16,

@@ -84,6 +84,7 @@ export const strategySettings = settingsTable(
     }),
     flowControlGroupMinSize: integer({
       property: 'aeron.flow.control.group.min.size',
+      isClamped: true,
       default: 0,
       min: 0,
       max: INT32_MAX,
@@ -91,6 +92,7 @@ export const strategySettings = settingsTable(
     }),
     flowControlReceiverTimeoutNs: duration({
       property: 'aeron.flow.control.receiver.timeout',
+      isClamped: true,
       default: '5s',
       min: '1ns',
       doc: 'Time without status messages after which `min` and `tagged` ignore a receiver.',

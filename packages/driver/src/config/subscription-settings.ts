@@ -7,6 +7,7 @@ export const subscriptionSettings = settingsTable(
   {
     initialWindowLength: size({
       property: 'aeron.rcv.initial.window.length',
+      isClamped: true,
       isBasic: true,
       uriParameter: 'rcv-wnd',
       default: '128k',
@@ -15,8 +16,9 @@ export const subscriptionSettings = settingsTable(
     }),
     statusMessageTimeoutNs: duration({
       property: 'aeron.rcv.status.message.timeout',
+      isClamped: true,
       default: '200ms',
-      min: '1ns',
+      min: '1us',
       doc: 'Maximum time between two status messages.',
     }),
     imageLivenessTimeoutNs: duration({
@@ -61,6 +63,7 @@ export const subscriptionSettings = settingsTable(
     }),
     streamSessionLimit: integer({
       property: 'aeron.driver.stream.session.limit',
+      isClamped: true,
       default: INT32_MAX,
       min: 1,
       max: INT32_MAX,
@@ -68,12 +71,15 @@ export const subscriptionSettings = settingsTable(
     }),
     nakUnicastDelayNs: duration({
       property: 'aeron.nak.unicast.delay',
+      isClamped: true,
+      min: '1us',
       uriParameter: 'nak-delay',
       default: '1us',
-      doc: 'Delay before a unicast receiver requests lost data. Raised to 1us if shorter.',
+      doc: 'Delay before a unicast receiver requests lost data.',
     }),
     nakUnicastRetryDelayRatio: integer({
       property: 'aeron.nak.unicast.retry.delay.ratio',
+      isClamped: true,
       default: 100,
       min: 1,
       doc: 'Number of NAK delays after which a unicast receiver repeats the request.',
@@ -85,6 +91,7 @@ export const subscriptionSettings = settingsTable(
     }),
     nakMulticastGroupSize: integer({
       property: 'aeron.nak.multicast.group.size',
+      isClamped: true,
       default: 10,
       min: 1,
       max: INT32_MAX,
@@ -92,8 +99,10 @@ export const subscriptionSettings = settingsTable(
     }),
     nakMulticastMaxBackoffNs: duration({
       property: 'aeron.nak.multicast.max.backoff',
+      isClamped: true,
+      min: '1us',
       default: '10ms',
-      doc: 'Maximum delay before a receiver in a group requests lost data. Raised to 1us if shorter.',
+      doc: 'Maximum delay before a receiver in a group requests lost data.',
     }),
     untetheredWindowLimitTimeoutNs: duration({
       property: 'aeron.untethered.window.limit.timeout',

@@ -81,6 +81,7 @@ export const threadSettings = settingsTable(
     debugTimeoutNs: debugTimeoutSetting('the client liveness timeout, and times 1.5 the unblock timeout,'),
     resourceFreeLimit: integer({
       property: 'aeron.driver.resource.free.limit',
+      isClamped: true,
       default: 1,
       min: 1,
       doc: 'Maximum number of log buffers that are deleted per duty cycle.',

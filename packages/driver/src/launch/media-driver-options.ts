@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options of `MediaDriver.launch`: the settings, and the options that are code. */
+
+import { driverEvents, missingAgentNotices } from '@aeron/codecs/internal';
 import {
   ConfigurationError,
   type ErrorHandler,
@@ -100,14 +102,18 @@ export function planLaunch(options: MediaDriverOptions): LaunchPlan {
     environment: given.environment ?? platform.host.environment,
     properties: given.properties ?? {},
   };
-  const { config, warnings } = adjustSettings(resolveDriverConfig(sources, platform));
+  const clampWarnings: string[] = [];
+  const warn = (text: string): void => void clampWarnings.push(text);
+  const { config, warnings } = adjustSettings(resolveDriverConfig({ ...sources, warn }, platform));
   refuseUnusable(config, given);
   const isGuest = mustBeGuest(config, given);
   const dependencies: DriverDependencies = isGuest ? { ...given, callingThread: 'guest' } : given;
   return {
     config,
     warnings: [
+      ...clampWarnings,
       ...warnings,
+      ...missingAgentNotices(driverEvents, sources, platform),
       ...smallSpaceWarnings(config, platform.files.totalSpace(config.aeronDirectoryName)),
       ...(isGuest ? [`the driver runs in this event loop, because ${BUNDLED}`] : []),
     ],

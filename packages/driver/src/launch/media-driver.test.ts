@@ -63,7 +63,7 @@ describe('a driver in INVOKER mode', () => {
     const { platform } = newWorld();
     const notices: string[] = [];
     const driver = await launch(platform, {
-      nakUnicastDelayNs: 0,
+      properties: { 'aeron.nak.unicast.delay': '0ns' },
       resolverName: 'a',
       resolverInterface: '127.0.0.1:8050',
       resolverBootstrapNeighbor: ['just-a-name', '127.0.0.1:8051'],
@@ -74,6 +74,14 @@ describe('a driver in INVOKER mode', () => {
       'stderr WARNING: skipped aeron.driver.resolver.bootstrap.neighbor=just-a-name: must have the format host:port',
     ]);
     expect(driver.config).toMatchObject({ nakUnicastDelayNs: 1000, resolverBootstrapNeighbor: ['127.0.0.1:8051'] });
+    await driver.close();
+  });
+
+  it('says what to install if a setting selects events and no agent is loaded', async () => {
+    const notices: string[] = [];
+    const environment = { AERON_EVENT_LOG: 'admin' };
+    const driver = await launch(newWorld().platform, { environment, notice: (_, text) => notices.push(text) });
+    expect(notices).toEqual([expect.stringMatching(/aeron.event.log=admin has no effect.*install @aeron\/agent/)]);
     await driver.close();
   });
 

@@ -82,6 +82,7 @@ const program: Program<typeof toolSettings> = {
     'aeron-topics grant mailer read,consume trips --security-key-file node.key',
   ],
   isServer: process.argv.includes('serve'),
+  logsEvents: ([command]) => command === 'serve',
   advise,
   run: async (call) => {
     const [name = '', ...args] = call.arguments;

@@ -8,11 +8,19 @@ import {
   DENY_ALL,
 } from '@aeron/client/low-level';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { clusterEvents, missingAgentNotices } from '@aeron/codecs/internal';
 import { ConfigurationError, type ErrorHandler, type ServerDependencies } from '@aeron/core';
-import { createConfigured, nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';
+import {
+  createConfigured,
+  ignoredSettingNotices,
+  nodePlatform,
+  type Platform,
+  type ThreadUse,
+} from '@aeron/core/internal';
 import {
   type ConsensusModuleConfig,
   type ConsensusModuleSettingsOptions,
+  consensusModuleSettings,
   resolveConsensusModuleConfig,
 } from '../../config/consensus-module-config.ts';
 import { type MemberPolicy, policyOf } from '../../config/member-policy.ts';
@@ -90,6 +98,12 @@ export async function planConsensusModule(options: ConsensusModuleOptions): Prom
     ...settings
   } = options;
   const config = resolveConsensusModuleConfig({ options: settings, environment, properties }, platform);
+  for (const text of [
+    ...ignoredSettingNotices(consensusModuleSettings, config),
+    ...missingAgentNotices(clusterEvents, { environment, properties }, platform),
+  ]) {
+    notice(`WARNING: ${text}`);
+  }
   const access = await resolveAccess(config, { authenticator, authorisationService });
   return {
     ...access,

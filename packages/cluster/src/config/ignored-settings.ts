@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Settings of Java's consensus module that have no effect here. A member that is given one says so at its start. */
+import { ignored, settingsTable, text } from '@aeron/core/internal';
+
+const NO_DYNAMIC_JOIN = 'Aeron has removed dynamic join; aeron.cluster.join adds a member';
+
+export const ignoredSettings = settingsTable(
+  {
+    fileSyncLevel: ignored(
+      text({ property: 'aeron.cluster.file.sync.level', doc: 'Sync level of the files of a member.' }),
+      'a member always syncs its files',
+    ),
+    replicationProgressInterval: ignored(
+      text({ property: 'aeron.cluster.replication.progress.interval', doc: 'Interval for checking a replication.' }),
+      'progress is checked in each duty cycle',
+    ),
+    replicationProgressTimeout: ignored(
+      text({ property: 'aeron.cluster.replication.progress.timeout', doc: 'Timeout of a stalled replication.' }),
+      'a member waits for twice aeron.archive.message.timeout',
+    ),
+    consensusEndpoints: ignored(
+      text({ property: 'aeron.cluster.consensus.endpoints', doc: 'Members to contact.' }),
+      'only a backup reads it',
+    ),
+    dynamicJoinInterval: ignored(
+      text({ property: 'aeron.cluster.dynamic.join.interval', doc: 'Interval of requests to join.' }),
+      NO_DYNAMIC_JOIN,
+    ),
+    membersIgnoreSnapshot: ignored(
+      text({ property: 'aeron.cluster.members.ignore.snapshot', doc: 'Ignores the members in a snapshot.' }),
+      NO_DYNAMIC_JOIN,
+    ),
+    standbySnapshotEnabled: ignored(
+      text({ property: 'aeron.cluster.standby.snapshot.enabled', doc: 'Lets a service take standby snapshots.' }),
+      'it belongs to the standby of Aeron Premium',
+    ),
+  },
+  'Without effect',
+);
