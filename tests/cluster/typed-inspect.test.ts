@@ -99,9 +99,9 @@ it('the metrics have the role, calls, errors, durations and the lag of consumers
   );
   expect(text.split('\n')).toEqual(
     expect.arrayContaining([
-      'aeron_cluster_role{role="LEADER"} 1',
-      expect.stringMatching(/^aeron_cluster_commit_position_bytes \d{5}$/),
-      'aeron_cluster_rejected_messages_total 0',
+      'aeron_cluster_role{cluster_id="0",role="LEADER"} 1',
+      expect.stringMatching(/^aeron_cluster_commit_position_bytes\{cluster_id="0"\} \d{5}$/),
+      'aeron_cluster_rejected_messages_total{cluster_id="0"} 0',
       'aeron_service_calls_total{name="buy"} 4',
       'aeron_service_errors_total{name="buy",code="SOLD_OUT"} 1',
       'aeron_service_call_seconds_bucket{name="buy",le="+Inf"} 4',

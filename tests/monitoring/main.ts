@@ -17,12 +17,13 @@ const MINUTES = 120;
 /** The samples of one healthy member, in the notation of promtool: `first+stepxcount`. */
 const HEALTHY: Readonly<Record<string, string>> = {
   up: '1+0',
+  aeron_up: '1+0',
   aeron_cluster_up: '1+0',
   aeron_cluster_ready: '1+0',
   'aeron_cluster_role role="LEADER"': '1+0',
   aeron_cluster_leadership_term_id: '2+0',
   aeron_cluster_pauses_total: '0+1',
-  aeron_cluster_service_pauses_total: '0+1',
+  'aeron_cluster_service_pauses_total service_id="0"': '0+1',
   aeron_cluster_service_damaged_bytes: '0+0',
   aeron_cluster_errors_total: '5+0',
   aeron_cluster_elections_total: '1+0',
@@ -65,7 +66,8 @@ function testOf(name: string, fault: Record<string, string>, firing: readonly st
   const inputSeries = Object.entries({ ...HEALTHY, ...fault }).map(([key, values]) => {
     const [metric, labels = ''] = key.split(' ');
     const job = labels.includes('job=') ? '' : 'job="aeron",';
-    return { series: `${metric}{${job}instance="a:9100",${labels}}`, values: `${values}x${MINUTES}` };
+    const cluster = key.startsWith('aeron_cluster') ? 'cluster_id="0",' : '';
+    return { series: `${metric}{${job}${cluster}instance="a:9100",${labels}}`, values: `${values}x${MINUTES}` };
   });
   const query = {
     expr: 'count by (alertname) (ALERTS{alertstate="firing"})',
@@ -110,6 +112,12 @@ run('check', 'rules', ALERTS_FILE);
 const tests = [
   testOf('healthy', {}, []),
   testOf('a lost leader is no error', { aeron_cluster_errors_total: '5+1', aeron_cluster_elections_total: '1+1' }, []),
+  testOf('a Java module has ended beside its driver', { aeron_cluster_up: '1 1 stale _' }, ['AeronMemberDown']),
+  testOf(
+    'a Java member pauses',
+    { aeron_cluster_pauses_total: '_', aeron_cluster_cycle_time_threshold_exceeded_total: '0+10' },
+    ['AeronFrequentPauses'],
+  ),
   testOf('no backup yet', { 'up job="aeron-backup"': '1+0' }, ['AeronBackupOld']),
   testOf('a quota of the disk', { 'aeron_service_used name="topicDiskBytes"': '90+0' }, ['AeronServiceLimitNear']),
   ...Object.entries(FAULTS).map(([name, fault]) => testOf(name, fault, [name])),

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the state of a member from the counters of its media driver. */
+
+import { CLUSTER_COUNTERS, type ClusterCounterName } from '@aeron/codecs/internal';
 import { ELECTION_STATES, MODULE_STATES, ROLES } from '../../packages/cluster/src/consensus/states.ts';
-import { CLUSTER_COUNTERS, type ClusterCounterName } from '../../packages/cluster/src/status/cluster-counters.ts';
 import { type CounterView, DriverView } from './driver-view.ts';
 
 export type MemberStatus = ReturnType<typeof memberStatus>;

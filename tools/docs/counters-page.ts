@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The page docs/reference/COUNTERS.md, generated from the tables of counters and of the layouts of their keys. */
 
-import { MEMBER_METRICS, SERVICE_PREFIX } from '../../packages/cluster/src/launcher/node-health.ts';
-import { CLUSTER_COUNTERS } from '../../packages/cluster/src/status/cluster-counters.ts';
+import { SERVICE_PREFIX } from '../../packages/cluster/src/launcher/node-health.ts';
 import { SERVICE_METRIC_TYPE_ID, SERVICE_METRICS } from '../../packages/cluster/src/status/service-metrics.ts';
 import { type CounterFamily, findFamily } from '../../packages/codecs/src/metrics/counter-families.ts';
 import { prometheusName } from '../../packages/codecs/src/metrics/prometheus.ts';
@@ -11,6 +10,7 @@ import {
   type ArchiveCounterKeyKind,
   type ArchiveCounterRow,
 } from '../../packages/codecs/src/status/archive-counters.ts';
+import { CLUSTER_COUNTERS } from '../../packages/codecs/src/status/cluster-counters.ts';
 import type { CounterKind, CounterUnit } from '../../packages/codecs/src/status/counter-kinds.ts';
 import {
   COUNTER_TYPE_RANGES,
@@ -68,12 +68,14 @@ with the id of the archive.`;
 const CLUSTER = `## Cluster
 
 The counters of consensus modules, services and backups. They are in the \`cnc.dat\` of the node's media driver. A key begins with the int32 cluster id,
-except that of the recovery counter. The int32 service id or the int64 session id follows.`;
+except that of the recovery counter. The int32 service id or the int64 session id follows.
+
+A Java member has the counters below 10000, and gets the same metrics. They have the label \`cluster_id\`, and those of a service also \`service_id\`. \`aeron_cluster_up\` and \`aeron_cluster_ready\` follow from the states.`;
 
 const TYPED = `## Typed services
 
 A typed service has a counter with the type id ${SERVICE_METRIC_TYPE_ID} for each sample of these metrics. [\`/metrics\`](../guides/cluster-inspecting.md#metrics) has them, the system counters,
-the counters of [limits](LIMITS.md), and \`aeron_cluster_up\`, \`_ready\`, \`_role\`, \`_leadership_term_id\`, \`_commit_position_bytes\`, ${MEMBER_METRICS.map(({ name }) => `\`_${name}\``).join(', ')}.
+the counters of [limits](LIMITS.md), and those of the cluster, except the sessions.
 Every \`/metrics\` endpoint also has \`aeron_shared_memory_free_bytes\` and \`process_resident_memory_bytes\`. That of a member or an archive has \`aeron_disk_free_bytes\`.`;
 
 /** Fields that all keys have. */
@@ -138,8 +140,15 @@ export function countersPage(): string {
     ),
     CLUSTER,
     markdownTable(
-      ['type id', 'label', 'kind', 'owner', 'meaning'],
-      Object.values(CLUSTER_COUNTERS).map((row) => [row.typeId, `\`${row.label}\``, kindText(row), row.owner, row.doc]),
+      ['type id', 'label', 'kind', 'owner', 'meaning', 'metric'],
+      Object.values(CLUSTER_COUNTERS).map((row) => [
+        row.typeId,
+        `\`${row.label}\``,
+        kindText(row),
+        row.owner,
+        row.doc,
+        metricText(findFamily(row.typeId, 0, row.label, NO_OWN_METRICS).family),
+      ]),
     ),
     TYPED,
     markdownTable(

@@ -11,8 +11,9 @@ groups:
         annotations:
           summary: 'The cluster {{ $labels.job }} has no leader, so it answers no calls.'
           description: 'Start the members that are down. Do not restart the members that run.'
+      # When a consensus module ends beside a driver that goes on, an exporter of that driver loses aeron_cluster_up.
       - alert: AeronMemberDown
-        expr: 'up{job=~"aeron.*"} == 0 or aeron_cluster_up == 0 or aeron_archive_up == 0 or aeron_up == 0'
+        expr: 'up{job=~"aeron.*"} == 0 or aeron_cluster_up == 0 or aeron_archive_up == 0 or aeron_up == 0 or ((last_over_time(aeron_cluster_up[1d]) unless aeron_cluster_up) and ignoring (cluster_id) aeron_up == 1)'
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -24,20 +25,21 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The member {{ $labels.instance }} runs, but is not ready.'
-          description: 'GET /ready on that member names the reason. Do not take another member down meanwhile.'
+          description: 'GET /ready on that member names the reason; for a Java member, run ClusterTool errors. Do not take another member down meanwhile.'
       - alert: AeronFrequentElections
         expr: 'max by (job) (changes(aeron_cluster_leadership_term_id[15m])) > 3'
         labels: { severity: warning }
         annotations:
           summary: 'The cluster {{ $labels.job }} has changed its leader more than 3 times in 15 minutes.'
           description: 'Look for lines with "has paused" in the output of the members, and check the network between them.'
+      # A Java member counts no pauses, so its slow duty cycles stand in for them.
       - alert: AeronFrequentPauses
-        expr: 'rate(aeron_cluster_pauses_total[5m]) + rate(aeron_cluster_service_pauses_total[5m]) > 0.1'
+        expr: '(rate(aeron_cluster_pauses_total[5m]) or rate(aeron_cluster_cycle_time_threshold_exceeded_total[5m])) + max without (service_id) (rate(aeron_cluster_service_pauses_total[5m]) or rate(aeron_cluster_service_cycle_time_threshold_exceeded_total[5m])) > 0.1'
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: 'The member {{ $labels.instance }} pauses more often than every 10 seconds, so some calls are slow.'
-          description: 'The lines with "has paused" in its output name the cause.'
+          description: 'The lines with "has paused" in its output name the cause. For a Java member, read its garbage collection log.'
       - alert: AeronFilesDamaged
         expr: 'aeron_cluster_service_damaged_bytes > 0'
         for: 2m

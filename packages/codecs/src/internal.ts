@@ -60,7 +60,7 @@ export { markHeaderProblem, wrapMarkHeader } from './sbe/mark-header.ts';
 export * from './sbe/newer-message.ts';
 export * from './status/archive-counters.ts';
 export * from './status/client-thread.ts';
-export * from './status/cluster-codes.ts';
+export * from './status/cluster-counters.ts';
 export * from './status/counter-identity.ts';
 export * from './status/generated/index.ts';
 export * from './status/heartbeat-timestamp.ts';

@@ -6,6 +6,7 @@ import { protectRecordings } from '@aeron/archive/internal';
 import { type ArchiveSession, AsyncConnect, resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import { Aeron } from '@aeron/client';
 import { pollUntil } from '@aeron/client/internal';
+import type { ClusterCounterName } from '@aeron/codecs/internal';
 import { clusterEvents, findEvents, NULL_VALUE, ServedDirectory } from '@aeron/codecs/internal';
 import {
   type Agent,
@@ -32,7 +33,6 @@ import {
 } from '../files/cluster-mark-file.ts';
 import { MemberFiles } from '../files/member-files.ts';
 import { clusterCounter } from '../status/cluster-counter-details.ts';
-import type { ClusterCounterName } from '../status/cluster-counters.ts';
 import {
   type BackupDependencies,
   CLUSTER_BACKUP_STATES,

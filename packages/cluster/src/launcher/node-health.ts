@@ -2,7 +2,13 @@
 /** Reads the liveness, the readiness and the metrics of a node from the counters of its media driver. */
 
 import { archiveSettings } from '@aeron/archive/internal';
-import { defaultAeronDirectory } from '@aeron/codecs/internal';
+import {
+  CLUSTER_COUNTERS,
+  type ClusterCounterName,
+  defaultAeronDirectory,
+  isMemberActive,
+} from '@aeron/codecs/internal';
+import { CLUSTER_READY_FAMILY, CLUSTER_UP_FAMILY } from '@aeron/codecs/metrics';
 import type { CountersReader } from '@aeron/core';
 import { nodePlatform, readCounters, resolveSettings, threadModule } from '@aeron/core/internal';
 import {
@@ -14,21 +20,14 @@ import {
   unhealthy,
 } from '@aeron/driver/health';
 import { directorySettings } from '../config/directory-settings.ts';
-import { ELECTION_STATES, MODULE_STATES, type ModuleState, ROLES } from '../consensus/states.ts';
+import { ELECTION_STATES, MODULE_STATES, ROLES } from '../consensus/states.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { CLUSTER_ROLES } from '../state/service-log-state.ts';
 import { findClusterCounter } from '../status/cluster-counter-details.ts';
-import { CLUSTER_COUNTERS, type ClusterCounterName } from '../status/cluster-counters.ts';
 import { readDiskWarning, readProblems } from '../status/readiness.ts';
 import { SERVICE_METRIC_TYPE_ID, SERVICE_METRICS } from '../status/service-metrics.ts';
 import type { NodeSources } from './node-defaults.ts';
 import type { Part } from './start-parts.ts';
-
-/**
- * The module states in which a member is ready. A suspended member is ready because it still counts for the quorum, so
- * a rolling restart may go on.
- */
-const READY_STATES: readonly (ModuleState | undefined)[] = ['ACTIVE', 'SNAPSHOT', 'SUSPENDED'];
 
 /**
  * The health of a node. A member is healthy even without a quorum, because restarting it would not bring the other
@@ -69,10 +68,7 @@ export function memberSubject({ clusterId, directories }: MemberInfo): HealthSub
   return {
     directories,
     healthOf: (counters) => healthOf(counters, clusterId),
-    metricLines: (health, counters) => [
-      ...memberLines(health),
-      ...(counters ? [...counterLines(counters, clusterId), ...serviceLines(counters)] : []),
-    ],
+    metricLines: (_, counters) => (counters === undefined ? stoppedMemberLines(clusterId) : serviceLines(counters)),
   };
 }
 
@@ -87,7 +83,7 @@ export function healthOf(counters: CountersReader, clusterId: number): NodeHealt
   const warning = readDiskWarning(counters, clusterId);
   return {
     isHealthy: true,
-    isReady: electionState === 'CLOSED' && READY_STATES.includes(moduleState) && problem === '',
+    isReady: isMemberActive(moduleState, electionState) && problem === '',
     ...(problem !== '' && { problem }),
     ...(warning !== undefined && { warning }),
     role: enumNames(ROLES)(read('CLUSTER_NODE_ROLE')),
@@ -98,50 +94,19 @@ export function healthOf(counters: CountersReader, clusterId: number): NodeHealt
   };
 }
 
-// The metrics of a node in the text format of Prometheus: those of the member and of its typed service.
+// The metrics that a node adds to those of its counters, in the text format of Prometheus.
 
-const MEMBER_PREFIX = 'aeron_cluster_';
 export const SERVICE_PREFIX = 'aeron_service_';
 
-function memberLines({ isHealthy, isReady, role, leadershipTermId, commitPosition }: NodeHealth): string[] {
-  const gauge: typeof gaugeLines = (name, help, values) => gaugeLines(MEMBER_PREFIX + name, help, values);
-  const roles = CLUSTER_ROLES.map((each) => ({ value: +(each === role), labels: { role: each } }));
+/** A member that does not run has no counters, but the alert rules need these samples. */
+function stoppedMemberLines(clusterId: number): string[] {
+  const labels = { cluster_id: String(clusterId) };
+  const roles = CLUSTER_ROLES.map((role) => ({ value: 0, labels: { ...labels, role } }));
   return [
-    gauge('up', '1 if the member runs.', isHealthy),
-    gauge('ready', '1 if the member leads, or has caught up with a leader.', isReady),
-    gauge('role', '1 for the role of the member.', roles),
-    gauge('leadership_term_id', 'The current leadership term.', leadershipTermId),
-    gauge('commit_position_bytes', 'The log position that a majority has confirmed.', commitPosition),
-  ].flat();
-}
-
-/**
- * The counters of a member that are shown as metrics. The names of callers are left out, because anybody may read the
- * metrics. If several services have the same counter, the newest counter is shown.
- */
-export const MEMBER_METRICS = [
-  { name: 'elections_total', counter: 'ELECTION_COUNT', type: 'counter', divisor: 1 },
-  { name: 'snapshots_total', counter: 'SNAPSHOT_COUNT', type: 'counter', divisor: 1 },
-  { name: 'errors_total', counter: 'CONSENSUS_MODULE_ERRORS', type: 'counter', divisor: 1 },
-  { name: 'service_errors_total', counter: 'CONTAINER_ERRORS', type: 'counter', divisor: 1 },
-  { name: 'pauses_total', counter: 'PAUSES', type: 'counter', divisor: 1 },
-  { name: 'service_damaged_bytes', counter: 'CONTAINER_DAMAGED_BYTES', type: 'gauge', divisor: 1 },
-  { name: 'service_pauses_total', counter: 'CONTAINER_PAUSES', type: 'counter', divisor: 1 },
-  { name: 'open_sessions', counter: 'OPEN_SESSIONS', type: 'gauge', divisor: 1 },
-  { name: 'relayed_sessions', counter: 'RELAYED_SESSIONS', type: 'gauge', divisor: 1 },
-  { name: 'held_back_callers', counter: 'HELD_BACK_CALLERS', type: 'gauge', divisor: 1 },
-  { name: 'work_ahead_seconds', counter: 'WORK_AHEAD', type: 'gauge', divisor: 1e9 },
-  { name: 'rejected_messages_total', counter: 'REJECTED_MESSAGES', type: 'counter', divisor: 1 },
-  { name: 'member_disk_level', counter: 'DISK_LEVEL', type: 'gauge', divisor: 1 },
-  { name: 'disk_level', counter: 'CLUSTER_DISK_LEVEL', type: 'gauge', divisor: 1 },
-] as const;
-
-function counterLines(counters: CountersReader, clusterId: number): string[] {
-  return MEMBER_METRICS.flatMap(({ name, counter, type, divisor }) => {
-    const value = findClusterCounter(counters, counter, clusterId)?.get();
-    const samples = value === undefined ? [] : [`${MEMBER_PREFIX}${name} ${value / divisor}`];
-    return familyLines(MEMBER_PREFIX + name, type, CLUSTER_COUNTERS[counter].doc.replace(/\. .*/, '.'), samples);
-  });
+    ...gaugeLines('aeron_cluster_up', CLUSTER_UP_FAMILY.help, [{ value: 0, labels }]),
+    ...gaugeLines('aeron_cluster_ready', CLUSTER_READY_FAMILY.help, [{ value: 0, labels }]),
+    ...gaugeLines('aeron_cluster_role', CLUSTER_COUNTERS.CLUSTER_NODE_ROLE.doc, roles),
+  ];
 }
 
 function serviceLines(counters: CountersReader): string[] {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Label and key of each counter. Tools of both implementations find a counter by them. */
 
+import { CLUSTER_COUNTERS, type ClusterCounterName } from '@aeron/codecs/internal';
 import type { CountersReader } from '@aeron/core';
 import { AtomicBuffer, COMMIT, counterReference, GuardedCounter, readCounters, VERSION } from '@aeron/core/internal';
-import { CLUSTER_COUNTERS, type ClusterCounterName } from './cluster-counters.ts';
 
 export interface ClusterCounterDetails {
   readonly typeId: number;

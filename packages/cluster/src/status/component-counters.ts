@@ -2,11 +2,11 @@
 /** The counters of the consensus module and of a service container. */
 import type { Aeron, Counter } from '@aeron/client';
 import { addLimitCounters, type LimitCounters, pollUntil } from '@aeron/client/internal';
+import { CLUSTER_COUNTERS, type ClusterCounterName } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
 import { AtomicCounter, DutyCycleTracker, formatDurationNs } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { clusterCounter, findClusterCounter, serviceCounter } from './cluster-counter-details.ts';
-import { CLUSTER_COUNTERS, type ClusterCounterName } from './cluster-counters.ts';
 import { Pauses } from './pauses.ts';
 
 // The counters by which a member shows how it is doing, and by which operators control it. They belong to its Aeron

@@ -4,11 +4,10 @@
  * value is the number of problems, and its label names them, so that probes and tools in other processes see them.
  */
 import type { Counter } from '@aeron/client';
-import { NOT_READY_MARK, problemInLabel } from '@aeron/codecs/internal';
+import { CLUSTER_COUNTERS, NOT_READY_MARK, problemInLabel } from '@aeron/codecs/internal';
 import type { AeronErrorCode, CountersReader } from '@aeron/core';
 import { readCounters } from '@aeron/core/internal';
 import { CLUSTER_KEY, findClusterCounter } from './cluster-counter-details.ts';
-import { CLUSTER_COUNTERS } from './cluster-counters.ts';
 
 export class Readiness {
   readonly #counter: Counter;

@@ -3,11 +3,11 @@
 import { AeronArchive } from '@aeron/archive/low-level';
 import { Aeron, DriverTimeoutError, FragmentAssembler } from '@aeron/client';
 import { CLUSTER_SCHEMA, type MarkFileHeaderFields } from '@aeron/codecs/cluster';
+import type { ClusterCounterName } from '@aeron/codecs/internal';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import type { GuardedCounter } from '@aeron/core/internal';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../protocol/message-writer.ts';
 import { findClusterCounter, readClusterCounter } from '../status/cluster-counter-details.ts';
-import type { ClusterCounterName } from '../status/cluster-counters.ts';
 import { isStopped, readMark } from './mark-files.ts';
 import { type ClusterToolCall, limitMs, waitFor } from './tool-call.ts';
 

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Assigns counters to metrics. There is one metric (family) for each system counter, one for each type of counter of
- * streams, channels, clients and archives, one for each type that the application names, and one for all other
- * counters.
+ * streams, channels, clients, archives and clusters, one for each type that the application names, and one for all
+ * other counters.
  */
 import { ARCHIVE_COUNTERS, type ArchiveCounterRow } from '../status/archive-counters.ts';
+import { CLUSTER_COUNTERS, type ClusterCounterRow } from '../status/cluster-counters.ts';
 import type { CounterKind, CounterUnit } from '../status/counter-kinds.ts';
 import { DRIVER_COUNTERS, type DriverCounterRow, SYSTEM_COUNTER_TYPE_ID } from '../status/driver-counters.ts';
 import { SYSTEM_COUNTERS } from '../status/system-counters.ts';
@@ -69,10 +70,27 @@ export const HEARTBEAT_AGE_FAMILY: CounterFamily = familyOf({
   doc: 'Time since the last heartbeat of the driver.',
 });
 
+/** Follows from the state of the consensus module. */
+export const CLUSTER_UP_FAMILY: CounterFamily = familyOf({
+  name: 'CLUSTER_UP',
+  kind: 'gauge',
+  doc: '1 if the member runs.',
+});
+
+/** Follows from the states of the consensus module and of the election, and from the member's problems. */
+export const CLUSTER_READY_FAMILY: CounterFamily = familyOf({
+  name: 'CLUSTER_READY',
+  kind: 'gauge',
+  doc: '1 if the member leads, or has caught up with a leader.',
+});
+
 const SYSTEM_FAMILIES: readonly CounterFamily[] = SYSTEM_COUNTERS.map(familyOf);
 
-/** The table row that describes a type of counter of a stream, a channel, a client or an archive. */
-export type CounterRow = DriverCounterRow | ArchiveCounterRow;
+/** The table row that describes a type of counter of a stream, a channel, a client, an archive or a cluster. */
+export type CounterRow =
+  | DriverCounterRow
+  | ArchiveCounterRow
+  | (Omit<ClusterCounterRow, 'key'> & { readonly key: 'cluster' | 'none' });
 
 interface NamedFamily {
   readonly row: CounterRow;
@@ -85,6 +103,10 @@ const NAMED_FAMILIES: readonly NamedFamily[] = [
   ...Object.entries<CounterRow>(ARCHIVE_COUNTERS).map(
     ([name, row]) => [`ARCHIVE_${name.replace(/^TOTAL_/, '')}`, row] as const,
   ),
+  ...Object.entries<ClusterCounterRow>(CLUSTER_COUNTERS).map(([name, row]) => {
+    const metric = row.metric ?? name.replace(/^(CLUSTER|TOTAL)_/, '').replace('CONTAINER', 'SERVICE');
+    return [`CLUSTER_${metric}`, { key: 'cluster', ...row }] as const;
+  }),
 ].map(([name, row]) => ({ row, family: familyOf({ name, ...row }) }));
 
 /** The family for all counters that have no family of their own. Each counter's label says what it counts. */
@@ -98,6 +120,8 @@ const OTHER_FAMILY: CounterFamily = familyOf({
 export const COUNTER_FAMILIES: readonly CounterFamily[] = [
   UP_FAMILY,
   HEARTBEAT_AGE_FAMILY,
+  CLUSTER_UP_FAMILY,
+  CLUSTER_READY_FAMILY,
   ...SYSTEM_FAMILIES,
   ...NAMED_FAMILIES.map(({ family }) => family),
   OTHER_FAMILY,
@@ -121,7 +145,7 @@ export function isSystemFamily(family: CounterFamily): boolean {
   return SYSTEM_FAMILIES.includes(family);
 }
 
-/** The family of a counter and its row in the table of driver or archive counters, if it has one. */
+/** The family of a counter and its row in the table of driver, archive or cluster counters, if it has one. */
 export interface FoundFamily {
   readonly family: CounterFamily;
   readonly row: CounterRow | undefined;

@@ -9,12 +9,21 @@ import { readCounter } from '@aeron/core/internal';
 import { DRIVER_TIMEOUT_MS } from '../cnc/driver-activity.ts';
 import { readArchiveId, readRecordingCounterKey } from '../status/archive-counters.ts';
 import {
+  CLUSTER_COUNTERS,
+  ELECTION_STATE_NAMES,
+  isMemberActive,
+  MODULE_STATE_NAMES,
+  ROLE_NAMES,
+} from '../status/cluster-counters.ts';
+import {
   readChannelCounterKey,
   readHeartbeatKey,
   readLocalSocketAddressKey,
   readStreamCounterKey,
 } from '../status/counter-keys.ts';
 import {
+  CLUSTER_READY_FAMILY,
+  CLUSTER_UP_FAMILY,
   type CounterFamily,
   type CounterRow,
   findFamily,
@@ -92,13 +101,53 @@ function statusSample(family: CounterFamily, value: number): CounterSample {
 
 function samplesOf(counters: CountersReader, own: OwnFamilies): CounterSample[] {
   const samples: CounterSample[] = [];
+  // The counters of a killed member or service stay for some seconds beside those of its successor. Both have the same
+  // labels, so only the newer counter is kept.
+  const ofClusters = new Map<string, { readonly sample: CounterSample; readonly registrationId: number }>();
   for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
-    const sample = readCounter(counters, id, () => sampleOf(counters, id, own));
-    if (sample !== undefined) {
-      samples.push(sample);
+    const found = readCounter(counters, id, () => ({
+      sample: sampleOf(counters, id, own),
+      registrationId: counters.getCounterRegistrationId(id),
+    }));
+    if (found?.sample.labels['cluster_id'] !== undefined) {
+      const key = `${found.sample.typeId} ${Object.values(found.sample.labels)}`;
+      if (found.registrationId >= (ofClusters.get(key) ?? found).registrationId) {
+        ofClusters.set(key, found);
+      }
+    } else if (found !== undefined) {
+      samples.push(found.sample);
     }
   }
-  return samples;
+  return [...samples, ...Array.from(ofClusters.values(), ({ sample }) => sample).flatMap(withDerivedSamples)];
+}
+
+/** Derives the role, `up` and `ready` of a member from counters that a Java member has too. */
+function withDerivedSamples(sample: CounterSample, _index: number, all: readonly CounterSample[]): CounterSample[] {
+  const { CLUSTER_NODE_ROLE, CONSENSUS_MODULE_STATE, ELECTION_STATE, PROBLEMS } = CLUSTER_COUNTERS;
+  const { typeId, labels } = sample;
+  if (typeId !== CLUSTER_NODE_ROLE.typeId && typeId !== CONSENSUS_MODULE_STATE.typeId) {
+    return [sample];
+  }
+  const valuesOf = (row: { readonly typeId: number }): number[] =>
+    all
+      .filter((each) => each.typeId === row.typeId && each.labels['cluster_id'] === labels['cluster_id'])
+      .map(({ value }) => value);
+  const moduleState = MODULE_STATE_NAMES[valuesOf(CONSENSUS_MODULE_STATE)[0] ?? -1];
+  const isUp = moduleState !== undefined && moduleState !== 'CLOSED';
+  if (typeId === CLUSTER_NODE_ROLE.typeId) {
+    return ROLE_NAMES.map((role, code) => ({
+      ...sample,
+      value: Number(isUp && code === sample.value),
+      labels: { ...labels, role },
+    }));
+  }
+  const electionState = ELECTION_STATE_NAMES[valuesOf(ELECTION_STATE)[0] ?? -1];
+  const isReady = isMemberActive(moduleState, electionState) && valuesOf(PROBLEMS).every((count) => count === 0);
+  return [
+    sample,
+    { ...sample, family: CLUSTER_UP_FAMILY, value: Number(isUp) },
+    { ...sample, family: CLUSTER_READY_FAMILY, value: Number(isReady) },
+  ];
 }
 
 function sampleOf(counters: CountersReader, id: number, own: OwnFamilies): CounterSample {
@@ -157,6 +206,12 @@ function labelsOf(counters: CountersReader, id: number, { typeId, label, row }: 
       const { archiveId, recordingId, sessionId } = recording;
       const stream = { session_id: String(sessionId), ...recordedStream(label) };
       return { archive_id: String(archiveId), recording_id: String(recordingId), ...stream };
+    }
+    case 'cluster': {
+      // Both the module and the services have a counter of problems. Only its label tells the module from service 0.
+      const serviceId = /^[^=]*clusterId=\S+ serviceId=(\d+)/.exec(label)?.[1];
+      const service_id = row.owner === 'service' ? String(key.getInt32(4)) : serviceId;
+      return { cluster_id: String(key.getInt32(0)), ...(service_id !== undefined && { service_id }) };
     }
     case 'none':
       return { counter_id: String(id), label };

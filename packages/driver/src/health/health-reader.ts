@@ -137,7 +137,7 @@ interface Collected {
 }
 
 /** The labels that are safe to publish, because they name a part of the process rather than a stream or a client. */
-const PUBLIC_LABELS = ['archive_id', 'agent'];
+const PUBLIC_LABELS = ['archive_id', 'agent', 'cluster_id', 'service_id', 'role'];
 
 /**
  * Collects the driver's metrics, except those of individual streams. There are many of those, and they would reveal the

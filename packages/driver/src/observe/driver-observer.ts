@@ -4,10 +4,10 @@
  */
 import {
   ARCHIVE_COUNTERS,
+  CLUSTER_COUNTERS,
   cncFilePath,
   formatVersion,
   lossReportPath,
-  MEMBER_COUNTERS,
   readLossReport,
   SYSTEM_COUNTERS,
 } from '@aeron/codecs/internal';
@@ -126,13 +126,13 @@ const SERVER_AGENTS = [
     nameOf: ({ label }: CopiedCounter) => `archive ${/recorder|replayer/.exec(label)?.[0] ?? 'conductor'}`,
   },
   {
-    longest: MEMBER_COUNTERS.MAX_CYCLE_TIME,
-    slow: MEMBER_COUNTERS.CYCLE_TIME_THRESHOLD_EXCEEDED,
+    longest: CLUSTER_COUNTERS.MAX_CYCLE_TIME,
+    slow: CLUSTER_COUNTERS.CYCLE_TIME_THRESHOLD_EXCEEDED,
     nameOf: () => 'consensus module',
   },
   {
-    longest: MEMBER_COUNTERS.CONTAINER_MAX_CYCLE_TIME,
-    slow: MEMBER_COUNTERS.CONTAINER_CYCLE_TIME_THRESHOLD_EXCEEDED,
+    longest: CLUSTER_COUNTERS.CONTAINER_MAX_CYCLE_TIME,
+    slow: CLUSTER_COUNTERS.CONTAINER_CYCLE_TIME_THRESHOLD_EXCEEDED,
     nameOf: (counter: CopiedCounter) => `service ${counter.keyInt32(4)}`,
   },
 ];

@@ -6,10 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ELECTION_STATES, MODULE_STATES, ROLES } from '@aeron/cluster/consensus/states';
 import { clusterCounter } from '@aeron/cluster/status/cluster-counter-details';
-import { CLUSTER_COUNTERS, type ClusterCounterName } from '@aeron/cluster/status/cluster-counters';
 import {
+  type ClusterCounterName,
   ELECTION_STATE_NAMES,
-  MEMBER_COUNTERS,
   MODULE_STATE_NAMES,
   NOT_READY_MARK,
   ROLE_NAMES,
@@ -188,7 +187,6 @@ it('says why a leader is not ready, for as long as that lasts', () => {
 
 it('uses the codes of the cluster package', () => {
   const codesOf = (names: string[]) => Object.fromEntries(names.map((name, code) => [name, code]));
-  expect(CLUSTER_COUNTERS).toMatchObject(MEMBER_COUNTERS);
   expect([ROLE_NAMES, MODULE_STATE_NAMES, ELECTION_STATE_NAMES].map(codesOf)).toEqual([
     ROLES,
     MODULE_STATES,

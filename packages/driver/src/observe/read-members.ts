@@ -3,8 +3,8 @@
 
 import {
   ARCHIVE_COUNTERS,
+  CLUSTER_COUNTERS,
   ELECTION_STATE_NAMES,
-  MEMBER_COUNTERS,
   MODULE_STATE_NAMES,
   problemInLabel,
   RECORDING_KEY,
@@ -30,26 +30,26 @@ const LAG_LABEL = /^consumer_lag_messages(\{topic="([ -~]*)",consumer="([ -~]*)"
 export function readMembers(sample: Sample, streams: Streams): MemberState[] {
   const { table, trends } = sample;
   return table
-    .of(MEMBER_COUNTERS.CONSENSUS_MODULE_STATE)
+    .of(CLUSTER_COUNTERS.CONSENSUS_MODULE_STATE)
     .slice(0, SERVERS_MAX)
     .map((state) => {
       const clusterId = state.keyInt32(0);
       const all = (type: CounterType) => table.of(type).filter((counter) => counter.keyInt32(0) === clusterId);
       const one = (type: CounterType) => all(type)[0]?.value ?? 0;
-      const electionState = ELECTION_STATE_NAMES[one(MEMBER_COUNTERS.ELECTION_STATE)] ?? 'UNKNOWN';
-      const commitPosition = one(MEMBER_COUNTERS.COMMIT_POSITION);
-      const incarnationId = one(MEMBER_COUNTERS.INCARNATION_ID);
+      const electionState = ELECTION_STATE_NAMES[one(CLUSTER_COUNTERS.ELECTION_STATE)] ?? 'UNKNOWN';
+      const commitPosition = one(CLUSTER_COUNTERS.COMMIT_POSITION);
+      const incarnationId = one(CLUSTER_COUNTERS.INCARNATION_ID);
       const appendPosition = appendPositionOf(sample, streams, state.ownerId);
       return {
         clusterId,
         incarnationId: incarnationId > 0 ? incarnationId.toString(16).padStart(12, '0') : null,
         memberId: memberIdOf(sample, clusterId, state.ownerId),
-        role: ROLE_NAMES[one(MEMBER_COUNTERS.CLUSTER_NODE_ROLE)] ?? 'UNKNOWN',
+        role: ROLE_NAMES[one(CLUSTER_COUNTERS.CLUSTER_NODE_ROLE)] ?? 'UNKNOWN',
         moduleState: MODULE_STATE_NAMES[state.value] ?? 'UNKNOWN',
         electionState,
         electionMs: trends.heldMs(`election ${clusterId}`, electionState !== 'CLOSED'),
-        elections: trends.count(`elections ${clusterId}`, one(MEMBER_COUNTERS.ELECTION_COUNT)),
-        termId: one(MEMBER_COUNTERS.LEADERSHIP_TERM_ID),
+        elections: trends.count(`elections ${clusterId}`, one(CLUSTER_COUNTERS.ELECTION_COUNT)),
+        termId: one(CLUSTER_COUNTERS.LEADERSHIP_TERM_ID),
         commit: trends.reading(`commit ${clusterId}`, commitPosition),
         appendPosition,
         uncommittedMs: trends.heldMs(
@@ -57,11 +57,11 @@ export function readMembers(sample: Sample, streams: Streams): MemberState[] {
           (appendPosition ?? 0) > commitPosition,
           commitPosition,
         ),
-        problems: all(MEMBER_COUNTERS.PROBLEMS)
+        problems: all(CLUSTER_COUNTERS.PROBLEMS)
           .filter(({ value }) => value > 0)
           .map(({ label }) => problemInLabel(label)),
-        snapshotCount: one(MEMBER_COUNTERS.SNAPSHOT_COUNT),
-        sessions: all(MEMBER_COUNTERS.CLUSTER_SESSION).map(({ value, label }) => ({
+        snapshotCount: one(CLUSTER_COUNTERS.SNAPSHOT_COUNT),
+        sessions: all(CLUSTER_COUNTERS.CLUSTER_SESSION).map(({ value, label }) => ({
           id: value,
           description: label.replace(/^cluster-session:|- clusterId=.*/g, '').trim(),
         })),
@@ -73,7 +73,7 @@ export function readMembers(sample: Sample, streams: Streams): MemberState[] {
 function readTopics({ table, trends }: Sample, clusterId: number): Pick<MemberState, 'topics' | 'consumers'> {
   // Several clusters can share a driver. The metrics of this cluster are those that belong to the same client as the
   // counters of its services.
-  const services = table.of(MEMBER_COUNTERS.CONTAINER_MAX_CYCLE_TIME).filter((each) => each.keyInt32(0) === clusterId);
+  const services = table.of(CLUSTER_COUNTERS.CONTAINER_MAX_CYCLE_TIME).filter((each) => each.keyInt32(0) === clusterId);
   const owners = new Set(services.map(({ ownerId }) => ownerId));
   const metrics = table.of(SERVICE_METRIC).filter(({ ownerId }) => owners.has(ownerId));
   const values = new Map(metrics.map(({ label, value }) => [label, value]));

@@ -2,10 +2,9 @@
 /** Notices a service that has died or hangs. */
 
 import { findHeartbeatCounterId, isHeartbeatActive } from '@aeron/client/low-level';
-import { DRIVER_COUNTERS, readStreamCounterKey } from '@aeron/codecs/internal';
+import { CLUSTER_COUNTERS, DRIVER_COUNTERS, readStreamCounterKey } from '@aeron/codecs/internal';
 import { AeronError, AgentTerminationError, type CountersReader, type ErrorHandler } from '@aeron/core';
 import { NS_PER_MS, readCounters } from '@aeron/core/internal';
-import { CLUSTER_COUNTERS } from '../../status/cluster-counters.ts';
 import type { Readiness } from '../../status/readiness.ts';
 
 const CHECKS_PER_TIMEOUT = 20;

@@ -9,6 +9,7 @@
 import type { Aeron, Image } from '@aeron/client';
 import { type AdminResponseFields, CloseReason, EventCode } from '@aeron/codecs/cluster';
 import type { Identity } from '@aeron/codecs/internal';
+import { CLUSTER_COUNTERS } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
 import { NS_PER_MS } from '@aeron/core/internal';
 import { EGRESS_ADDS_AT_ONCE } from '../../protocol/concurrent-publication.ts';
@@ -21,7 +22,6 @@ import {
   withMaxMessageLength,
 } from '../../state/session-owner.ts';
 import type { SessionRecord } from '../../state/session-table.ts';
-import { CLUSTER_COUNTERS } from '../../status/cluster-counters.ts';
 import { logEvent, logSessionState } from '../base/member-events.ts';
 import { type HostDependencies, introduction, sessionEvent } from '../base/session-dependencies.ts';
 import type { ConnectingClient } from './connecting-clients.ts';

@@ -6,6 +6,7 @@
 import { Archive } from '@aeron/archive';
 import { Aeron } from '@aeron/client';
 import { SystemCounterId } from '@aeron/client/low-level';
+import type { ClusterCounterName } from '@aeron/codecs/internal';
 import { type CncFile, cncFilePath, DATA_HEADER_BLOCK_LENGTH, mapCncFile } from '@aeron/codecs/internal';
 import {
   type AgentInvoker,
@@ -30,7 +31,6 @@ import type { ClusteredService } from '../../service/clustered-service.ts';
 import { planContainer } from '../../service/container-options.ts';
 import type { ServiceObserver } from '../../service/service-observer.ts';
 import { findClusterCounter } from '../../status/cluster-counter-details.ts';
-import type { ClusterCounterName } from '../../status/cluster-counters.ts';
 import { PolledAgent } from './polled-agent.ts';
 import { ServiceThread } from './service-thread.ts';
 import type { Timeline } from './timeline.ts';

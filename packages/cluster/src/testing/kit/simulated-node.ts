@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A machine of a simulated cluster, and its faults. */
 import type { Aeron } from '@aeron/client';
+import type { ClusterCounterName } from '@aeron/codecs/internal';
 import { AeronError, type AtomicCounter, isAeronError } from '@aeron/core/internal';
 import { changesDisk, type SimulatedHost } from '@aeron/core/testing';
 import { addressOf, type ClusterMember, parseClusterMembers } from '../../config/cluster-members.ts';
@@ -8,7 +9,6 @@ import { ELECTION_STATES, ROLES } from '../../consensus/states.ts';
 import { healthOf } from '../../launcher/node-health.ts';
 import { enumNames } from '../../protocol/enum-names.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
-import type { ClusterCounterName } from '../../status/cluster-counters.ts';
 import type { AppliedEntries } from './applied-entries.ts';
 import { type MemberCode, NodeProcess } from './node-process.ts';
 import type { ModuleFactory, ServiceFactory } from './simulation-options.ts';

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The counters of a cluster: one row each. Type ids, labels and keys are the same as in Java Aeron. The counters with
- * type ids of 10,000 or more do not exist in Java Aeron.
+ * type ids of 10,000 or more do not exist in Java Aeron. The table is in this package, because metrics and monitoring
+ * tools must work without the cluster package.
  */
-import type { CounterKind, CounterUnit } from '@aeron/codecs';
+import type { CounterKind, CounterUnit } from './counter-kinds.ts';
 
-interface ClusterCounterRow {
+export interface ClusterCounterRow {
   readonly typeId: number;
   /** Beginning of the label. */
   readonly label: string;
@@ -13,6 +14,10 @@ interface ClusterCounterRow {
   readonly unit?: CounterUnit;
   /** The component that adds it: the consensus module, a service, or a backup. */
   readonly owner: 'module' | 'service' | 'backup';
+  /** The name of its metric after `cluster`, if that does not follow from the name of the row. */
+  readonly metric?: string;
+  /** `none` for a counter that a cluster id and a service id do not identify. */
+  readonly key?: 'none';
   readonly doc: string;
 }
 
@@ -26,11 +31,12 @@ export const CLUSTER_COUNTERS = {
     doc: '0 starting, 1 active, 2 suspended, 3 copying the state for a snapshot, 5 terminating, 6 closed.',
   },
   CLUSTER_NODE_ROLE: {
+    metric: 'ROLE',
     typeId: 201,
     label: 'Cluster node role',
     kind: 'gauge',
     owner: 'module',
-    doc: 'Role of the member: 0 follower, 1 candidate, 2 leader.',
+    doc: 'Role of the member: 0 follower, 1 candidate, 2 leader. Its metric has a sample for each role, which is 1 for the present one.',
   },
   CONTROL_TOGGLE: {
     typeId: 202,
@@ -48,6 +54,7 @@ export const CLUSTER_COUNTERS = {
     doc: 'Position up to which the log is safe. Services read no further.',
   },
   RECOVERY_STATE: {
+    key: 'none',
     typeId: 204,
     label: 'Cluster recovery:',
     kind: 'gauge',
@@ -55,6 +62,7 @@ export const CLUSTER_COUNTERS = {
     doc: 'Exists only while a member starts. Its key tells the services which snapshots to load.',
   },
   SNAPSHOT_COUNT: {
+    metric: 'SNAPSHOTS',
     typeId: 205,
     label: 'Cluster snapshot count',
     kind: 'count',
@@ -98,6 +106,7 @@ export const CLUSTER_COUNTERS = {
     doc: 'Errors in the error log of the backup.',
   },
   CONSENSUS_MODULE_ERRORS: {
+    metric: 'ERRORS',
     typeId: 212,
     label: 'Cluster Errors',
     kind: 'count',
@@ -193,6 +202,7 @@ export const CLUSTER_COUNTERS = {
     doc: 'Snapshots of a service that took longer than the threshold in the label.',
   },
   ELECTION_COUNT: {
+    metric: 'ELECTIONS',
     typeId: 238,
     label: 'Cluster election count',
     kind: 'count',
@@ -214,6 +224,7 @@ export const CLUSTER_COUNTERS = {
     doc: 'Snapshots that the backup has copied.',
   },
   CLUSTER_SESSION: {
+    key: 'none',
     typeId: 241,
     label: 'cluster-session:',
     kind: 'gauge',
@@ -287,6 +298,7 @@ export const CLUSTER_COUNTERS = {
     doc: 'Messages that the service has rejected before the log, because they are malformed or forbidden.',
   },
   DISK_LEVEL: {
+    metric: 'MEMBER_DISK_LEVEL',
     typeId: 10_225,
     label: 'Cluster member disk level',
     kind: 'gauge',
@@ -352,3 +364,44 @@ export const CLUSTER_COUNTERS = {
 } as const satisfies Readonly<Record<string, ClusterCounterRow>>;
 
 export type ClusterCounterName = keyof typeof CLUSTER_COUNTERS;
+
+/** Precedes the reasons in the label of a PROBLEMS counter. */
+export const NOT_READY_MARK = ' not ready: ';
+
+/** The reasons in the label of a PROBLEMS counter. A label that is being rewritten may have none. */
+export function problemInLabel(label: string): string {
+  const index = label.indexOf(NOT_READY_MARK);
+  return index < 0 ? 'its state is changing' : label.slice(index + NOT_READY_MARK.length);
+}
+
+// The names of the values of three counters. A test compares them with the states of the cluster package.
+export const ROLE_NAMES = ['FOLLOWER', 'CANDIDATE', 'LEADER'];
+export const MODULE_STATE_NAMES = ['INIT', 'ACTIVE', 'SUSPENDED', 'SNAPSHOT', 'QUITTING', 'TERMINATING', 'CLOSED'];
+export const ELECTION_STATE_NAMES = [
+  'INIT',
+  'CANVASS',
+  'NOMINATE',
+  'CANDIDATE_BALLOT',
+  'FOLLOWER_BALLOT',
+  'LEADER_LOG_REPLICATION',
+  'LEADER_REPLAY',
+  'LEADER_INIT',
+  'LEADER_READY',
+  'FOLLOWER_LOG_REPLICATION',
+  'FOLLOWER_REPLAY',
+  'FOLLOWER_CATCHUP_INIT',
+  'FOLLOWER_CATCHUP_AWAIT',
+  'FOLLOWER_CATCHUP',
+  'FOLLOWER_LOG_INIT',
+  'FOLLOWER_LOG_AWAIT',
+  'FOLLOWER_READY',
+  'CLOSED',
+];
+
+/**
+ * Whether a member leads, or has caught up with a leader. A suspended member does, because it still counts for the
+ * quorum, so a rolling restart may go on.
+ */
+export function isMemberActive(moduleState: string | undefined, electionState: string | undefined): boolean {
+  return electionState === 'CLOSED' && ['ACTIVE', 'SNAPSHOT', 'SUSPENDED'].includes(moduleState ?? '');
+}
