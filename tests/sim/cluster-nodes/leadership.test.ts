@@ -403,6 +403,22 @@ it('a follower catches up under steady load, also after an interrupted attempt',
     expect(hasReported(leader, 'clashing sessionId')).toBe(false);
   }));
 
+it('a second catch-up does not clash with one that a slow archive has not begun yet', () =>
+  play(async ({ client, cluster, follower, leader }) => {
+    follower.kill();
+    await count(client);
+    leader.pause('archive');
+    for (let attempt = 0; attempt < 2; attempt++) {
+      follower.kill();
+      follower.start();
+      await cluster.until(() => follower.electionState === 'FOLLOWER_CATCHUP_AWAIT');
+      await cluster.throughout(300, () => expect(follower.isReady).toBe(false));
+    }
+    leader.resume();
+    await cluster.until(() => follower.isReady && countOf(follower) === 1);
+    expect(hasReported(leader, 'clashing sessionId')).toBe(false);
+  }));
+
 it('a follower that dies in a long catch-up does not wait for the rest of the old replay @nightly', () =>
   play(
     async ({ client, cluster, follower }) => {

@@ -131,6 +131,8 @@ export interface JoinLogAsFollower {
   readonly logSessionId: number;
   readonly position: number;
   readonly isCatchup: boolean;
+  /** Whether the follower must wait for the end of an earlier replay. Our leaders wait for that themselves. */
+  readonly awaitsEarlierReplay?: boolean;
   readonly isStartup: boolean;
 }
 

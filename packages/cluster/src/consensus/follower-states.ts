@@ -170,10 +170,19 @@ function replay(member: Member): void {
   }
 }
 
-function joinLog({ asFollower, effects, log }: Member, isCatchup: boolean): void {
+function joinLog({ asFollower, effects, log, peers }: Member, isCatchup: boolean): void {
   const { isStartup, leaderMemberId, logSessionId } = asFollower.leader;
   const position = log.appendPosition;
-  effects.push({ type: 'joinLogAsFollower', leaderMemberId, logSessionId, position, isCatchup, isStartup });
+  const awaitsEarlierReplay = isCatchup && peers.get(leaderMemberId).isJava;
+  effects.push({
+    type: 'joinLogAsFollower',
+    leaderMemberId,
+    logSessionId,
+    position,
+    isCatchup,
+    awaitsEarlierReplay,
+    isStartup,
+  });
 }
 
 function requestCatchup(member: Member): void {

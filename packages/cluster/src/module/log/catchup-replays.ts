@@ -14,6 +14,8 @@ export class CatchupReplays {
   readonly #archive: ArchiveSession;
   readonly #onFailed: (memberId: number) => void;
   readonly #requests = new Map<number, ArchiveRequest>();
+  /** The last stopped request for each follower. Until the archive answers it, its publication may yet appear. */
+  readonly #stoppedRequests = new Map<number, ArchiveRequest>();
 
   /** @param onFailed called when a replay can't begin yet, or has ended with an error. */
   constructor(dependencies: ModuleDependencies, archive: ArchiveSession, onFailed: (memberId: number) => void) {
@@ -28,7 +30,7 @@ export class CatchupReplays {
     log: { readonly recordingId: number; readonly logSessionId: number },
   ): void {
     this.stop(memberId);
-    if (this.#isDraining(catchupEndpoint, log.logSessionId)) {
+    if (this.#stoppedRequests.get(memberId)?.isDone === false || this.#isDraining(catchupEndpoint, log.logSessionId)) {
       this.#onFailed(memberId); // the follower repeats its request
       return;
     }
@@ -67,6 +69,7 @@ export class CatchupReplays {
     const request = this.#requests.get(memberId);
     if (request !== undefined) {
       this.#requests.delete(memberId);
+      this.#stoppedRequests.set(memberId, request);
       stopReplay(this.#archive, request);
     }
   }

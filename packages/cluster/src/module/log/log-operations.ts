@@ -35,6 +35,9 @@ import type { LogDependencies } from './log-dependencies.ts';
 // The steps by which a follower gets the leader's log, in their order.
 
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
+/** A publication sends a heartbeat every 100 ms, so one that stays silent for this long is gone. */
+const REPLAY_SILENCE_NS = 350_000_000;
+const DISCARD_FRAGMENT_LIMIT = 10_000;
 
 /** Copies the log from the archive of the leader. */
 function* replicateLog(dependencies: LogDependencies, effect: ReplicateLog): Task<ReplicationEnded> {
@@ -63,12 +66,11 @@ function* replicateLog(dependencies: LogDependencies, effect: ReplicateLog): Tas
 
 /** Subscribes to the leader's log, or first to a replay of it with the same session id. */
 function* joinLogAsFollower(dependencies: LogDependencies, effect: JoinLogAsFollower): Task<LiveLogMissed | LogJoined> {
-  const { config, platform, reader, recording, streams, submit } = dependencies;
+  const { config, platform, reader, recording, submit } = dependencies;
   const { logSessionId, position, isCatchup, isStartup } = effect;
-  const subscription = yield* subscribe(dependencies, logSessionId);
-  streams.subscription = subscription;
   const destination = isCatchup ? catchupDestination(config) : liveDestination(config);
-  yield* streams.destinations.open(subscription, destination);
+  const open = effect.awaitsEarlierReplay ? listenAfterEarlierReplay : listen;
+  const subscription = yield* open(dependencies, logSessionId, destination);
   if (isCatchup) {
     const catchupEndpoint = yield* until('RESOLVE_CATCHUP_ENDPOINT', () =>
       boundEndpoint(config.member.catchupEndpoint, subscription),
@@ -85,9 +87,7 @@ function* joinLogAsFollower(dependencies: LogDependencies, effect: JoinLogAsFoll
     return subscription.imageBySessionId(logSessionId);
   });
   if (!isCatchup && image.joinPosition > position) {
-    streams.destinations.closeAll();
-    subscription.close();
-    streams.subscription = undefined;
+    stopListening(dependencies);
     return { type: 'liveLogMissed' };
   }
   if (image.joinPosition !== position) {
@@ -110,6 +110,46 @@ function* joinLogAsFollower(dependencies: LogDependencies, effect: JoinLogAsFoll
     role: 'FOLLOWER',
   });
   return { type: 'logJoined' };
+}
+
+function* listen(dependencies: LogDependencies, logSessionId: number, destination: string): Task<Subscription> {
+  const subscription = yield* subscribe(dependencies, logSessionId);
+  dependencies.streams.subscription = subscription;
+  yield* dependencies.streams.destinations.open(subscription, destination);
+  return subscription;
+}
+
+function stopListening({ streams }: LogDependencies): void {
+  streams.destinations.closeAll();
+  streams.subscription?.close();
+  streams.subscription = undefined;
+}
+
+/**
+ * As `listen`, but ends only when no earlier replay sends to the destination. All replays of a term have the log's
+ * session id, and the leader's driver keeps a stopped one for some seconds. A Java leader would try to start the next
+ * replay meanwhile, and log errors. The follower discards what arrives, because the driver first sends the rest.
+ */
+function* listenAfterEarlierReplay(
+  dependencies: LogDependencies,
+  logSessionId: number,
+  destination: string,
+): Task<Subscription> {
+  const { clock } = dependencies.platform;
+  const limitNs = clock.nanoTime() + dependencies.config.leaderHeartbeatTimeoutNs;
+  for (;;) {
+    const subscription = yield* listen(dependencies, logSessionId, destination);
+    const endNs = clock.nanoTime() + REPLAY_SILENCE_NS;
+    yield* until('AWAIT_EARLIER_REPLAY', () => {
+      subscription.poll(() => undefined, DISCARD_FRAGMENT_LIMIT);
+      return clock.nanoTime() >= endNs || undefined;
+    });
+    if (subscription.imageCount === 0 || endNs >= limitNs) {
+      return subscription;
+    }
+    // An image outlives its publication, so only a new subscription shows whether the replay is still there.
+    stopListening(dependencies);
+  }
 }
 
 function* subscribe({ aeron, config, platform }: LogDependencies, logSessionId: number): Task<Subscription> {
@@ -213,10 +253,8 @@ function* closeLog(dependencies: LogDependencies, effect: CloseLog): Task<LogClo
   publisher.publication = undefined;
   reader.image = undefined;
   streams.publication?.close();
-  streams.destinations.closeAll();
-  streams.subscription?.close();
   streams.publication = undefined;
-  streams.subscription = undefined;
+  stopListening(dependencies);
   yield* recording.stop();
   if (truncatePosition >= 0) {
     yield* recording.truncate(truncatePosition);
