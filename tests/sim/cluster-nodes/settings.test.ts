@@ -127,3 +127,55 @@ it('without the divergence check, a service that offers only on the leader is re
     },
   );
 });
+
+describe('a changed number of services', () => {
+  const COUNT = 'aeron.cluster.service.count';
+  const options = {
+    service: [service, service],
+    allowsNodeFailures: true,
+    properties: {
+      'aeron.archive.segment.file.length': '256k',
+      'aeron.cluster.retention.snapshots': '1',
+      'aeron.cluster.retention.interval': '100ms',
+    },
+  };
+
+  function restartWith(nodes: readonly SimulatedNode[], serviceCount: number): void {
+    for (const node of nodes) {
+      node.kill();
+      node.properties[COUNT] = String(serviceCount);
+      node.start();
+    }
+  }
+
+  it('is refused by its name after a purge, and going back works', () =>
+    simulate(options, async (cluster) => {
+      const { nodes } = cluster;
+      restartWith(nodes, 1);
+      const client = await cluster.connect();
+      for (let i = 0; i < 40; i++) {
+        await client.request('x'.repeat(8000), () => true);
+      }
+      await cluster.snapshot();
+      await cluster.until(() => nodes.every(({ disk }) => !disk.files().some((path) => path.endsWith('/0-0.rec'))));
+      restartWith(nodes, 2);
+      await cluster.until(() =>
+        nodes.every((node) => !node.isRunning && hasReported(node, `${COUNT}=2 snapshotServiceCount=1`)),
+      );
+      expect(nodes.filter((node) => hasReported(node, 'repair') || hasReported(node, 'salvage'))).toEqual([]);
+      restartWith(nodes, 1);
+      expect(await count(await cluster.connect())).toBe(41);
+    }));
+
+  it('works while the log is whole, and the service can be removed again @nightly', () =>
+    simulate(options, async (cluster) => {
+      restartWith(cluster.nodes, 1);
+      await count(await cluster.connect());
+      await cluster.snapshot();
+      restartWith(cluster.nodes, 2);
+      await cluster.until(() => cluster.nodes.every(({ isReady, services }) => isReady && services[1]?.count === 1));
+      await cluster.snapshot();
+      restartWith(cluster.nodes, 1);
+      expect(await count(await cluster.connect())).toBe(2);
+    }));
+});

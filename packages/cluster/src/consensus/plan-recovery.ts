@@ -231,6 +231,18 @@ export function usableSets(entries: readonly RecoveryEntry[], log: LogExtent | u
   return completeSets(valid, serviceCount).filter(({ logPosition }) => log === undefined || isWithin(log, logPosition));
 }
 
+/** The number of services that took part in the newest snapshot. Undefined if there has been none. */
+export function snapshotServiceCount(entries: readonly RecoveryEntry[]): number | undefined {
+  const snapshots = entries.filter(({ type }) => type === 'SNAPSHOT');
+  // The entry of the consensus module is stored last, so only a set with that entry is complete.
+  const newest = snapshots
+    .filter(({ serviceId }) => serviceId === NULL_VALUE)
+    .sort((left, right) => left.logPosition - right.logPosition)
+    .at(-1);
+  const set = snapshots.filter(({ logPosition }) => logPosition === newest?.logPosition);
+  return newest && Math.max(...set.map(({ serviceId }) => serviceId)) + 1;
+}
+
 function isWithin({ startPosition, stopPosition }: LogExtent, position: number): boolean {
   return position >= startPosition && position <= stopPosition;
 }

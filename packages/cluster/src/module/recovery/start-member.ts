@@ -14,6 +14,7 @@ import { ChannelUri, NULL_VALUE, PeerQuotas } from '@aeron/codecs/internal';
 import {
   AeronError,
   assert,
+  ConfigurationError,
   isAeronError,
   NS_PER_MS,
   parseSize,
@@ -28,6 +29,7 @@ import {
   judgeDisk,
   planRecovery,
   type RecoveryPlan,
+  snapshotServiceCount,
   type Verdict,
 } from '../../consensus/plan-recovery.ts';
 import {
@@ -188,6 +190,7 @@ function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
     yield* polling(archive, stopRecordings(disk));
     const info = yield* inspectAndCompleteFiles(disk, member);
     const verdict = judgeDisk(info);
+    checkServiceCount(disk, info, verdict);
     const { repairCause } = verdict;
     if (repairCause !== undefined && installCount === 0) {
       if (disk.membership.voters.otherIds.length === 0 && repairCause.kind !== 'EMPTY') {
@@ -221,6 +224,25 @@ function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
       yield* polling(member, repairFiles(disk, info));
       return;
     }
+  }
+}
+
+/**
+ * A new service has no snapshot, so it can start only from the beginning of the log.
+ *
+ * @throws ConfigurationError if that beginning is gone. The disk is intact then, and must not be repaired.
+ */
+function checkServiceCount({ config, notice }: Disk, { entries, base }: InspectedDisk, { row }: Verdict): void {
+  const storedCount = snapshotServiceCount(entries) ?? config.serviceCount;
+  const problem = `the member has more services than its newest snapshot: aeron.cluster.service.count=${config.serviceCount} snapshotServiceCount=${storedCount}`;
+  if (storedCount < config.serviceCount && row === 'NO_BASE') {
+    throw new ConfigurationError(
+      `${problem}. A new service would need the log from its beginning, which is gone. Start the member with ` +
+        'its earlier services, and see "Add a service" in the guide to clustered services',
+    );
+  }
+  if (storedCount < config.serviceCount && base !== undefined) {
+    notice(`${problem}. All services therefore replay the log from position ${base.logPosition}`);
   }
 }
 

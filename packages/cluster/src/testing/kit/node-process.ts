@@ -156,9 +156,10 @@ export class NodeProcess {
 
   #memberStarts(common: CommonOptions, { module, services }: MemberCode): (() => Promise<Part>)[] {
     const modulePlan = planConsensusModule({ ...common, ...module });
+    const serviceCount = Number(common.properties['aeron.cluster.service.count'] ?? services.length);
     return [
       async () => this.#invoked('module', invokeServer(await assembleModule(await modulePlan))),
-      ...services.map(({ service, observer }, serviceId) => async () => {
+      ...services.slice(0, serviceCount).map(({ service, observer }, serviceId) => async () => {
         const { appVersionValidator } = (await modulePlan).config;
         const { platform } = await modulePlan;
         const thread = new ServiceThread(platform.clock);
