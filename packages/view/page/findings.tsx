@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The findings, above everything else. Notices stay folded, so that a healthy system looks healthy. */
-import { countText, driverText, type Finding } from '@aeron/driver/findings';
+import { countText, driverText, type Finding, unseenEndsText } from '@aeron/driver/findings';
 import { useState } from 'preact/hooks';
 import { useFirst } from './parts.tsx';
 import type { Scene } from './scene.ts';
 
 export function Findings({
-  scene: { findings, drivers },
+  scene: { findings, drivers, flows },
   onShow,
 }: {
   scene: Scene;
@@ -16,6 +16,7 @@ export function Findings({
   const problems = findings.filter(({ severity }) => severity !== 'notice');
   const noticeCount = findings.length - problems.length;
   const [shown, more] = useFirst(hasNotices ? findings : problems, 3);
+  const unseen = unseenEndsText(flows);
   if (drivers.length === 0 && findings.length === 0) {
     return null;
   }
@@ -51,6 +52,7 @@ export function Findings({
         );
       })}
       {more}
+      {unseen && <small>{unseen}</small>}
     </section>
   );
 }

@@ -19,6 +19,7 @@ import { readArchives } from './read-archives.ts';
 import { type Clients, readClients } from './read-clients.ts';
 import { copyCounters, copyErrorLog, type ObserverPlatform, readCncHeader } from './read-cnc.ts';
 import { readErrors } from './read-errors.ts';
+import { readImageLengths, readPublisherPositions } from './read-logs.ts';
 import type { Mark } from './read-marks.ts';
 import { readMembers } from './read-members.ts';
 import { readImages, readPublications } from './read-streams.ts';
@@ -34,6 +35,7 @@ export class DriverObserver {
   #startTimestampMs = 0;
   #trends = new Trends();
   #clients: Clients = new Map();
+  #publications: DriverState['publications'] = [];
 
   constructor(platform: ObserverPlatform, id: string, directory: string) {
     this.#platform = platform;
@@ -59,6 +61,8 @@ export class DriverObserver {
       this.#trends = new Trends();
       this.#clients = new Map();
     }
+    // The positions are read before the limits, so that a moving publisher never seems nearer to its limit than it is.
+    const positions = readPublisherPositions(files, directory, this.#publications);
     const table = copyCounters(file, header);
     this.#trends.beginSample(clock.nanoTime() / NS_PER_MS);
     this.#clients = readClients(this.#platform, table, this.#clients);
@@ -69,7 +73,9 @@ export class DriverObserver {
       ),
     );
     const counters = readSystemCounters(sample);
-    const streams = { publications: readPublications(sample), images: readImages(sample, losses ?? []) };
+    this.#publications = readPublications(sample, positions);
+    const images = readImages(sample, losses ?? [], (id) => readImageLengths(files, directory, id));
+    const streams = { publications: this.#publications, images };
     return {
       id: this.#id,
       machine: '',

@@ -31,6 +31,8 @@ export interface SubscriberState {
   readonly backlogBytes: number;
   /** For how long it has had data to read, and read none. */
   readonly stalledMs: number;
+  /** For how long its backlog has filled the receiver window. 0 unless it reads an image. */
+  readonly windowFullMs: number;
 }
 
 /** What publications and images have in common. */
@@ -55,6 +57,8 @@ export interface PublicationState extends StreamState {
   readonly sender: { readonly sent: Reading; readonly limit: number; readonly backPressure: Count } | null;
   /** For how long the publication's window has been full in every sample. */
   readonly backPressuredMs: number;
+  /** For how long the publisher has stood still at its limit. */
+  readonly blockedMs: number;
   readonly unconnectedMs: number;
 }
 

@@ -56,7 +56,7 @@ const SYMPTOMS: Readonly<Record<string, { readonly text: (count: number) => stri
   CLIENT_TIMEOUTS: {
     text: (count) => `The driver has dropped ${countText(count, 'client')} that ended or sent no heartbeat.`,
     advice:
-      'If the program still runs, it blocks its event loop or the machine swaps. Split long work into short steps.',
+      'If the program still runs, it may block its event loop or pause for garbage collection, or the machine may swap. Split long work into short steps.',
   },
   LOSS_GAP_FILLS: {
     text: (count) => `Unreliable streams have skipped ${countText(count, 'gap')}.`,
@@ -86,7 +86,7 @@ function* diagnoseDriver(driver: DriverState): Generator<Diagnosis> {
       code: 'DRIVER_STOPPED',
       severity: 'critical',
       text: `${losses.join('')}The driver in process ${driver.pid} has ended or hangs.`,
-      advice: 'Its clients get DRIVER_TIMEOUT. Read its error log, and start it again.',
+      advice: 'Its clients get DRIVER_TIMEOUT. Read its error log. If the process has ended, start it again.',
     };
   } else {
     yield* driver.archives.flatMap(diagnoseArchive);
@@ -169,8 +169,9 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
  * leave a few replies unread until they need them.
  */
 const SMALL_BACKLOG_BYTES = 16 * 1024;
+const SLOW_ADVICE = 'Read faster. If it may miss messages, subscribe with tether=false.';
 const POLL_ADVICE =
-  'Check that it still polls, or subscribe with tether=false. If it polls, a publisher has not committed a claim: the driver skips that after aeron.publication.unblock.timeout.';
+  'Check that it still polls. If it may miss messages, subscribe with tether=false. If it polls, a publisher may not have committed a claim: the driver skips that after aeron.publication.unblock.timeout.';
 
 function* diagnoseFlow(flow: Flow, drivers: readonly DriverState[]): Generator<Diagnosis> {
   const dropped = longDatagramsDropped(flow, drivers);
@@ -184,9 +185,11 @@ function* diagnoseFlow(flow: Flow, drivers: readonly DriverState[]): Generator<D
   if (isBackPressured) {
     yield bottleneck === undefined ? heldByFlowControl(flow) : heldBySubscriber(flow, bottleneck);
   }
-  for (const reader of flow.readers) {
-    const { stalledMs, backlogBytes } = reader.subscriber;
-    if (reader !== bottleneck && stalledMs >= LASTING_MS) {
+  for (const reader of flow.readers.filter((each) => each !== bottleneck)) {
+    const { stalledMs, backlogBytes, windowFullMs, isTethered } = reader.subscriber;
+    if (windowFullMs >= LASTING_MS && isTethered) {
+      yield windowFull(flow, reader);
+    } else if (stalledMs >= LASTING_MS) {
       yield {
         code: 'SUBSCRIBER_STALLED',
         severity: backlogBytes < SMALL_BACKLOG_BYTES ? 'notice' : 'warning',
@@ -230,9 +233,9 @@ function longDatagramsDropped({ source, images }: Flow, drivers: readonly Driver
 }
 
 function heldBySubscriber(flow: Flow, reader: FlowReader): Diagnosis {
-  const { stalledMs, consumed } = reader.subscriber;
+  const { stalledMs } = reader.subscriber;
   const subject = subscriberText(flow, reader);
-  if (stalledMs >= LASTING_MS) {
+  if (stalledMs >= LASTING_MS && isBlocked(flow)) {
     return {
       code: 'SUBSCRIBER_BLOCKS',
       severity: 'critical',
@@ -243,15 +246,40 @@ function heldBySubscriber(flow: Flow, reader: FlowReader): Diagnosis {
   return {
     code: 'SUBSCRIBER_SLOW',
     severity: 'warning',
-    text: `${subject} reads ${bytesText(consumed.rate)}/s and is slowing its publisher down.`,
-    advice: 'Read faster, subscribe with tether=false, or drop messages.',
+    text: `${subject} ${paceText(reader)} and is slowing its publisher down.`,
+    advice: SLOW_ADVICE,
   };
+}
+
+/** What a receiving driver knows by itself. Whether the publisher waits depends on its flow control. */
+function windowFull(flow: Flow, reader: FlowReader): Diagnosis {
+  const { backlogBytes, stalledMs } = reader.subscriber;
+  const unseen = flow.publication === undefined ? "The publisher's driver was not seen. " : '';
+  return {
+    code: 'RECEIVER_WINDOW_FULL',
+    severity: 'warning',
+    text: `${subscriberText(flow, reader)} ${paceText(reader)}, and its ${bytesText(backlogBytes)} of unread data fill the receiver window.`,
+    advice: `${unseen}A sender waits for such a subscriber, except in a group with fc=max, where the subscriber may lose data. ${stalledMs >= LASTING_MS ? 'Check that it still polls.' : SLOW_ADVICE}`,
+  };
+}
+
+function paceText({ subscriber: { stalledMs, consumed } }: FlowReader): string {
+  return stalledMs > 0 ? `has not read for ${durationText(stalledMs)}` : `reads ${bytesText(consumed.rate)}/s`;
+}
+
+function isBlocked({ publication }: Flow): boolean {
+  return (publication?.blockedMs ?? 0) >= LASTING_MS;
 }
 
 function heldByFlowControl(flow: Flow): Diagnosis {
   const { streamId } = flow.source;
   const rate = flow.publication?.sender?.sent.rate ?? 0;
-  if (rate === 0) {
+  const where =
+    flow.images.length === 0
+      ? 'The receiving driver was not seen. The usual cause is a subscriber there that does not keep up'
+      : 'The subscribers that were seen keep up, but one on another driver may not';
+  const advice = `${where}: run aeron-stat --explain there.`;
+  if (rate === 0 && isBlocked(flow)) {
     return {
       code: 'SENDER_BLOCKED',
       severity: 'critical',
@@ -259,14 +287,14 @@ function heldByFlowControl(flow: Flow): Diagnosis {
       advice:
         flow.source.naks.rate > 0
           ? 'Its receivers keep asking for lost data. Check that the mtu of the channel fits the network.'
-          : 'Look at the receiving driver. A subscriber there may have stopped reading.',
+          : advice,
     };
   }
   return {
     code: 'SENDER_LIMITED',
     severity: 'warning',
     text: `Stream ${streamId} is sent at ${bytesText(rate)}/s, which is less than its publisher offers.`,
-    advice: 'If the subscribers keep up and the driver has CPU time left, raise rcv-wnd and so-rcvbuf.',
+    advice: `${advice} Only if all subscribers keep up, and the drivers have CPU time left, raise rcv-wnd and so-rcvbuf.`,
   };
 }
 

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Joins each publication with its images in all known drivers, and finds the subscriber that holds it back. */
 import type { DriverState, ImageState, PublicationState, StreamState, SubscriberState } from './driver-state.ts';
-import { channelParameter } from './wording.ts';
-
-const USUAL_RECEIVER_WINDOW = 128 * 1024;
+import { channelParameter, countText } from './wording.ts';
 
 export interface FlowReader {
   readonly driver: DriverState;
@@ -92,7 +90,7 @@ export function bottleneckOf({ driver: sending, publication, readers }: Flow): F
     return undefined;
   }
   const { sender } = publication;
-  const slowReaders = readers.filter(({ subscriber: { consumed, backlogBytes }, image, driver }) => {
+  const slowReaders = readers.filter(({ subscriber: { consumed, backlogBytes, windowFullMs }, image, driver }) => {
     if (sender === null || backlogBytes === 0) {
       return backlogBytes > 0;
     }
@@ -100,11 +98,23 @@ export function bottleneckOf({ driver: sending, publication, readers }: Flow): F
       return consumed.value < sender.sent.value;
     }
     const isComparable = driver === sending || sender.sent.rate === 0;
-    return backlogBytes >= (isComparable ? sender.limit - consumed.value : USUAL_RECEIVER_WINDOW) / 2;
+    return isComparable ? backlogBytes >= (sender.limit - consumed.value) / 2 : windowFullMs > 0;
   });
   // Prefer tethered subscribers. An untethered one that was left behind has the lowest position, but blocks nobody.
   return slowReaders.sort(
     ({ subscriber: a }, { subscriber: b }) =>
       Number(b.isTethered) - Number(a.isTethered) || a.consumed.value - b.consumed.value,
   )[0];
+}
+
+/** Says which ends of the streams are on drivers that were not observed. Undefined if all ends were seen. */
+export function unseenEndsText(flows: readonly Flow[]): string | undefined {
+  const unseen = {
+    publishers: flows.filter(({ publication }) => publication === undefined),
+    receivers: flows.filter(({ publication, images }) => publication?.sender?.limit && images.length === 0),
+  };
+  const parts = Object.entries(unseen).flatMap(([end, { length }]) =>
+    length === 0 ? [] : `the ${end} of ${countText(length, 'stream')}`,
+  );
+  return parts.length === 0 ? undefined : `Not seen, because they are on other drivers: ${parts.join(', and ')}.`;
 }

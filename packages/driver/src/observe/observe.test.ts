@@ -92,6 +92,17 @@ it.each<[string, 'stands' | 'moves', Partial<Record<keyof typeof STAGES, number>
   expect([codes[0], codes[3]]).toEqual([[], expected]);
 });
 
+it('calls no publisher blocked that still has a third of its window', () => {
+  driver.set(driver.addToStream('PUBLISHER_LIMIT', 1), 900);
+  const published = driver.addToStream('PUBLISHER_POSITION_EXCLUSIVE', 1);
+  driver.addToStream('SUBSCRIBER_POSITION', 1);
+  const codes = [600, 610, 620, 630, 640].map((position) => {
+    driver.set(published, position);
+    return codesAfter(1000);
+  });
+  expect(codes.at(-1)).toEqual(['SUBSCRIBER_STALLED']);
+});
+
 it('does not count the time in which a subscriber had nothing to read', () => {
   driver.set(driver.addToStream('PUBLISHER_LIMIT', 1), 500);
   const published = driver.addToStream('PUBLISHER_POSITION_EXCLUSIVE', 1);

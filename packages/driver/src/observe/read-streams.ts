@@ -7,10 +7,13 @@ import {
   STREAM_COUNTER_KEY_STREAM_ID_OFFSET,
   type StreamLoss,
 } from '@aeron/codecs/internal';
+import { parseSize } from '@aeron/core/internal';
 import { addTo, type CopiedCounter, type CounterType } from './counter-table.ts';
 import type { ImageState, PublicationState, SubscriberState } from './driver-state.ts';
 import { clientOf } from './read-clients.ts';
+import type { ImageLengths } from './read-logs.ts';
 import type { Sample } from './sample.ts';
+import { channelParameter } from './wording.ts';
 
 /**
  * The window of a moving stream counts as full if at most this fraction of it is free. The publisher limit moves in
@@ -18,8 +21,11 @@ import type { Sample } from './sample.ts';
  * room.
  */
 const MOVING_WINDOW_SLACK = 0.4;
+/** Assumed if the driver does not store the receiver window in the log, as before Aeron 1.47. */
+const DEFAULT_RECEIVER_WINDOW_LENGTH = 128 * 1024;
 
-export function readPublications(sample: Sample): PublicationState[] {
+/** @param positions the exact positions of some publications, by registration id. */
+export function readPublications(sample: Sample, positions: ReadonlyMap<number, number>): PublicationState[] {
   const { trends, clients } = sample;
   const limits = byRegistration(sample, DRIVER_COUNTERS.PUBLISHER_LIMIT);
   const senders = byRegistration(sample, DRIVER_COUNTERS.SENDER_POSITION);
@@ -33,12 +39,16 @@ export function readPublications(sample: Sample): PublicationState[] {
     const sender = senders.get(id);
     const consumers = sender === undefined ? readers : [sender, ...readers];
     // The driver copies the publisher's position only now and then, so consumers can seem to be ahead of it.
-    const published = consumers.reduce((front, { value }) => Math.max(front, value), counter.value);
+    const published = consumers.reduce(
+      (front, { value }) => Math.max(front, value),
+      Math.max(counter.value, positions.get(id) ?? 0),
+    );
     const rear = consumers.reduce((least, { value }) => Math.min(least, value), published);
     const limit = limits.get(id)?.value ?? 0;
     const position = trends.reading(`position ${id}`, published);
     const isConnected = consumers.length > 0 && limit > rear;
-    const isFull = limit - published <= (position.rate > 0 ? (limit - rear) * MOVING_WINDOW_SLACK : 0);
+    const hasLimitMoved = trends.reading(`limit ${id}`, limit).rate > 0;
+    const isFull = limit - published <= (hasLimitMoved && position.rate > 0 ? (limit - rear) * MOVING_WINDOW_SLACK : 0);
     const hasBacklog = consumers.some(
       (consumer) => consumer.value < published && (position.rate === 0 || isTethered(consumer)),
     );
@@ -59,24 +69,33 @@ export function readPublications(sample: Sample): PublicationState[] {
       naks: trends.count(`naks ${id}`, naks.get(id)?.value),
       memoryBytes: memories.get(id)?.value ?? null,
       backPressuredMs: trends.heldMs(`full ${id}`, isConnected && isFull && hasBacklog),
+      blockedMs: trends.heldMs(`blocked ${id}`, isConnected && published >= limit && hasBacklog, published),
       unconnectedMs: trends.heldMs(`unconnected ${id}`, !isConnected, published),
-      subscribers: readers.map((reader) => subscriberOf(sample, reader, id, published)),
+      subscribers: readers.map((reader) => subscriberOf(sample, reader, id, { position: published })),
     };
   });
 }
 
-export function readImages(sample: Sample, losses: readonly StreamLoss[]): ImageState[] {
+export function readImages(
+  sample: Sample,
+  losses: readonly StreamLoss[],
+  lengthsOf: (id: number) => ImageLengths | undefined,
+): ImageState[] {
   const { trends } = sample;
   const highWaterMarks = byRegistration(sample, DRIVER_COUNTERS.RECEIVER_HWM);
   const naks = byRegistration(sample, DRIVER_COUNTERS.RECEIVER_NAKS_SENT);
   const memories = byRegistration(sample, DRIVER_COUNTERS.LOG_MEMORY);
   const subscribers = subscribersBySource(sample);
+  const cubicWindows = byRegistration(sample, DRIVER_COUNTERS.CUBIC_WINDOW, DRIVER_COUNTERS.CUBIC_WINDOW.label);
   const lost = new Map(losses.map((loss) => [`${loss.streamId} ${loss.sessionId}`, loss.totalBytesLost]));
   return [...byRegistration(sample, DRIVER_COUNTERS.RECEIVER_POSITION)].map(([id, counter]) => {
     const identity = identityOf(counter);
     const readers = subscribers.get(id) ?? [];
     const received = readers.reduce((front, { value }) => Math.max(front, value), counter.value);
     const highWaterMark = Math.max(highWaterMarks.get(id)?.value ?? 0, received);
+    const window = readers.some(({ value }) => value < received)
+      ? receiverWindowOf(identity.channel, lengthsOf(id), cubicWindows.get(id)?.value)
+      : undefined;
     return {
       ...identity,
       id,
@@ -86,7 +105,7 @@ export function readImages(sample: Sample, losses: readonly StreamLoss[]): Image
       naks: trends.count(`naks ${id}`, naks.get(id)?.value),
       memoryBytes: memories.get(id)?.value ?? null,
       lostBytes: trends.count(`lost ${id}`, lost.get(`${identity.streamId} ${identity.sessionId}`)),
-      subscribers: readers.map((reader) => subscriberOf(sample, reader, id, received)),
+      subscribers: readers.map((reader) => subscriberOf(sample, reader, id, { position: received, window })),
     };
   });
 }
@@ -96,21 +115,48 @@ export function channelIn(label: string): string {
   return /aeron(?:-spy)?:\S*/.exec(label)?.[0] ?? '';
 }
 
+interface ReceiverWindow {
+  readonly length: number;
+  readonly mtuLength: number;
+}
+
+/** How far the sender of an image may get ahead of its slowest subscriber. */
+function receiverWindowOf(
+  channel: string,
+  lengths: ImageLengths | undefined,
+  cubicLength: number | undefined,
+): ReceiverWindow {
+  const sizeOf = (name: string) => parseSize(channelParameter(channel, name) ?? '');
+  const configured = lengths?.receiverWindowLength || (sizeOf('rcv-wnd') ?? DEFAULT_RECEIVER_WINDOW_LENGTH);
+  const maxLength = (lengths?.termLength || Number.POSITIVE_INFINITY) / 2;
+  return {
+    length: cubicLength || Math.min(configured + (sizeOf('rcv-backlog') ?? 0), maxLength),
+    mtuLength: lengths?.mtuLength ?? 0,
+  };
+}
+
 function subscriberOf(
   { trends, clients }: Sample,
   counter: CopiedCounter,
   sourceId: number,
-  available: number,
+  { position: available, window }: { readonly position: number; readonly window?: ReceiverWindow | undefined },
 ): SubscriberState {
   const id = counter.keyInt64(STREAM_COUNTER_KEY_REGISTRATION_ID_OFFSET);
   const { value } = counter;
+  const consumed = trends.reading(`consumed ${sourceId} ${id}`, value);
+  // The sender learns of a subscriber's progress in steps, so the window of one that reads is never quite full.
+  const fullLength = window && Math.max(window.length / 2, consumed.rate > 0 ? 0 : window.length - window.mtuLength);
   return {
     id,
     client: clientOf(clients, counter.ownerId),
     isTethered: isTethered(counter),
-    consumed: trends.reading(`consumed ${sourceId} ${id}`, value),
+    consumed,
     backlogBytes: available - value,
     stalledMs: trends.heldMs(`stalled ${sourceId} ${id}`, value < available, value),
+    windowFullMs: trends.heldMs(
+      `window ${sourceId} ${id}`,
+      fullLength !== undefined && available - value >= fullLength,
+    ),
   };
 }
 
@@ -126,9 +172,13 @@ function identityOf(counter: CopiedCounter): Pick<ImageState, 'streamId' | 'sess
   };
 }
 
-function byRegistration({ table }: Sample, type: CounterType): Map<number, CopiedCounter> {
+/** @param labelStart chooses among counters that share a type id. */
+function byRegistration({ table }: Sample, type: CounterType, labelStart = ''): Map<number, CopiedCounter> {
   return new Map(
-    table.of(type).map((counter) => [counter.keyInt64(STREAM_COUNTER_KEY_REGISTRATION_ID_OFFSET), counter]),
+    table
+      .of(type)
+      .filter(({ label }) => label.startsWith(labelStart))
+      .map((counter) => [counter.keyInt64(STREAM_COUNTER_KEY_REGISTRATION_ID_OFFSET), counter]),
   );
 }
 

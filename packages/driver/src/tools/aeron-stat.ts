@@ -9,7 +9,7 @@
 import { AeronError, DURATION_FORMS, parseDurationMs } from '@aeron/core/internal';
 import { type Finding, LASTING_MS } from '../observe/driver-state.ts';
 import { explain } from '../observe/explain.ts';
-import { flowsOf } from '../observe/flows.ts';
+import { flowsOf, unseenEndsText } from '../observe/flows.ts';
 import { MachineObserver } from '../observe/machine-observer.ts';
 import { countText } from '../observe/wording.ts';
 import { openCncFile, pause } from './driver-files.ts';
@@ -72,16 +72,19 @@ export async function* explainStat(call: ToolCall): AsyncGenerator<string> {
     }
     drivers = observer.sample();
   }
-  const findings = explain(drivers);
+  const flows = flowsOf(drivers);
+  const findings = explain(drivers, flows);
+  const unseen = unseenEndsText(flows);
   if (call.json) {
     yield jsonLine({
       findings: findings.map(({ code, severity, text, advice }) => ({ code, severity, text, advice })),
+      ...(unseen !== undefined && { unseen }),
     });
     return;
   }
   const result = findings.length === 0 ? 'no problems found' : countText(findings.length, 'finding');
-  const summary = `Watched ${countText(flowsOf(drivers).length, 'stream')} for ${WATCH_MS / 1000} s: ${result}.`;
-  yield textOf([summary, ...findings.flatMap(linesOf)].map(printable));
+  const summary = `Watched ${countText(flows.length, 'stream')} for ${WATCH_MS / 1000} s: ${result}.`;
+  yield textOf([summary, ...(unseen === undefined ? [] : [unseen]), ...findings.flatMap(linesOf)].map(printable));
 }
 
 function linesOf({ severity, text, advice }: Finding): string[] {

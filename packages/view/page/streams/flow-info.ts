@@ -16,6 +16,7 @@ const STATE_WORDS: Readonly<Record<string, string>> = {
   SENDER_BLOCKED: 'blocked',
   SUBSCRIBER_SLOW: 'back-pressured',
   SENDER_LIMITED: 'back-pressured',
+  RECEIVER_WINDOW_FULL: 'window full',
   SUBSCRIBER_STALLED: 'unread',
   NOT_CONNECTED: 'no subscriber',
   GAP_OPEN: 'stuck at a gap',

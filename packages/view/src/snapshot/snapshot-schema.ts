@@ -26,6 +26,7 @@ const subscriber = v.object({
   consumed: reading,
   backlogBytes: number,
   stalledMs: number,
+  windowFullMs: number,
 });
 const stream = {
   id: number,
@@ -43,6 +44,7 @@ const publication = v.object({
   limit: number,
   sender: v.nullable(v.object({ sent: reading, limit: number, backPressure: count })),
   backPressuredMs: number,
+  blockedMs: number,
   unconnectedMs: number,
 });
 const recording = v.object({

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Reads what the counters of a stream do not tell from the metadata of its log. */
+import {
+  IMAGES_DIRECTORY,
+  LOG_METADATA_BLOCK_LENGTH,
+  LOG_METADATA_INITIAL_TERM_ID_OFFSET,
+  LOG_METADATA_MTU_LENGTH_OFFSET,
+  LOG_METADATA_RECEIVER_WINDOW_LENGTH_OFFSET,
+  LOG_METADATA_TERM_LENGTH_OFFSET,
+  PUBLICATIONS_DIRECTORY,
+  producerPosition,
+} from '@aeron/codecs/internal';
+import type { AtomicBuffer, Files } from '@aeron/core/internal';
+import type { PublicationState } from './driver-state.ts';
+import { copyRange, ifReadable, withFile } from './file-copies.ts';
+
+/** Each log costs a few system calls in each sample, so only the busiest publications are read. */
+const PUBLICATIONS_MAX = 128;
+
+/** A length is 0 if the driver does not store it. */
+export interface ImageLengths {
+  readonly receiverWindowLength: number;
+  readonly termLength: number;
+  readonly mtuLength: number;
+}
+
+/**
+ * Reads the exact positions of publications. A driver copies them to its counters only once a second, which hides the
+ * back pressure of a fast stream.
+ */
+export function readPublisherPositions(
+  files: Files,
+  directory: string,
+  publications: readonly PublicationState[],
+): Map<number, number> {
+  const busiest = publications.toSorted((a, b) => b.position.rate - a.position.rate).slice(0, PUBLICATIONS_MAX);
+  return new Map(
+    busiest.map(({ id }) => [
+      id,
+      readMetadata(files, `${directory}/${PUBLICATIONS_DIRECTORY}/${id}.logbuffer`, (metadata) =>
+        producerPosition(
+          metadata,
+          metadata.getInt32(LOG_METADATA_TERM_LENGTH_OFFSET),
+          metadata.getInt32(LOG_METADATA_INITIAL_TERM_ID_OFFSET),
+        ),
+      ) ?? 0,
+    ]),
+  );
+}
+
+export function readImageLengths(files: Files, directory: string, id: number): ImageLengths | undefined {
+  return readMetadata(files, `${directory}/${IMAGES_DIRECTORY}/${id}.logbuffer`, (metadata) => ({
+    receiverWindowLength: metadata.getInt32(LOG_METADATA_RECEIVER_WINDOW_LENGTH_OFFSET),
+    termLength: metadata.getInt32(LOG_METADATA_TERM_LENGTH_OFFSET),
+    mtuLength: metadata.getInt32(LOG_METADATA_MTU_LENGTH_OFFSET),
+  }));
+}
+
+function readMetadata<T>(files: Files, path: string, read: (metadata: AtomicBuffer) => T): T | undefined {
+  return ifReadable(() =>
+    withFile(files, path, (file) =>
+      read(copyRange(file, file.length() - LOG_METADATA_BLOCK_LENGTH, LOG_METADATA_BLOCK_LENGTH)),
+    ),
+  );
+}
