@@ -118,6 +118,10 @@ describe('channels and streams', () => {
     const bad = await refusal(aeron.addPublication('aeron:ipc?term-length=1000', 1));
     expect(bad).toContain('invalid term-length=1000, must be ');
     expect(await refusal(aeron.addPublication('udp://localhost:20303', 1))).toContain("must start with 'aeron:'");
+    const print = jest.spyOn(console, 'error').mockImplementation(() => undefined);
+    (await aeron.addPublication('aeron:ipc?term-lenght=64k', 1)).close();
+    expect(print).toHaveBeenCalledWith(expect.stringContaining('term-lenght is ignored, did you mean term-length?'));
+    print.mockRestore();
   });
 
   mistake('an endpoint without a port, or with an unknown host name', async () => {
@@ -199,7 +203,7 @@ describe('publishing', () => {
     expect([errorString(result), isRetryable(result)]).toEqual(['BACK_PRESSURED', true]);
     const said = await refusal(publication.offerAsync('one more', { timeoutMs: SHORT_MS }));
     expect(said).toMatch(
-      /lastResult=BACK_PRESSURED .*streamId=104: a subscriber polls too slowly or not at all.*backlog-stat/,
+      /lastResult=BACK_PRESSURED .*streamId=104: usually a subscriber polls too slowly or not at all.*backlog-stat/,
     );
     const { stdout } = await runTool('backlog-stat', directory, '--all');
     expect(stdout).toMatch(/streamId=104 [\s\S]*subscriber \d+ has \d{4,} backlog bytes/);

@@ -69,5 +69,6 @@ export * from './status/local-socket-address.ts';
 export * from './status/peer-quotas.ts';
 export * from './status/system-counters.ts';
 export { channelsWithAeronUnits } from './uri/aeron-units.ts';
+export * from './uri/channel-advice.ts';
 export * from './uri/channel-uri-builder.ts';
 export * from './uri/parameter-kinds.ts';

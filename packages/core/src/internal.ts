@@ -69,6 +69,7 @@ export * from './concurrent/one-to-one-ring-buffer.ts';
 export * from './concurrent/ring-buffer-descriptor.ts';
 export * from './config/file-access-setting.ts';
 export * from './config/idle-strategy-settings.ts';
+export * from './config/nearest-name.ts';
 export * from './config/properties.ts';
 export * from './config/resolve-settings.ts';
 export * from './config/setting-kinds.ts';

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Members with settings that are unusual, or wrong. */
-import { type ClusteredService, ConsensusModule } from '@aeron/cluster';
+
+import type { Aeron } from '@aeron/client';
+import { ClusterClient, type ClusteredService, ConsensusModule } from '@aeron/cluster';
 import { type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { count, hasReported, createCounter as service } from './counter-service.ts';
 
@@ -179,3 +181,14 @@ describe('a changed number of services', () => {
       expect(await count(await cluster.connect())).toBe(2);
     }));
 });
+
+it('a client is told that IPC ingress needs a setting', () =>
+  simulate({ service, nodes: 1 }, async (cluster) => {
+    const { aeron } = await cluster.awaitLeader();
+    const connecting = ClusterClient.connect({
+      aeron: aeron as Aeron,
+      ingressChannel: 'aeron:ipc',
+      messageTimeoutNs: '200ms',
+    });
+    await expect(connecting).rejects.toThrow('aeron.cluster.ingress.ipc.allowed=true');
+  }));

@@ -29,6 +29,8 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   SECURITY_SEND_FAILED: 'The operating system has refused to send a handshake or a keepalive.',
 
   // The archive and its client.
+  LIVE_NOT_JOINED:
+    'A reader has caught up with a recording, but its live channel has not delivered the recorded stream.',
   NO_FILE_LOCKS: 'The file system that holds the checkpoint of a consumer does not support locks.',
   REQUEST_REFUSED: 'A server has refused a request that was invalid or not allowed. It goes on serving.',
   CONTROL_SESSION_ENDED: 'An archive has ended a session that its client had not closed.',

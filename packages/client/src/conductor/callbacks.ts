@@ -22,6 +22,8 @@ import type {
 } from './client-options.ts';
 import { type ClientSettings, clientSettings } from './client-settings.ts';
 
+const MAX_WARNINGS = 16;
+
 /** The events of an {@link Aeron} client, for `aeron.on`. */
 export interface AeronEvents {
   availableImage: [image: Image];
@@ -48,6 +50,7 @@ export class Callbacks {
   readonly #dependencies: ClientDependencies;
   readonly #print: (error: unknown) => void;
   readonly #queue: (() => void)[] = [];
+  readonly #warnings = new Set<string>();
   #isFlushing = false;
 
   /** @param events the emitter that the application listens to. */
@@ -59,6 +62,14 @@ export class Callbacks {
     this.diagnostics = new ClientDiagnostics(platform.diagnostics, identity, (publish) => this.#queue.push(publish));
     this.#print = PRINTERS[settings.fallbackLogger];
     for (const text of ignoredSettingNotices(clientSettings, settings)) {
+      this.warn(text);
+    }
+  }
+
+  /** Prints a warning about a setting, once. The number of them is bounded, because peers can choose channels. */
+  warn(text: string): void {
+    if (!this.#warnings.has(text) && this.#warnings.size < MAX_WARNINGS) {
+      this.#warnings.add(text);
       this.#print(`WARNING: ${text}`);
     }
   }

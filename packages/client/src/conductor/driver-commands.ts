@@ -9,7 +9,7 @@
  * The conductor's duty cycle checks the deadlines, so there are no timers.
  */
 
-import { COMMANDS, ErrorCode, type EventName, NULL_VALUE } from '@aeron/codecs/internal';
+import { COMMANDS, ErrorCode, type EventName, misspeltParameterNotices, NULL_VALUE } from '@aeron/codecs/internal';
 import { NS_PER_MS, onAbort } from '@aeron/core/internal';
 import type { ConcurrentPublication } from '../publication/concurrent-publication.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
@@ -119,6 +119,9 @@ export class DriverCommands {
       return NULL_VALUE; // a handler of the application has closed the client during this call
     }
     const correlationId = this.#conductor.proxy.send(name, fields);
+    for (const text of misspeltParameterNotices(channelOf(fields) ?? '')) {
+      this.#conductor.callbacks.warn(text);
+    }
     this.#pending.set(correlationId, {
       correlationId,
       name,

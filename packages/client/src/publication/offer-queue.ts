@@ -5,7 +5,7 @@
  * batches. Messages are not copied: the queue holds only the pending calls.
  */
 
-import { alignFrame, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
+import { alignFrame, connectionAdvice, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
 import { DeadlineTimer, NS_PER_MS, onAbort } from '@aeron/core/internal';
 import { timeoutOf } from '../waiting/arguments.ts';
@@ -16,7 +16,14 @@ import { Waiter } from '../waiting/waiter.ts';
 import type { DirectBufferVector } from './direct-buffer-vector.ts';
 import type { MessageBytes, MessageParts, ReservedValueSupplier } from './message-parts.ts';
 import { vectorOf } from './message-parts.ts';
-import { ADMIN_ACTION, errorString, isRetryable, MAX_POSITION_EXCEEDED, offerAdvice } from './offer-result.ts';
+import {
+  ADMIN_ACTION,
+  errorString,
+  isRetryable,
+  MAX_POSITION_EXCEEDED,
+  NOT_CONNECTED,
+  offerAdvice,
+} from './offer-result.ts';
 
 const EAGER_ATTEMPTS = 100;
 const MAX_BATCH_COUNT = 256;
@@ -253,7 +260,8 @@ export class OfferQueue {
 
   #timeout(result: number): AeronError {
     const details = `lastResult=${errorString(result)} ${this.#stream}`;
-    return new AeronError('TIMEOUT', `offer timed out: ${details}: ${offerAdvice(result)}`);
+    const causes = result === NOT_CONNECTED ? connectionAdvice(this.#publication.channel, 'publication') : '';
+    return new AeronError('TIMEOUT', `offer timed out: ${details}: ${offerAdvice(result)}${causes}`);
   }
 
   #finalError(result: number): AeronError {

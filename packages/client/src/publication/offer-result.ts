@@ -28,7 +28,8 @@ export const OFFER_RESULTS: readonly OfferResultRow[] = [
     code: BACK_PRESSURED,
     name: 'BACK_PRESSURED',
     isRetryable: true,
-    advice: 'a subscriber polls too slowly or not at all. backlog-stat shows which one',
+    advice:
+      'usually a subscriber polls too slowly or not at all. backlog-stat shows which one, on the machine of that subscriber',
   },
   {
     code: ADMIN_ACTION,

@@ -10,6 +10,7 @@
 
 import {
   checkedPartsLength,
+  connectionAdvice,
   isConnected,
   LOG_METADATA_WAIT_QUEUES_OFFSET,
   type LogBuffers,
@@ -440,7 +441,7 @@ export abstract class Publication {
    */
   async waitForSubscriber(options: WaitOptions = {}): Promise<void> {
     const what = `a subscriber: channel=${this.channel} streamId=${this.streamId}`;
-    const advice = offerAdvice(NOT_CONNECTED);
+    const advice = offerAdvice(NOT_CONNECTED) + connectionAdvice(this.channel, 'publication');
     const probe = (): true | undefined => {
       this.#ensureOpen();
       this.windowWatch.want();

@@ -8,7 +8,7 @@
  * @hot
  */
 
-import { ChannelUri, NO_CHANNEL_STATUS_ID } from '@aeron/codecs/internal';
+import { ChannelUri, connectionAdvice, NO_CHANNEL_STATUS_ID } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
 import { closedError } from '../waiting/client-guard.ts';
 import type { DestinationChange, ImageConductor, WaitOptions } from '../waiting/resource-conductor.ts';
@@ -275,7 +275,7 @@ export class Subscription {
     };
     return await waitFor(
       this.#conductor,
-      { wakeSource: this.wakeSource, what, advice: NO_IMAGE_ADVICE },
+      { wakeSource: this.wakeSource, what, advice: NO_IMAGE_ADVICE + connectionAdvice(this.channel, 'subscription') },
       probe,
       options,
     );

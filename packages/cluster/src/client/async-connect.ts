@@ -19,7 +19,7 @@ import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, NS_PER_MS, type Task, until, widenTexts } from '@aeron/core/internal';
 import { withSecurity } from '../protocol/client-security.ts';
 import { isReaderId, newSessionSecret, type SessionName } from '../state/session-owner.ts';
-import { egressAdvice } from './cluster-channels.ts';
+import { channelAdvice } from './cluster-channels.ts';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
 import { EgressPaths, newEgressChannel } from './egress-paths.ts';
 import { type ClusterSessionEvent, sessionEventOf } from './egress-stream.ts';
@@ -322,7 +322,7 @@ export class AsyncConnect {
     const { settings, channels } = this.#config;
     const details =
       `step=${this.#step} messageTimeoutMs=${settings.messageTimeoutNs / NS_PER_MS} ingress=${this.#members} ` +
-      `ingressStreamId=${settings.ingressStreamId} egressChannel=${channels.egress}${egressAdvice(channels)}${this.#known.strangersText}`;
+      `ingressStreamId=${settings.ingressStreamId} egressChannel=${channels.egress}${channelAdvice(channels)}${this.#known.strangersText}`;
     const error = new AeronError('TIMEOUT', `no session with the cluster: ${CONNECT_STEPS[this.#step]} ${details}`);
     if (this.onTimeout === undefined) {
       throw error;

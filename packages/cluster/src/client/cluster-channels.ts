@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Checks and completes the channels between a client and a cluster. */
-import { ChannelUri, IPC_MEDIA } from '@aeron/codecs/internal';
+import { ChannelUri, connectionAdvice, IPC_MEDIA } from '@aeron/codecs/internal';
 import { ConfigurationError, type Platform } from '@aeron/core/internal';
 import type { ClusterClientSettings } from './cluster-client-settings.ts';
 import { type IngressEndpoints, parseEndpoints } from './ingress-endpoints.ts';
@@ -91,11 +91,17 @@ function egressChannel(given: string | undefined, ingress: ChannelUri, targets: 
  * together with remote members. That combination is not rejected at the start, because a member's host name may resolve
  * to this machine.
  */
-export function egressAdvice({ egress, endpoints, replyEndpoints }: ClusterChannels): string {
+export function channelAdvice({ ingress, egress, endpoints, replyEndpoints }: ClusterChannels): string {
+  if (ChannelUri.parse(ingress).isIpc) {
+    return "; IPC ingress needs aeron.cluster.ingress.ipc.allowed=true on the members, and works only on the leader's media driver";
+  }
+  if (endpoints === undefined) {
+    return connectionAdvice(ingress);
+  }
   if (replyEndpoints.size > 0) {
     return `; behind NAT or a firewall, UDP must also pass to replyEndpoints=${[...replyEndpoints.values()]}`;
   }
-  const hasRemoteMember = [...(endpoints?.values() ?? [])].some((endpoint) => !LOCAL_ENDPOINT.test(endpoint));
+  const hasRemoteMember = [...endpoints.values()].some((endpoint) => !LOCAL_ENDPOINT.test(endpoint));
   return hasRemoteMember && LOCAL_ENDPOINT.test(ChannelUri.parse(egress).get('endpoint', ''))
     ? '; egressChannel is a loopback address, which members on other machines cannot reach'
     : '';

@@ -5,12 +5,12 @@
  */
 import { readdirSync } from 'node:fs';
 import { isAeronError, toError } from '@aeron/base/internal';
+import { findMisspeltNames } from '../config/nearest-name.ts';
 import { selectsEvents } from '../config/resolve-settings.ts';
 import { environmentName, environmentNameOf, type SettingsTable } from '../config/settings.ts';
 import { type CommandLine, type CommandLineDefinition, ProgramExit, parseCommandLine } from './command-line.ts';
 import { EXIT_FAILURE, EXIT_SUCCESS, EXIT_USAGE } from './exit-status.ts';
 import { type Print, printer } from './json-output.ts';
-import { findMisspeltNames } from './nearest-name.ts';
 import { onOutputError, type ProgramText, print, stopOnSignals, stopWithNpx, USAGE_ADVICE } from './program-process.ts';
 import { loadProperties, type ProgramSettings } from './program-settings.ts';
 

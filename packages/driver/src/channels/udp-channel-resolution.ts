@@ -9,7 +9,7 @@ import {
   keyNameOf,
   parseIdentity,
   parseIpAddress,
-  URI_PARAMETERS,
+  unknownParameters,
   uriParameter,
   uriTag,
 } from '@aeron/codecs/internal';
@@ -280,7 +280,7 @@ function udpChannelParameters(text: string) {
   }
   const isDistinct = endpointText !== undefined || controlText !== undefined || tag !== undefined;
   if (!isDistinct && controlMode !== 'manual' && controlMode !== 'response') {
-    const unknown = unknownParameters(uri);
+    const unknown = unknownParameters(text);
     const note = unknown.length === 0 ? '' : ` (unknown parameters: ${unknown.join(', ')})`;
     refuseChannel(uri, `URIs for UDP must specify an endpoint, control, tags, or control-mode=manual/response${note}`);
   }
@@ -342,21 +342,6 @@ function refuseTransportSecurity(uri: ChannelUri): void {
       `ats=${text} is not supported by this driver, which has its own transport security: see aeron.security.key.file`,
     );
   }
-}
-
-/**
- * Returns the parameter names that are not in `URI_PARAMETERS`, because they are misspelled or come from a newer
- * version. Drivers ignore such parameters, so the names are used only in error messages.
- */
-function unknownParameters(uri: ChannelUri): string[] {
-  const known = new Set<string>(Object.values(URI_PARAMETERS).map(({ name }) => name));
-  const unknown: string[] = [];
-  uri.forEachParameter((name) => {
-    if (!known.has(name)) {
-      unknown.push(name);
-    }
-  });
-  return unknown;
 }
 
 /** As in Java Aeron, unknown text means no control mode. */

@@ -11,7 +11,7 @@ import type { Aeron, ExclusivePublication, Subscription } from '@aeron/client';
 import { addPublication, addSubscription, type PendingResource, RETRY_SOON } from '@aeron/client/internal';
 import { ControlledAction, NULL_VALUE } from '@aeron/client/low-level';
 import { type ChallengeFlyweight, ControlResponseCode, type ControlResponseFlyweight } from '@aeron/codecs/archive';
-import { ChannelUri } from '@aeron/codecs/internal';
+import { ChannelUri, connectionAdvice } from '@aeron/codecs/internal';
 import { AeronError, COMMIT, NS_PER_MS, VERSION, widenTexts } from '@aeron/core/internal';
 import { ArchiveError, archiveErrorCode } from '../../common/archive-error.ts';
 import { PROTOCOL_VERSION } from '../../common/protocol-version.ts';
@@ -146,7 +146,12 @@ export class AsyncConnect {
       `step=${step} messageTimeoutMs=${this.#stepTimeoutNs / NS_PER_MS} ` +
       `controlRequestChannel=${channels.request} controlRequestStreamId=${settings.controlRequestStreamId} ` +
       `controlResponseChannel=${channels.response} controlResponseStreamId=${settings.controlResponseStreamId}`;
-    return new AeronError('TIMEOUT', `no connection to the archive: ${CONNECT_STEPS[step]}: ${details}`);
+    const awaited: Partial<Record<ConnectStep, string>> = {
+      AWAIT_PUBLICATION_CONNECTED: channels.request,
+      AWAIT_CONNECT_RESPONSE: channels.response,
+    };
+    const causes = awaited[step] === undefined ? '' : connectionAdvice(awaited[step]);
+    return new AeronError('TIMEOUT', `no connection to the archive: ${CONNECT_STEPS[step]}: ${details}${causes}`);
   }
 }
 

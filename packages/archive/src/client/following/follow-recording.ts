@@ -12,6 +12,7 @@
  */
 import type { Aeron, Image, Subscription } from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
+import { connectionAdvice } from '@aeron/codecs/internal';
 import { AeronError, type Clock, NS_PER_MS, type Task, toError, until } from '@aeron/core/internal';
 import type { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveClientConfig } from '../control/archive-client-options.ts';
@@ -75,8 +76,8 @@ export interface FollowListener {
   /** The live stream was lost. The missing data comes from the recording, as soon as possible. */
   onLiveLeft?(): void;
   /**
-   * Called when a step has failed and will be retried. If this callback is not set, the errors go to the client's error
-   * handler, at most once in 10 s.
+   * Called when a step has failed and will be retried, and with LIVE_NOT_JOINED if the live stream does not arrive. If
+   * this callback is not set, the errors go to the client's error handler, at most once in 10 s.
    */
   onError?(error: Error): void;
 }
@@ -139,6 +140,14 @@ export class RecordingFollower {
 
   get #nowNs(): number {
     return this.#client.config.platform.clock.nanoTime();
+  }
+
+  #report(warning: AeronError): void {
+    if (this.#listener.onError === undefined) {
+      this.#client.config.errorHandler(warning);
+    } else {
+      this.#listener.onError(warning);
+    }
   }
 
   #reportRetry(error: Error): void {
@@ -314,6 +323,9 @@ export class RecordingFollower {
         if (this.#options.live !== undefined && live === undefined && this.#isNearEnd(recorded, descriptor)) {
           live = this.#addLiveStream(this.#options.live);
         }
+        if (live?.isOverdue(this.#client.config.settings.messageTimeoutNs)) {
+          this.#report(live.notJoinedWarning(descriptor));
+        }
         yield this.#stream.live === undefined ? 'REPLAY' : 'ATTEMPT_SWITCH';
       }
       this.#replayedPosition = replay.image.position;
@@ -384,7 +396,7 @@ export class RecordingFollower {
     try {
       const image = yield* until('AWAIT_LIVE', () => {
         if (this.#nowNs >= deadlineNs) {
-          throw new AeronError('TIMEOUT', `nobody publishes the live stream: liveChannel=${channel.channel}`);
+          throw new AeronError('TIMEOUT', `the live stream does not arrive: ${live.problem(descriptor)}`);
         }
         return live.findImage(descriptor);
       });
@@ -449,9 +461,14 @@ export class RecordingFollower {
 class LiveStream {
   readonly #clock: Clock;
   readonly #pending: PendingResource<Subscription>;
+  readonly #channel: string;
+  /** Since when the image has been missing. Infinite once that has been reported. */
+  #missingSinceNs: number;
 
   constructor(aeron: Aeron, clock: Clock, channel: string, streamId: number) {
     this.#clock = clock;
+    this.#channel = channel;
+    this.#missingSinceNs = clock.nanoTime();
     this.#pending = addSubscription(aeron, channel, streamId);
   }
 
@@ -464,10 +481,36 @@ class LiveStream {
    */
   findImage({ initialTermId, termBufferLength }: RecordingDescriptor): Image | undefined {
     const subscription = this.#pending.poll(this.#clock.nanoTime());
-    return subscription?.images.find(
+    const found = subscription?.images.find(
       (image) =>
         !image.isEndOfStream && image.initialTermId === initialTermId && image.termBufferLength === termBufferLength,
     );
+    if (found !== undefined) {
+      this.#missingSinceNs = this.#clock.nanoTime();
+    }
+    return found;
+  }
+
+  /** True once for each time that the image stays missing for `timeoutNs`. */
+  isOverdue(timeoutNs: number): boolean {
+    if (this.#clock.nanoTime() - this.#missingSinceNs < timeoutNs) {
+      return false;
+    }
+    this.#missingSinceNs = Number.POSITIVE_INFINITY;
+    return true;
+  }
+
+  notJoinedWarning(descriptor: RecordingDescriptor): AeronError {
+    const text = 'a reader has not joined the live stream, and goes on reading from the archive';
+    return new AeronError('LIVE_NOT_JOINED', `${text}: ${this.problem(descriptor)}`);
+  }
+
+  /** What is known about the missing image. */
+  problem({ recordingId, originalChannel }: RecordingDescriptor): string {
+    const details = `recordingId=${recordingId} liveChannel=${this.#channel} recordedChannel=${originalChannel}`;
+    return this.#pending.poll(this.#clock.nanoTime())?.images.some(({ isEndOfStream }) => !isEndOfStream)
+      ? `the live channel carries only other publications than the recorded one: ${details}`
+      : `no publisher is connected: ${details}${connectionAdvice(this.#channel, 'subscription')}`;
   }
 
   close(): void {

@@ -49,6 +49,32 @@ describe('a recording with its live stream', () => {
       },
     });
 
+  it('says so if the live channel is wrong, and goes on reading from the archive', async () => {
+    await open(1);
+    const errors: Error[] = [];
+    const liveChannel = 'aeron:udp?endpoint=localhost:20999';
+    const subscription = PersistentSubscription.create({
+      archive: { aeron: stage.connect(), messageTimeoutNs: '1s' },
+      recordingId,
+      startPosition: FROM_START,
+      liveChannel,
+      liveStreamId: STREAM_ID,
+      replayChannel: 'aeron:ipc',
+      replayStreamId: STREAM_ID + 1,
+      listener: { onError: (error) => void errors.push(error) },
+    });
+    let countAfterWarning = 0;
+    await stage.until(() => {
+      publication.offer('tick');
+      subscription.poll(() => {
+        countAfterWarning += errors.length;
+      }, 10);
+      return countAfterWarning > 100;
+    });
+    expect(errors).toMatchObject([{ code: 'LIVE_NOT_JOINED', message: expect.stringContaining(liveChannel) }]);
+    subscription.close();
+  });
+
   it.each(SEEDS)('is read without a gap, however often it changes between them: seed %i', async (seed) => {
     const random = new SeededRandom(seed);
     await open(seed);

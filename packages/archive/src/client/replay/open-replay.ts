@@ -10,7 +10,7 @@
  */
 import type { Image, Subscription } from '@aeron/client';
 import { addPublication, addSubscription } from '@aeron/client/internal';
-import { ChannelUri } from '@aeron/codecs/internal';
+import { ChannelUri, connectionAdvice } from '@aeron/codecs/internal';
 import { AeronError, NS_PER_MS, type Task, until } from '@aeron/core/internal';
 import type { ArchiveError } from '../../common/archive-error.ts';
 import { ArchiveProxy } from '../control/archive-proxy.ts';
@@ -156,7 +156,7 @@ class ReplayOpening {
     const timeoutMs = this.#session.config.settings.messageTimeoutNs / NS_PER_MS;
     const problem = 'the archive has started the replay, but nothing arrives: can it reach replayChannel?';
     const details = `recordingId=${this.#target.recordingId} replayChannel=${channel} messageTimeoutMs=${timeoutMs}`;
-    return new AeronError('TIMEOUT', `${problem} ${details}`);
+    return new AeronError('TIMEOUT', `${problem} ${details}${connectionAdvice(channel)}`);
   }
 }
 

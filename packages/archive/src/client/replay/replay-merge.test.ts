@@ -165,9 +165,27 @@ describe('a ReplayMerge', () => {
     stuck.close();
   });
 
+  it.each([
+    [
+      { liveDestination: 'aeron:udp?endpoint=localhost:20999' },
+      'arrives at liveDestination=aeron:udp?endpoint=localhost:20999',
+    ],
+    [{ replayChannel: 'aeron:udp?session-id=5' }, 'The sessions that arrive are'],
+  ])('fails if the live stream does not arrive while the replay goes on: %j', async (mistake, text) => {
+    const wrong = merge(await subscribe(), { ...mistake, mergeProgressTimeoutMs: 500 });
+    const reading = stage.until(() => {
+      publication.offer('tick');
+      wrong.poll(() => undefined, 10);
+      return wrong.isMerged;
+    });
+    await expect(reading).rejects.toThrow(text);
+    wrong.close();
+  });
+
   it('refuses channels with which it could not work', async () => {
     const subscription = await subscribe();
     expect(() => merge(subscription, { replayChannel: 'aeron:ipc' })).toThrow('needs UDP');
+    expect(() => merge(subscription, { replayChannel: 'aeron:udp' })).toThrow('needs the session-id');
     const automatic = await stage.settle(archive.aeron.addSubscription('aeron:udp?endpoint=localhost:0', 1));
     expect(() => merge(automatic)).toThrow('control-mode=manual');
   });

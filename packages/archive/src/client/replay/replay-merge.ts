@@ -9,7 +9,7 @@
  * ```
  */
 import type { FragmentHandler, Image, Subscription } from '@aeron/client';
-import { ChannelUri } from '@aeron/codecs/internal';
+import { ChannelUri, connectionAdvice } from '@aeron/codecs/internal';
 import { AeronError, NS_PER_MS, StateMachine, type Transitions } from '@aeron/core/internal';
 import type { ArchiveRequest } from '../control/archive-request.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
@@ -42,7 +42,7 @@ export interface ReplayMergeOptions {
   readonly startPosition: number;
   /** The most bytes that the archive reads at once. By default the archive uses its own setting. */
   readonly fileIoMaxLength?: number | undefined;
-  /** The merge fails if it makes no progress for so long. Default 5000. */
+  /** The merge fails if it makes no progress for so long, or if the live stream does not arrive. Default 5000. */
   readonly mergeProgressTimeoutMs?: number | undefined;
 }
 
@@ -63,13 +63,15 @@ export class ReplayMerge {
   #replayError: AeronError | undefined;
   #image: Image | undefined;
   #isLiveAdded = false;
+  /** When the live stream must have arrived. */
+  #liveDeadlineNs = Number.POSITIVE_INFINITY;
   /**
    * Whether both the replay and the live stream were already arriving when the archive was last asked for the recorded
    * position.
    */
   #isLiveActive = false;
 
-  /** @throws AeronError INVALID_ARGUMENT for IPC, or a subscription without `control-mode=manual`. */
+  /** @throws AeronError INVALID_ARGUMENT for IPC, or if `control-mode=manual` or the `session-id` is missing. */
   constructor(options: ReplayMergeOptions) {
     checkChannels(options);
     const { recordingId, session, mergeProgressTimeoutMs = DEFAULT_PROGRESS_TIMEOUT_MS } = options;
@@ -190,7 +192,7 @@ export class ReplayMerge {
         break;
       default:
         if (this.#recorded.poll(nowNs)) {
-          this.#attemptLiveJoin();
+          this.#attemptLiveJoin(nowNs);
         }
     }
   }
@@ -254,7 +256,7 @@ export class ReplayMerge {
    * Adds the live stream as soon as the image is near the end of the recording. Once both streams arrive, the replay is
    * needed only up to the position recorded at that moment. Everything after it comes from the live stream.
    */
-  #attemptLiveJoin(): void {
+  #attemptLiveJoin(nowNs: number): void {
     const image = this.#image;
     const missingLength = image === undefined ? Number.POSITIVE_INFINITY : this.#recorded.position - image.position;
     const addWindow = Math.min((image?.termBufferLength ?? 0) >> 2, LIVE_ADD_MAX_WINDOW);
@@ -263,7 +265,28 @@ export class ReplayMerge {
       this.#isLiveAdded = true;
       this.#hasProgressed = true;
     }
+    // The driver ignores live data that is far ahead of the image, so only time near the end of the recording counts.
+    if (this.#hasLiveTransport || missingLength > addWindow) {
+      this.#liveDeadlineNs = Number.POSITIVE_INFINITY;
+    } else if (nowNs >= this.#liveDeadlineNs) {
+      throw new AeronError('TIMEOUT', `the replay goes on, but can't be merged: ${this.#details}${this.#liveAdvice}`);
+    } else {
+      this.#liveDeadlineNs = Math.min(this.#liveDeadlineNs, nowNs + this.#progressTimeoutNs);
+    }
     this.#state.transition('CATCHUP');
+  }
+
+  /** Empty unless the merge waits for the live stream. */
+  get #liveAdvice(): string {
+    const { liveDestination } = this.#options;
+    const otherIds = this.subscription.images.flatMap((image) => (image === this.#image ? [] : image.sessionId));
+    if (!this.#isLiveAdded || this.#hasLiveTransport) {
+      return '';
+    }
+    const missing = `. Nothing with session-id=${this.#image?.sessionId} arrives at liveDestination=${liveDestination}`;
+    return (
+      missing + (otherIds.length > 0 ? `. The sessions that arrive are ${otherIds}` : connectionAdvice(liveDestination))
+    );
   }
 
   get #hasLiveTransport(): boolean {
@@ -289,7 +312,7 @@ export class ReplayMerge {
       const timeoutMs = this.#progressTimeoutNs / NS_PER_MS;
       throw new AeronError(
         'TIMEOUT',
-        `the merge makes no progress: mergeProgressTimeoutMs=${timeoutMs} ${this.#details}`,
+        `the merge makes no progress: mergeProgressTimeoutMs=${timeoutMs} ${this.#details}${this.#liveAdvice}`,
       );
     }
   }
@@ -314,6 +337,10 @@ function checkChannels(options: ReplayMergeOptions): void {
   if (ChannelUri.parse(subscription.channel).get('control-mode') !== 'manual') {
     const problem = 'the subscription of a merge needs control-mode=manual';
     throw new AeronError('INVALID_ARGUMENT', `${problem}: channel=${subscription.channel}`);
+  }
+  if (!ChannelUri.parse(replayChannel).containsKey('session-id')) {
+    const problem = 'the replay of a merge needs the session-id of the live stream, which the recording has too';
+    throw new AeronError('INVALID_ARGUMENT', `${problem}: replayChannel=${replayChannel}`);
   }
 }
 

@@ -14,7 +14,7 @@
 import { openReplay } from '@aeron/archive/internal';
 import type { Subscription } from '@aeron/client';
 import { addSubscription } from '@aeron/client/internal';
-import { ChannelUri } from '@aeron/codecs/internal';
+import { ChannelUri, connectionAdvice } from '@aeron/codecs/internal';
 import { AeronError, AgentTerminationError, type Task, toError, until } from '@aeron/core/internal';
 import type { CloseLog, Effect, JoinLogAsFollower, ReplayLog, ReplicateLog } from '../../consensus/effects.ts';
 import type {
@@ -80,7 +80,8 @@ function* joinLogAsFollower(dependencies: LogDependencies, effect: JoinLogAsFoll
   const deadlineNs = platform.clock.nanoTime() + config.leaderHeartbeatTimeoutNs;
   const image = yield* until('AWAIT_LOG', () => {
     if (platform.clock.nanoTime() >= deadlineNs) {
-      throw new AeronError('TIMEOUT', `timed out waiting for the log image: destination=${destination}`, {
+      const causes = connectionAdvice(destination);
+      throw new AeronError('TIMEOUT', `timed out waiting for the log image: destination=${destination}${causes}`, {
         category: 'WARN',
       });
     }

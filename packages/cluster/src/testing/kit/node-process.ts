@@ -156,7 +156,7 @@ export class NodeProcess {
 
   #memberStarts(common: CommonOptions, { module, services }: MemberCode): (() => Promise<Part>)[] {
     const modulePlan = planConsensusModule({ ...common, ...module });
-    const serviceCount = Number(common.properties['aeron.cluster.service.count'] ?? services.length);
+    const serviceCount = Number(common.properties?.['aeron.cluster.service.count'] ?? services.length);
     return [
       async () => this.#invoked('module', invokeServer(await assembleModule(await modulePlan))),
       ...services.slice(0, serviceCount).map(({ service, observer }, serviceId) => async () => {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds misspelt names of properties and commands. Programs ignore properties that they do not know, as Java Aeron
+// Finds misspelt names of settings and commands. Programs ignore properties that they do not know, as Java Aeron
 // does, because one properties file can serve a driver, a client and an archive. But a name that differs from a known
 // name by only a letter or two is treated as a mistake.
 

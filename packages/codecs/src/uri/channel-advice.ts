@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Common mistakes in channels that are valid, and that a driver therefore accepts. Pure. */
+import { nearestName } from '@aeron/core/internal';
+import { URI_PARAMETERS } from './uri-parameters.ts';
+
+const KNOWN_NAMES: readonly string[] = Object.values(URI_PARAMETERS).map(({ name }) => name);
+/** Any two short names are similar, so a shorter name is never taken for a misspelling. */
+const MIN_MISSPELT_LENGTH = 6;
+const IPV4_GROUP = /^((?:22[4-9]|23\d)\.\d+\.\d+\.)(\d+)(:\d+)$/;
+const LOOPBACK = /^(localhost|127(\.\d+){3}|\[::1\]):/i;
+
+type Parameters = Readonly<Record<string, string | undefined>>;
+type Side = 'publication' | 'subscription';
+
+/** Each row words one possible reason why a stream does not connect, if the channel allows for it. */
+const CAUSES: readonly ((parameters: Parameters, side?: Side) => string | false | undefined)[] = [
+  ({ endpoint = '' }) =>
+    isGroup(endpoint) &&
+    `The network must pass two multicast groups: ${endpoint} for data, and ${controlGroupOf(endpoint)} for status messages`,
+  ({ endpoint = '', interface: name }) =>
+    isGroup(endpoint) && name === undefined && 'Without interface=, the driver may have chosen another network',
+  ({ endpoint = '', ttl }) =>
+    isGroup(endpoint) && ttl === undefined && 'Multicast passes a router only with a ttl above 1',
+  ({ endpoint = '', control = '' }) => {
+    const address = [endpoint, control].find((each) => LOOPBACK.test(each));
+    return address && `${address} is a loopback address, which works only within one machine or container`;
+  },
+  ({ endpoint = '' }, side) =>
+    side === 'publication' &&
+    endpoint.startsWith('0.0.0.0:') &&
+    `The endpoint must be the subscriber's address, not ${endpoint}`,
+  ({ fc = '' }, side) => {
+    const size = /,g:[^,/]*\/(\d+)/.exec(fc)?.[1];
+    const tag = /^tagged.*,g:(-?\d+)/.exec(fc)?.[1];
+    return (
+      side === 'publication' && size && `fc=${fc} waits for ${size} receiving drivers${tag ? ` with gtag=${tag}` : ''}`
+    );
+  },
+  ({ 'control-mode': mode }) =>
+    mode === 'manual' && 'With control-mode=manual, each destination needs a call of addDestination',
+  ({ 'control-mode': mode, control }, side) =>
+    side === 'publication' && mode === 'dynamic' && `A subscription must have control=${control}`,
+  ({ 'session-id': id }, side) =>
+    side === 'subscription' && id && `Only a publication with session-id=${id} is accepted`,
+  ({ ssc }, side) =>
+    side === 'publication' &&
+    ssc !== 'true' &&
+    'A spy, such as a local recording, counts as a subscriber only with ssc=true',
+];
+
+/**
+ * Sentences on what can keep a stream from connecting, for the end of an error message. Each begins with a full stop.
+ *
+ * @param side the end that the application has added itself. Without it, only causes in the addresses are named.
+ */
+export function connectionAdvice(channel: string, side?: Side): string {
+  const parameters = parametersOf(channel);
+  const causes = channel.startsWith('aeron:udp')
+    ? CAUSES.flatMap((cause) => cause(parameters, side) || [])
+    : ['Both ends of this channel must use the same media driver, so compare their aeron.dir'];
+  return causes.map((cause) => `. ${cause}`).join('');
+}
+
+/** The names of parameters that drivers ignore. They may be an application's own, or those of a later version. */
+export function unknownParameters(channel: string): string[] {
+  return Object.keys(parametersOf(channel)).filter((name) => !KNOWN_NAMES.includes(name));
+}
+
+/** One line for each unknown parameter that differs from a known one by only a letter or two. */
+export function misspeltParameterNotices(channel: string): string[] {
+  return unknownParameters(channel).flatMap((name) => {
+    const known = name.length < MIN_MISSPELT_LENGTH ? undefined : nearestName(name, KNOWN_NAMES);
+    return known === undefined ? [] : `unknown channel parameter ${name} is ignored, did you mean ${known}?`;
+  });
+}
+
+/** Unlike `ChannelUri.parse`, it never throws. */
+function parametersOf(channel: string): Parameters {
+  return Object.fromEntries(Array.from(channel.matchAll(/[?|]([^=|?]+)=([^|]*)/g), ([, name, value]) => [name, value]));
+}
+
+function isGroup(endpoint: string): boolean {
+  return IPV4_GROUP.test(endpoint) || /^\[ff/i.test(endpoint);
+}
+
+function controlGroupOf(endpoint: string): string {
+  const [, network, last, port] = IPV4_GROUP.exec(endpoint) ?? [];
+  return last === undefined ? 'the next address' : `${network}${(Number(last) + 1) % 256}${port}`;
+}
