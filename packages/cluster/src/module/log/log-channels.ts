@@ -142,6 +142,7 @@ export class LogDestinations {
    * end meanwhile and they must then be removed too.
    */
   readonly #channels = new Set<string>();
+  readonly #closedAtNs = new Map<string, number>();
 
   constructor(clock: Pick<Clock, 'nanoTime'>) {
     this.#clock = clock;
@@ -171,8 +172,13 @@ export class LogDestinations {
     }
   }
 
+  wasOpenWithin(channel: string, durationNs: number): boolean {
+    return this.#clock.nanoTime() - (this.#closedAtNs.get(channel) ?? Number.NEGATIVE_INFINITY) < durationNs;
+  }
+
   close(channel: string): void {
     if (this.#channels.delete(channel)) {
+      this.#closedAtNs.set(channel, this.#clock.nanoTime());
       this.#subscription?.asyncRemoveDestination(channel);
     }
   }

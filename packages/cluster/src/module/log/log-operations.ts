@@ -35,8 +35,12 @@ import type { LogDependencies } from './log-dependencies.ts';
 // The steps by which a follower gets the leader's log, in their order.
 
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
-/** A publication sends a heartbeat every 100 ms, so one that stays silent for this long is gone. */
-const REPLAY_SILENCE_NS = 350_000_000;
+/** A replay that has data left sends a heartbeat every 100 ms, so it gives an image within this time. */
+const REPLAY_HEARD_NS = 350_000_000;
+/** A replay that has sent everything gives no image. Java's driver keeps it for two ticks of a timer of 1 s. */
+const REPLAY_LINGER_NS = 2_300_000_000;
+/** Only a replay that the follower has received this recently is likely to have sent everything and to linger. */
+const REPLAY_RECENT_NS = 10_000_000_000;
 const DISCARD_FRAGMENT_LIMIT = 10_000;
 
 /** Copies the log from the archive of the leader. */
@@ -140,12 +144,14 @@ function* listenAfterEarlierReplay(
   const limitNs = clock.nanoTime() + dependencies.config.leaderHeartbeatTimeoutNs;
   for (;;) {
     const subscription = yield* listen(dependencies, logSessionId, destination);
-    const endNs = clock.nanoTime() + REPLAY_SILENCE_NS;
+    const startNs = clock.nanoTime();
+    const mayLinger = dependencies.streams.destinations.wasOpenWithin(destination, REPLAY_RECENT_NS);
     yield* until('AWAIT_EARLIER_REPLAY', () => {
       subscription.poll(() => undefined, DISCARD_FRAGMENT_LIMIT);
-      return clock.nanoTime() >= endNs || undefined;
+      const waitNs = mayLinger && subscription.imageCount === 0 ? REPLAY_LINGER_NS : REPLAY_HEARD_NS;
+      return clock.nanoTime() - startNs >= waitNs || undefined;
     });
-    if (subscription.imageCount === 0 || endNs >= limitNs) {
+    if (subscription.imageCount === 0 || startNs >= limitNs) {
       return subscription;
     }
     // An image outlives its publication, so only a new subscription shows whether the replay is still there.
