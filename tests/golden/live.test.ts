@@ -61,7 +61,7 @@ describe('the counters of a name resolver', () => {
     ['counter bootstrap neighbor 1', ids.bootstrapIds[1] ?? -1],
   ])('%s is the same in all its bytes', (name, id) => {
     const record = AtomicBuffer.allocate(METADATA_LENGTH + VALUE_LENGTH);
-    record.putBytes(0, manager.metadataBuffer, id * METADATA_LENGTH, METADATA_LENGTH);
+    record.putBytes(0, manager.metaDataBuffer, id * METADATA_LENGTH, METADATA_LENGTH);
     record.putBytes(METADATA_LENGTH, manager.valuesBuffer, id * VALUE_LENGTH, VALUE_LENGTH);
     expectSame(record, name);
   });

@@ -216,7 +216,7 @@ describe('counters', () => {
     });
     expect(allocate(manager).id).toBe(0);
     const record = AtomicBuffer.allocate(RECORD_LENGTH);
-    record.putBytes(0, manager.metadataBuffer, 0, 512);
+    record.putBytes(0, manager.metaDataBuffer, 0, 512);
     record.putBytes(512, manager.valuesBuffer, 0, 128);
     expectSame(record, `counter ${name}`);
   });

@@ -76,7 +76,7 @@ function blocksOf(page: string): readonly Block[] {
  */
 const TOPICS = {
   archive: /archive|cluster-backup|event-logging/,
-  cluster: /cluster|gateway|thin-client|topics/,
+  cluster: /cluster|coming-from-java|gateway|thin-client|topics/,
   tools: /tools|operating|troubleshooting|diagnostics|view/,
   transport: /./,
 };

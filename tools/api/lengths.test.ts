@@ -15,7 +15,7 @@ const AERON_NAMES = `
   mtuLength nakLength newCatalogLength oldCatalogLength publicationTermBufferLength publicationTermWindowLength
   publicationWindowLength receiverWindowLength resendLength segmentFileLength socketRcvbufLength socketSndbufLength
   termBufferLength termLength toClientsBufferLength validateAndComputeLength windowLength
-  COUNTER_LENGTH MAX_UDP_PAYLOAD_LENGTH MAX_URI_LENGTH SESSION_HEADER_LENGTH
+  COUNTER_LENGTH MAX_UDP_PAYLOAD_LENGTH MAX_URI_LENGTH NULL_LENGTH SESSION_HEADER_LENGTH
 `;
 
 /** Our names for a length that Aeron defines, such as `MAX_KEY_LENGTH` of its counters, or for a limit on one. */

@@ -6,6 +6,7 @@ import { countersPage } from './counters-page.ts';
 import { diagnosticsPage } from './diagnostics-page.ts';
 import { errorsPage } from './errors-page.ts';
 import { eventsPage } from './events-page.ts';
+import { javaPage } from './java-page.ts';
 import { limitsPage } from './limits-page.ts';
 import { settingsPage } from './settings-page.ts';
 
@@ -17,5 +18,6 @@ export const PAGES: Readonly<Record<string, () => string>> = {
   'DIAGNOSTICS.md': diagnosticsPage,
   'ERRORS.md': errorsPage,
   'EVENTS.md': eventsPage,
+  'JAVA.md': javaPage,
   'LIMITS.md': limitsPage,
 };

@@ -6,7 +6,7 @@
  * @packageDocumentation
  */
 
-export { AeronArchive, type AeronArchiveEvents } from './client/aeron-archive.ts';
+export { AeronArchive, type AeronArchiveEvents, SourceLocation } from './client/aeron-archive.ts';
 export { resolveArchiveClientOptions } from './client/control/archive-client-options.ts';
 export type { ArchiveProxy, ArchiveRequestFields, ArchiveRequestName } from './client/control/archive-proxy.ts';
 export { type ControlHandlers, ControlStream } from './client/control/archive-proxy.ts';

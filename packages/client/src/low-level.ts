@@ -55,6 +55,14 @@ export {
   ReadableCounter,
   WARNING_CODES,
 } from '@aeron/core';
+export {
+  AgentRunner,
+  BusySpinIdleStrategy,
+  NoOpIdleStrategy,
+  SleepingIdleStrategy,
+  SleepingMillisIdleStrategy,
+  YieldingIdleStrategy,
+} from './api/agents.ts';
 export type { DriverActivityOptions, DriverDirectoryOptions, DriverInfo } from './api/driver-directory.ts';
 export type { WritablePublication } from './api/node-streams.ts';
 export { appendToCounterLabel, setCounterReferenceId, validateCounterTypeId } from './conductor/aeron-counters.ts';

@@ -10,4 +10,5 @@
 export { AeronCluster, type AeronClusterState } from './client/aeron-cluster.ts';
 export { AsyncConnect, CONNECT_STEPS, type ConnectStep, type OpenedSession } from './client/async-connect.ts';
 export { resolveClusterClientOptions } from './client/cluster-client-options.ts';
+export { AdminResponseCode, EventCode } from './client/egress-codes.ts';
 export type { EgressListener } from './client/egress-stream.ts';

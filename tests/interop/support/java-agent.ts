@@ -35,8 +35,13 @@ export function compileEventRecords(): void {
   }
 }
 
+/** The path of aeron-agent, which `compileEventRecords` has fetched. */
+export function agentJar(): string {
+  return readFileSync(classpathFile, 'utf8').trim();
+}
+
 function javaArguments(): string[] {
-  const agent = readFileSync(classpathFile, 'utf8').trim();
+  const agent = agentJar();
   const opened = ['java.base/sun.nio.ch', 'java.base/jdk.internal.misc'].flatMap((name) => [
     '--add-opens',
     `${name}=ALL-UNNAMED`,
@@ -58,7 +63,7 @@ export function spawnLoggingJava(file: string, settings: Readonly<Record<string,
     'aeron.event.log.filename': file,
     'aeron.event.log.reader.classname': READER,
   };
-  const agent = readFileSync(classpathFile, 'utf8').trim();
+  const agent = agentJar();
   const defines = Object.entries(all).map(([name, value]) => `-D${name}=${value}`);
   return spawn('java', [`-javaagent:${agent}`, ...javaArguments(), ...defines, 'io.aeron.driver.MediaDriver'], {
     stdio: ['ignore', 'ignore', 'inherit'],

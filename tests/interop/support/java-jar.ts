@@ -54,7 +54,7 @@ export type PeerClass = 'Peer' | 'ArchivePeers' | 'ClusterPeer';
 
 /** Arguments of `java` that start a peer with that version of Java Aeron. */
 export function peerArguments(aeronVersion: string, mainClass: PeerClass = 'Peer'): string[] {
-  const dependencies = readFileSync(classpathFile(aeronVersion), 'utf8').trim();
+  const dependencies = aeronJar(aeronVersion);
   const classes = join(project, buildFolder(aeronVersion), 'classes');
   return [
     '--add-opens',
@@ -71,6 +71,11 @@ export function peerArguments(aeronVersion: string, mainClass: PeerClass = 'Peer
     `${classes}:${dependencies}`,
     `interop.${mainClass}`,
   ];
+}
+
+/** The path of aeron-all, which `compilePeer` has fetched. */
+export function aeronJar(aeronVersion: string): string {
+  return readFileSync(classpathFile(aeronVersion), 'utf8').trim();
 }
 
 function buildFolder(aeronVersion: string): string {

@@ -25,7 +25,7 @@ async function connect(cluster: Pick<SimulatedCluster, 'awaitLeader'>) {
   const events: string[] = [];
   const client = await AeronCluster.connect(
     {
-      onMessage: (_, buffer, offset) => void received.push(buffer.getUint8(offset)),
+      onMessage: (_sessionId, _timestamp, buffer, offset) => void received.push(buffer.getUint8(offset)),
       onSessionEvent: ({ code }) => void events.push(code),
     },
     {

@@ -7,10 +7,11 @@
 
 import { Aeron, type ConcurrentPublication, type ExclusivePublication } from '@aeron/client';
 import { ownAeronOptions, pollUntil, SessionRunner, untilConnected } from '@aeron/client/internal';
-import { ChannelUri } from '@aeron/codecs/internal';
+import { ChannelUri, NULL_VALUE } from '@aeron/codecs/internal';
 import { AeronError, type Task } from '@aeron/core/internal';
 import type { ArchiveError } from '../common/archive-error.ts';
 import type { StorageSpace } from '../common/storage-space.ts';
+import { segmentBasePosition } from '../storage/segment-files.ts';
 import { type ArchiveClientOptions, resolveArchiveClientOptions } from './control/archive-client-options.ts';
 import type { ArchiveClientSettings } from './control/archive-client-settings.ts';
 import { ArchiveOperations, type ArchiveWaitOptions } from './control/archive-operations.ts';
@@ -20,12 +21,26 @@ import type { ArchiveSession } from './control/archive-session.ts';
 import { AsyncConnect } from './control/async-connect.ts';
 import type { DescriptorOf } from './control/listing-requests.ts';
 import type { RecordingSignalEvent } from './control/recording-descriptor.ts';
-import { type ReplayParams, replayFields, replayRequestName } from './control/replay-params.ts';
+import {
+  REPLAY_ALL_AND_FOLLOW,
+  REPLAY_ALL_AND_STOP,
+  type ReplayParams,
+  replayFields,
+  replayRequestName,
+} from './control/replay-params.ts';
 import { requestOf } from './control/request-of.ts';
 import { checkReplayChannel } from './following/replay-channel.ts';
 import { type RecordOptions, recordFields, type SourceLocationName } from './recording/start-recording.ts';
 import { openReplay } from './replay/open-replay.ts';
 import type { Replay } from './replay/replay.ts';
+
+/** Where the publisher of a recorded stream is. */
+export const SourceLocation = {
+  /** The publisher uses the archive's media driver. */
+  LOCAL: 'LOCAL',
+  /** The publisher uses another media driver. */
+  REMOTE: 'REMOTE',
+} as const satisfies { [Name in SourceLocationName]: Name };
 
 /** The events of an {@link AeronArchive}, with the arguments of their listeners. */
 export interface AeronArchiveEvents {
@@ -47,6 +62,17 @@ export interface AeronArchiveEvents {
  * @source aeron-archive/AeronArchive
  */
 export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
+  /** The stop time of a recording that is still active. */
+  static readonly NULL_TIMESTAMP = NULL_VALUE;
+  /** A position that is not set. A replay from this position begins at the start of the recording. */
+  static readonly NULL_POSITION = NULL_VALUE;
+  /** A length that is not set. A replay of this length goes on while the recording grows. */
+  static readonly NULL_LENGTH = NULL_VALUE;
+  /** The length of a replay that goes on while the recording grows. */
+  static readonly REPLAY_ALL_AND_FOLLOW = REPLAY_ALL_AND_FOLLOW;
+  /** The length of a replay that ends where the recording ends at the moment. */
+  static readonly REPLAY_ALL_AND_STOP = REPLAY_ALL_AND_STOP;
+
   readonly #session: ArchiveSession;
   readonly #runner: SessionRunner;
   readonly #ownsAeron: boolean;
@@ -88,6 +114,16 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
       }
       throw error;
     }
+  }
+
+  /** The position at which the segment file with `position` begins. `purgeSegments` takes such a position. */
+  static segmentFileBasePosition(
+    startPosition: number,
+    position: number,
+    termBufferLength: number,
+    segmentFileLength: number,
+  ): number {
+    return segmentBasePosition({ startPosition, termBufferLength, segmentFileLength }, position);
   }
 
   /** CONNECTED; DISCONNECTED when the archive has gone; CLOSED after `close`. */
@@ -141,8 +177,9 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     channel: string,
     streamId: number,
     sourceLocation: SourceLocationName,
-    options: RecordOptions = {},
+    autoStopOrOptions: boolean | RecordOptions = {},
   ): Promise<number> {
+    const options = recordOptionsOf(autoStopOrOptions);
     const fields = recordFields(channel, streamId, sourceLocation, options);
     return (await this.request('StartRecordingRequest2', fields, options)).relevantId;
   }
@@ -157,8 +194,9 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     channel: string,
     streamId: number,
     sourceLocation: SourceLocationName,
-    options: RecordOptions = {},
+    autoStopOrOptions: boolean | RecordOptions = {},
   ): Promise<number> {
+    const options = recordOptionsOf(autoStopOrOptions);
     const fields = { recordingId, ...recordFields(channel, streamId, sourceLocation, options) };
     return (await this.request('ExtendRecordingRequest2', fields, options)).relevantId;
   }
@@ -195,15 +233,38 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
    *
    * @returns the replay session id, for `stopReplay`. Its low 32 bits are the session id of the images.
    */
-  async startReplay(
+  startReplay(
     recordingId: number,
     replayChannel: string,
     replayStreamId: number,
-    params: ReplayParams = {},
+    params?: ReplayParams,
     options?: ArchiveWaitOptions,
-  ): Promise<bigint> {
+  ): Promise<bigint>;
+  /** Makes the archive replay `length` bytes of a recording, from `position` on. */
+  startReplay(
+    recordingId: number,
+    position: number,
+    length: number,
+    replayChannel: string,
+    replayStreamId: number,
+  ): Promise<bigint>;
+  async startReplay(recordingId: number, ...given: ReplayByParams | ReplayByRange): Promise<bigint> {
+    const [replayChannel, replayStreamId, params = {}, options] = byParams(given);
     const fields = replayFields(recordingId, replayChannel, replayStreamId, params);
     return (await this.request(replayRequestName(fields), fields, options)).relevantIdExact;
+  }
+
+  /** Like `startReplay`, but the replay never goes beyond the position in a counter of the archive's media driver. */
+  startBoundedReplay(
+    recordingId: number,
+    position: number,
+    length: number,
+    limitCounterId: number,
+    replayChannel: string,
+    replayStreamId: number,
+  ): Promise<bigint> {
+    const params = { position, length, boundingLimitCounterId: limitCounterId };
+    return this.startReplay(recordingId, replayChannel, replayStreamId, params);
   }
 
   /**
@@ -213,13 +274,23 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
    * `aeron:udp?endpoint=<own address>:0` (which picks a free port), or a channel with `control-mode=response`.
    * @returns the replay, as soon as its image is available.
    */
-  async replay(
+  replay(
     recordingId: number,
     replayChannel: string,
     replayStreamId: number,
-    params: ReplayParams = {},
-    { signal }: Pick<ArchiveWaitOptions, 'signal'> = {},
-  ): Promise<Replay> {
+    params?: ReplayParams,
+    options?: Pick<ArchiveWaitOptions, 'signal'>,
+  ): Promise<Replay>;
+  /** Replays `length` bytes of a recording to a new subscription, from `position` on. */
+  replay(
+    recordingId: number,
+    position: number,
+    length: number,
+    replayChannel: string,
+    replayStreamId: number,
+  ): Promise<Replay>;
+  async replay(recordingId: number, ...given: ReplayByParams | ReplayByRange): Promise<Replay> {
+    const [replayChannel, replayStreamId, params = {}, { signal } = {}] = byParams(given);
     checkReplayChannel(replayChannel, this.#session.config.channels);
     const target = { recordingId, replayChannel, replayStreamId, params };
     return await runTask(this.#session, openReplay(this.#session, target), signal);
@@ -252,6 +323,27 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
       throw error;
     }
   }
+}
+
+/** Java has two overloads of each method that replays. These are their arguments after the recording id. */
+type ReplayByParams = [
+  channel: string,
+  streamId: number,
+  params?: ReplayParams | undefined,
+  options?: ArchiveWaitOptions | undefined,
+];
+type ReplayByRange = [position: number, length: number, channel: string, streamId: number];
+
+function byParams(given: ReplayByParams | ReplayByRange): ReplayByParams {
+  if (typeof given[0] === 'string') {
+    return given as ReplayByParams;
+  }
+  const [position, length, channel, streamId] = given as ReplayByRange;
+  return [channel, streamId, { position, length }];
+}
+
+function recordOptionsOf(given: boolean | RecordOptions): RecordOptions {
+  return typeof given === 'boolean' ? { autoStop: given } : given;
 }
 
 /**

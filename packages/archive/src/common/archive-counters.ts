@@ -90,8 +90,8 @@ export function hasControlSessionCounter(
     const keyOffset = counterMetadataOffset(id) + COUNTER_KEY_OFFSET;
     if (
       counters.getCounterTypeId(id) === ARCHIVE_COUNTERS.CONTROL_SESSION.typeId &&
-      counters.metadataBuffer.getBigInt64(keyOffset) === archiveId &&
-      counters.metadataBuffer.getBigInt64(keyOffset + INT64_LENGTH) === BigInt(controlSessionId)
+      counters.metaDataBuffer.getBigInt64(keyOffset) === archiveId &&
+      counters.metaDataBuffer.getBigInt64(keyOffset + INT64_LENGTH) === BigInt(controlSessionId)
     ) {
       return true;
     }

@@ -90,7 +90,7 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
   readonly #sentWithPredicate = new RequestList();
   readonly #progress = new AnswerProgress();
   readonly #onAnswer = (key: unknown, answer: unknown): void => {
-    const request = this.#calls.take(key);
+    const request = this.#calls.take(comparable(key));
     if (request !== undefined) {
       this.#answeredSequence = Math.min(this.#answeredSequence, request.sequence);
       request.resolve(answer);
@@ -144,12 +144,13 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
 
   /** Whether an item with this key waits for its answer. */
   hasItem(key: RequestKey): boolean {
-    return (this.#calls.get(key)?.itemLength ?? 0) > 0;
+    return (this.#calls.get(comparable(key))?.itemLength ?? 0) > 0;
   }
 
-  add<Answer>(message: unknown, match: PendingRequest['match'], limits: RequestLimits): Promise<Answer> {
+  add<Answer>(message: unknown, given: PendingRequest['match'], limits: RequestLimits): Promise<Answer> {
     return new Promise((resolve, reject) => {
       const { signal, timeoutMs, itemLength } = limits;
+      const match = comparable(given);
       signal?.throwIfAborted();
       if (!(timeoutMs >= 0)) {
         throw new AeronError('INVALID_ARGUMENT', `expected a timeout of 0 or more: timeoutMs=${timeoutMs}`);
@@ -331,7 +332,7 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
     try {
       this.envelope?.unpack(message.data, this.#onAnswer);
       const key = this.#dependencies.keyOf?.(message);
-      return key === undefined ? undefined : this.#calls.get(key);
+      return key === undefined ? undefined : this.#calls.get(comparable(key));
     } catch (error) {
       this.#dependencies.onError(toError(error));
       return undefined;
@@ -357,10 +358,15 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
   }
 }
 
+/** An SBE field of 64 bits takes `5` and returns `5n`, which a `Map` would treat as another key. */
+function comparable<Key>(key: Key): Key | number {
+  return typeof key === 'bigint' && Number.isSafeInteger(Number(key)) ? Number(key) : key;
+}
+
 // A linked list of requests in the order of their calls. Unlike with a Set, finding the first request stays fast after
 // many removals.
 
-/** Names the request that a message answers. Keys are compared as in a `Map`, so `1`, `1n` and `'1'` differ. */
+/** Names the request that a message answers. `1` and `1n` are the same key, and `'1'` is another. */
 export type RequestKey = number | bigint | string;
 
 /**

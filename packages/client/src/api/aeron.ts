@@ -56,6 +56,9 @@ export type CounterDetails = string | { readonly label: string; readonly key?: U
  * @source aeron-client/Aeron
  */
 export class Aeron extends EventEmitter<AeronEvents> {
+  /** Stands for an id or a position that is not set. */
+  static readonly NULL_VALUE = NULL_VALUE;
+
   readonly #config: ClientConfig;
   readonly #conductor: ClientConductor;
   readonly #drive: ClientDrive;

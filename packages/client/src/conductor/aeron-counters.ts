@@ -29,7 +29,7 @@ export function validateCounterTypeId(counters: CountersReader, counterId: numbe
  */
 export function appendToCounterLabel(counters: CountersReader, counterId: number, suffix: string): number {
   counters.getCounterState(counterId); // throws for an id out of range
-  return appendToLabel(counters.metadataBuffer, counterId, suffix);
+  return appendToLabel(counters.metaDataBuffer, counterId, suffix);
 }
 
 /** Sets the reference id of a counter, which the application may use as it likes. */

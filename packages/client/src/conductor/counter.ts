@@ -98,13 +98,13 @@ export class Counter {
   /** Replaces the label. Text beyond 380 characters is cut off. */
   updateLabel(label: string): void {
     this.#ensureOpen();
-    setLabel(this.#counters.metadataBuffer, this.id, label);
+    setLabel(this.#counters.metaDataBuffer, this.id, label);
   }
 
   /** Appends to the label. @returns the number of characters added. */
   appendToLabel(suffix: string): number {
     this.#ensureOpen();
-    return appendToLabel(this.#counters.metadataBuffer, this.id, suffix);
+    return appendToLabel(this.#counters.metaDataBuffer, this.id, suffix);
   }
 
   /** Sets the reference id, which the application may use as it likes. */

@@ -174,7 +174,7 @@ export class Liveness {
     this.#heartbeat.set(nowMs);
     putClientThread(this.#counters, counterId, this.#config.platform.host);
     const labelSuffix = heartbeatLabelSuffix(this.#config.settings.clientName, VERSION, COMMIT);
-    appendToLabel(this.#counters.metadataBuffer, counterId, labelSuffix);
+    appendToLabel(this.#counters.metaDataBuffer, counterId, labelSuffix);
     return true;
   }
 }

@@ -36,7 +36,15 @@ import type { MessageBytes, MessageParts, MessageRange } from './message-parts.t
 import { checkPacked, isValidMessage, vectorOf, vectorsOf } from './message-parts.ts';
 import { MessageText } from './message-text.ts';
 import { type OfferOptions, OfferQueue } from './offer-queue.ts';
-import { CLOSED, NOT_CONNECTED, offerAdvice } from './offer-result.ts';
+import {
+  ADMIN_ACTION,
+  BACK_PRESSURED,
+  CLOSED,
+  errorString,
+  MAX_POSITION_EXCEEDED,
+  NOT_CONNECTED,
+  offerAdvice,
+} from './offer-result.ts';
 
 /** See conductor/deliveries.ts. */
 export interface DeliveryConductor {
@@ -76,6 +84,36 @@ const NULL_STATUS = -1;
 
 /** Publishes messages to a stream: a channel and a stream id. @source aeron-client/Publication */
 export abstract class Publication {
+  /** The result of an offer while no subscriber is connected. */
+  static get NOT_CONNECTED(): typeof NOT_CONNECTED {
+    return NOT_CONNECTED;
+  }
+
+  /** The result of an offer while a subscriber is too far behind. */
+  static get BACK_PRESSURED(): typeof BACK_PRESSURED {
+    return BACK_PRESSURED;
+  }
+
+  /** The result of an offer that has met the end of a term. Offer the message again. */
+  static get ADMIN_ACTION(): typeof ADMIN_ACTION {
+    return ADMIN_ACTION;
+  }
+
+  /** The result of an offer to a closed publication. */
+  static get CLOSED(): typeof CLOSED {
+    return CLOSED;
+  }
+
+  /** The result of an offer to a stream that has reached its highest position. */
+  static get MAX_POSITION_EXCEEDED(): typeof MAX_POSITION_EXCEEDED {
+    return MAX_POSITION_EXCEEDED;
+  }
+
+  /** Returns the name of a negative result of an offer. */
+  static errorString(position: number): string {
+    return errorString(position);
+  }
+
   readonly channel: string;
   readonly streamId: number;
   readonly sessionId: number;

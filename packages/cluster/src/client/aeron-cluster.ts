@@ -107,6 +107,9 @@ function siblingsOf(aeron: Aeron, { channels, settings }: ClusterClientConfig): 
  * @source aeron-cluster/AeronCluster
  */
 export class AeronCluster {
+  /** The bytes in front of each message. After `tryClaim`, write the message behind them. */
+  static readonly SESSION_HEADER_LENGTH = SESSION_HEADER_LENGTH;
+
   readonly aeron: Aeron;
   readonly config: ClusterClientConfig;
   readonly clusterSessionId: number;
@@ -217,7 +220,7 @@ export class AeronCluster {
 
   /**
    * The publication to the leader, or undefined while the client has none. If you offer to it directly, pass each
-   * result to `trackIngressResult`.
+   * result to `trackIngressPublicationResult`.
    */
   get ingressPublication(): Publication | undefined {
     return this.isClosed ? undefined : this.#ingress.poll();
@@ -392,7 +395,7 @@ export class AeronCluster {
    * Updates the session's state from the result of an offer or claim. Call it each time you use `ingressPublication`
    * directly.
    */
-  trackIngressResult(result: number): void {
+  trackIngressPublicationResult(result: number): void {
     if (this.state === 'CONNECTED' && (result === NOT_CONNECTED || result === CLOSED)) {
       this.#awaitNewLeader();
     } else if (this.state === 'AWAIT_NEW_LEADER_CONNECTION' && result > 0) {
@@ -431,7 +434,7 @@ export class AeronCluster {
       return this.isClosed ? CLOSED : NOT_CONNECTED;
     }
     const result = offer(publication);
-    this.trackIngressResult(result);
+    this.trackIngressPublicationResult(result);
     return result === CLOSED && !this.isClosed ? NOT_CONNECTED : result;
   }
 

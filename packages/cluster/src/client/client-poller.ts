@@ -83,7 +83,7 @@ export class ClientPoller {
     this.#config = config;
     this.#events = events;
     const listener: ClusterLinkListener = {
-      onMessage: (timestamp, buffer, offset, length) => this.#onMessage(timestamp, buffer, offset, length),
+      onMessage: (_sessionId, timestamp, buffer, offset, length) => this.#onMessage(timestamp, buffer, offset, length),
       onNewLeader: () => this.#onNewLeader(),
       onAdminResponse: (response) => this.adminRequests.onResponse(response),
       onConnected: (cause) => this.#onConnected(cause),

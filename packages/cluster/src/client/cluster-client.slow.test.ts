@@ -214,6 +214,15 @@ describe('a ClusterClient', () => {
     expect(await answersTo([client.request('b', 'b')], ['b5'])).toEqual(['b5']);
   });
 
+  it.each([
+    [5, BigInt],
+    [5n, Number],
+    [2n ** 53n + 1n, BigInt],
+  ])('matches the key %p by its value, whether the answer has a number or a bigint', async (key, read) => {
+    const client = await connected({ keyOf: (message) => read(message.text()) });
+    expect(await answersTo([client.request('', key)], [`${2 ** 53}`, `${key}`])).toEqual([`${key}`]);
+  });
+
   it('ends each request by its own timeout or signal, and the rest on close', async () => {
     const client = await connected();
     const controller = new AbortController();

@@ -135,6 +135,7 @@ export class EgressStream {
       const { timestamp } = message;
       const messageLength = length - SESSION_HEADER_LENGTH;
       return this.#listener.onMessage(
+        this.#clusterSessionId,
         timestamp,
         buffer,
         offset + SESSION_HEADER_LENGTH,
@@ -236,7 +237,14 @@ export interface EgressListener {
    *
    * @param timestamp cluster time at which the service has sent it, in the time unit of the cluster.
    */
-  onMessage(timestamp: number, buffer: AtomicBuffer, offset: number, length: number, header: Header): unknown;
+  onMessage(
+    clusterSessionId: number,
+    timestamp: number,
+    buffer: AtomicBuffer,
+    offset: number,
+    length: number,
+    header: Header,
+  ): unknown;
   /** The cluster has closed the session, or reports an error. */
   onSessionEvent?(event: ClusterSessionEvent): void;
   /** The session goes on with another leader. */

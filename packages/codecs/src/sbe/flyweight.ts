@@ -74,3 +74,10 @@ function formatValue(value: unknown): string {
   }
   return String(value);
 }
+
+/** What `set` takes: the plain object of a message, in which a number may stand for each bigint. */
+export type SbeInput<Fields> = Fields extends bigint
+  ? number | bigint
+  : Fields extends Uint8Array
+    ? Fields
+    : { readonly [Name in keyof Fields]: SbeInput<Fields[Name]> };

@@ -194,3 +194,12 @@ describe('AtomicBuffer', () => {
     expect(buffer.getAscii(0, 32)).toBe('a'.repeat(32));
   });
 });
+
+it('writes and reads strings behind their length in bytes', () => {
+  const buffer = AtomicBuffer.allocate(16);
+  expect([buffer.putStringAscii(1, 'aé'), buffer.putStringUtf8(7, 'aé')]).toEqual([6, 7]);
+  expect(Buffer.from(buffer.bytes).toString('hex')).toBe('0002000000613f0300000061c3a90000');
+  expect([buffer.getStringAscii(1), buffer.getStringUtf8(7)]).toEqual(['a?', 'aé']);
+  expect(() => buffer.putStringUtf8(10, 'aé')).toThrow('capacity=16');
+  expect(() => buffer.getStringUtf8(5)).toThrow('capacity=16');
+});

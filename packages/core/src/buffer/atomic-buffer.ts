@@ -34,6 +34,7 @@ const NO_VIEWS = {
 } as const;
 const ATOMIC_ALIGNMENT = 8;
 const INSPECTED_BYTES = 16;
+const STRING_HEADER_BYTES = 4;
 /** Offsets are int32, as in Java Aeron. Wrap larger memory in parts. */
 const MAX_CAPACITY = 0x7fffffff;
 
@@ -383,6 +384,36 @@ export class AtomicBuffer implements Int64Views, CopyViews {
   getUtf8(offset: number, length: number): string {
     this.boundsCheck(offset, length);
     return decodeUtf8(this.bytes, offset, length);
+  }
+
+  /** @cold Writes a string as UTF-8. @returns the number of bytes written. */
+  putUtf8(offset: number, value: string): number {
+    const bytes = new TextEncoder().encode(value);
+    this.putUint8Array(offset, bytes);
+    return bytes.length;
+  }
+
+  /** Reads an int32 length, and then an ASCII string of that length, as Agrona does. */
+  getStringAscii(offset: number): string {
+    return this.getAscii(offset + STRING_HEADER_BYTES, this.getInt32(offset));
+  }
+
+  /** Writes what `getStringAscii` reads. @returns the number of bytes written, including the length. */
+  putStringAscii(offset: number, value: string): number {
+    this.putInt32(offset, this.putAscii(offset + STRING_HEADER_BYTES, value));
+    return STRING_HEADER_BYTES + value.length;
+  }
+
+  /** Reads an int32 length, and then a UTF-8 string of that many bytes, as Agrona does. */
+  getStringUtf8(offset: number): string {
+    return this.getUtf8(offset + STRING_HEADER_BYTES, this.getInt32(offset));
+  }
+
+  /** Writes what `getStringUtf8` reads. @returns the number of bytes written, including the length. */
+  putStringUtf8(offset: number, value: string): number {
+    const length = this.putUtf8(offset + STRING_HEADER_BYTES, value);
+    this.putInt32(offset, length);
+    return STRING_HEADER_BYTES + length;
   }
 
   /** @cold Makes `console.log` show the first bytes of the buffer instead of all its views. */

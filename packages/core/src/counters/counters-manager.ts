@@ -89,7 +89,7 @@ export class CountersManager extends CountersReader {
     const counterId = this.nextCounterId();
     const offset = counterMetadataOffset(counterId);
     const keyLength = Math.min(key.length, MAX_COUNTER_KEY_LENGTH);
-    this.metadataBuffer.putUint8Array(offset + COUNTER_KEY_OFFSET, key, 0, keyLength);
+    this.metaDataBuffer.putUint8Array(offset + COUNTER_KEY_OFFSET, key, 0, keyLength);
     this.putLabel(offset, label);
     this.publish(offset, typeId);
     return counterId;
@@ -103,7 +103,7 @@ export class CountersManager extends CountersReader {
   /** @throws AeronError INVALID_ARGUMENT if the counter is not allocated. */
   free(counterId: number): void {
     const offset = this.metadataOffsetOf(counterId);
-    const buffer = this.metadataBuffer;
+    const buffer = this.metaDataBuffer;
     if (buffer.getInt32Volatile(offset) !== CounterState.ALLOCATED) {
       throw new AeronError('INVALID_ARGUMENT', `counter not allocated: counterId=${counterId}`);
     }
@@ -144,7 +144,7 @@ export class CountersManager extends CountersReader {
   /** Appends to the label, as much as fits. */
   appendToLabel(counterId: number, suffix: string): void {
     const offset = this.metadataOffsetOf(counterId);
-    const buffer = this.metadataBuffer;
+    const buffer = this.metaDataBuffer;
     const found = buffer.getInt32Volatile(offset + COUNTER_LABEL_LENGTH_OFFSET);
     const length = Math.min(Math.max(found, 0), MAX_COUNTER_LABEL_LENGTH);
     const bytes = this.encodeLabel(suffix);
@@ -184,13 +184,13 @@ export class CountersManager extends CountersReader {
   // could stay unused. Readers stop at the first unused record, and would miss all counters with higher ids.
   private giveBack(counterId: number): void {
     const offset = counterMetadataOffset(counterId);
-    this.metadataBuffer.setMemory(offset + COUNTER_KEY_OFFSET, MAX_COUNTER_KEY_LENGTH, 0);
-    this.metadataBuffer.putInt64(offset + COUNTER_FREE_FOR_REUSE_DEADLINE_OFFSET, 0);
+    this.metaDataBuffer.setMemory(offset + COUNTER_KEY_OFFSET, MAX_COUNTER_KEY_LENGTH, 0);
+    this.metaDataBuffer.putInt64(offset + COUNTER_FREE_FOR_REUSE_DEADLINE_OFFSET, 0);
     this.freeList.unshift(counterId);
   }
 
   private publish(metadataOffset: number, typeId: number): void {
-    const buffer = this.metadataBuffer;
+    const buffer = this.metaDataBuffer;
     buffer.putInt32(metadataOffset + COUNTER_TYPE_ID_OFFSET, typeId);
     buffer.putInt64(metadataOffset + COUNTER_FREE_FOR_REUSE_DEADLINE_OFFSET, INT64_MAX_AS_NUMBER);
     buffer.putInt32Release(metadataOffset, CounterState.ALLOCATED);
@@ -203,8 +203,8 @@ export class CountersManager extends CountersReader {
 
   private putLabel(metadataOffset: number, label: Uint8Array): void {
     const length = wholeCharacters(label, MAX_COUNTER_LABEL_LENGTH);
-    this.metadataBuffer.putUint8Array(metadataOffset + COUNTER_LABEL_OFFSET, label, 0, length);
-    this.metadataBuffer.putInt32Release(metadataOffset + COUNTER_LABEL_LENGTH_OFFSET, length);
+    this.metaDataBuffer.putUint8Array(metadataOffset + COUNTER_LABEL_OFFSET, label, 0, length);
+    this.metaDataBuffer.putInt32Release(metadataOffset + COUNTER_LABEL_LENGTH_OFFSET, length);
   }
 }
 

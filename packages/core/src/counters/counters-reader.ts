@@ -32,7 +32,16 @@ export type CounterMetadataConsumer = (counterId: number, typeId: number, key: A
 
 /** Reads the counters of a driver and its clients, from any thread. */
 export class CountersReader {
-  readonly metadataBuffer: AtomicBuffer;
+  /** The result of a search that has found no counter. */
+  static readonly NULL_COUNTER_ID = NULL_COUNTER_ID;
+  /** The state of a counter that was never allocated. */
+  static readonly RECORD_UNUSED = CounterState.UNUSED;
+  /** The state of a counter that is in use. */
+  static readonly RECORD_ALLOCATED = CounterState.ALLOCATED;
+  /** The state of a counter that has been freed. */
+  static readonly RECORD_RECLAIMED = CounterState.RECLAIMED;
+
+  readonly metaDataBuffer: AtomicBuffer;
   readonly valuesBuffer: AtomicBuffer;
   /** The largest possible counter id. */
   readonly maxCounterId: number;
@@ -55,7 +64,7 @@ export class CountersReader {
         `counters must start at a multiple of 8: valuesLength=${values.capacity}`,
       );
     }
-    this.metadataBuffer = metadata;
+    this.metaDataBuffer = metadata;
     this.valuesBuffer = values;
     this.maxCounterId = count - 1;
   }
@@ -104,7 +113,7 @@ export class CountersReader {
   /** @returns the first id of an allocated counter from `counterId` on, or NULL_COUNTER_ID. */
   nextAllocated(counterId: number): number {
     for (let id = Math.max(counterId, 0); id <= this.maxCounterId; id++) {
-      const state = this.metadataBuffer.getInt32Volatile(id * COUNTER_METADATA_LENGTH);
+      const state = this.metaDataBuffer.getInt32Volatile(id * COUNTER_METADATA_LENGTH);
       if (state === CounterState.ALLOCATED) {
         return id;
       }
@@ -156,30 +165,30 @@ export class CountersReader {
 
   /** One of CounterState. */
   getCounterState(counterId: number): number {
-    return this.metadataBuffer.getInt32Volatile(this.metadataOffsetOf(counterId));
+    return this.metaDataBuffer.getInt32Volatile(this.metadataOffsetOf(counterId));
   }
 
   /** The type of the counter: see the tables of counters. Applications use types from 1000 on. */
   getCounterTypeId(counterId: number): number {
-    return this.metadataBuffer.getInt32(this.metadataOffsetOf(counterId) + COUNTER_TYPE_ID_OFFSET);
+    return this.metaDataBuffer.getInt32(this.metadataOffsetOf(counterId) + COUNTER_TYPE_ID_OFFSET);
   }
 
   /** The time in epoch ms from which the id can be reused. It is the largest int64 while the counter is allocated. */
   getFreeForReuseDeadlineMs(counterId: number): number {
-    return this.metadataBuffer.getInt64(this.metadataOffsetOf(counterId) + COUNTER_FREE_FOR_REUSE_DEADLINE_OFFSET);
+    return this.metaDataBuffer.getInt64(this.metadataOffsetOf(counterId) + COUNTER_FREE_FOR_REUSE_DEADLINE_OFFSET);
   }
 
   /** The label, at most 380 bytes of UTF-8. */
   getCounterLabel(counterId: number): string {
     const offset = this.metadataOffsetOf(counterId);
-    const length = this.metadataBuffer.getInt32Volatile(offset + COUNTER_LABEL_LENGTH_OFFSET);
+    const length = this.metaDataBuffer.getInt32Volatile(offset + COUNTER_LABEL_LENGTH_OFFSET);
     const clamped = Math.min(Math.max(length, 0), MAX_COUNTER_LABEL_LENGTH);
-    return this.metadataBuffer.getUtf8(offset + COUNTER_LABEL_OFFSET, clamped);
+    return this.metaDataBuffer.getUtf8(offset + COUNTER_LABEL_OFFSET, clamped);
   }
 
   /** The memory of the key, 112 bytes. */
   getCounterKey(counterId: number): AtomicBuffer {
-    return this.metadataBuffer.slice(this.metadataOffsetOf(counterId) + COUNTER_KEY_OFFSET, MAX_COUNTER_KEY_LENGTH);
+    return this.metaDataBuffer.slice(this.metadataOffsetOf(counterId) + COUNTER_KEY_OFFSET, MAX_COUNTER_KEY_LENGTH);
   }
 
   /** @internal */

@@ -355,7 +355,7 @@ describe('ReadableCounter', () => {
     manager.setCounterValue(id, 99);
     expect([counter.get(), counter.getPlain(), counter.getBigInt()]).toEqual([99, 99, 99n]);
     expect([counter.registrationId, counter.label, counter.state]).toEqual([8, 'watched', CounterState.ALLOCATED]);
-    expect(new ReadableCounter(reader, id, 12).registrationId).toBe(12);
+    expect(new ReadableCounter(reader, 12, id).registrationId).toBe(12);
     manager.free(id);
     expect(counter.state).toBe(CounterState.RECLAIMED);
     counter.close();

@@ -88,7 +88,7 @@ export function readCounters<T>(
   for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
     // The type is checked before `readCounter`, so that the search does not touch the cache lines that hold the values
     // of other counters.
-    const foundTypeId = counters.metadataBuffer.getInt32(id * COUNTER_METADATA_LENGTH + COUNTER_TYPE_ID_OFFSET);
+    const foundTypeId = counters.metaDataBuffer.getInt32(id * COUNTER_METADATA_LENGTH + COUNTER_TYPE_ID_OFFSET);
     const result = foundTypeId === typeId ? readCounter(counters, id, readIfOfType) : undefined;
     if (result !== undefined) {
       results.push(result);
@@ -132,9 +132,9 @@ export class GuardedCounter {
 
   /** Whether the id still belongs to the counter for which this object was created. */
   get isOurs(): boolean {
-    const { metadataBuffer, valuesBuffer } = this.#counters;
+    const { metaDataBuffer, valuesBuffer } = this.#counters;
     return (
-      metadataBuffer.getInt32Volatile(this.#stateOffset) === CounterState.ALLOCATED &&
+      metaDataBuffer.getInt32Volatile(this.#stateOffset) === CounterState.ALLOCATED &&
       valuesBuffer.getInt64Volatile(this.#registrationIdOffset) === this.#reference.registrationId
     );
   }
@@ -160,7 +160,7 @@ export class GuardedCounter {
     const isDue = nowNs >= this.#nextIdCheckNs;
     const isOurs = isDue
       ? this.isOurs
-      : this.#counters.metadataBuffer.getInt32Volatile(this.#stateOffset) === CounterState.ALLOCATED;
+      : this.#counters.metaDataBuffer.getInt32Volatile(this.#stateOffset) === CounterState.ALLOCATED;
     if (isOurs) {
       this.#store(value);
       this.#nextIdCheckNs = isDue ? nowNs + ID_CHECK_INTERVAL_NS : this.#nextIdCheckNs;

@@ -19,18 +19,19 @@ export class ReadableCounter {
   private readonly offset: number;
   private closed = false;
 
-  /**
-   * @param registrationId default: read from the counter.
-   * @throws AeronError INVALID_ARGUMENT if the counter is not allocated.
-   */
-  constructor(reader: CountersReader, counterId: number, registrationId?: number) {
+  /** @throws AeronError INVALID_ARGUMENT if the counter is not allocated. */
+  constructor(reader: CountersReader, counterId: number);
+  /** Takes the registration id as given, and does not read it from the counter. */
+  constructor(reader: CountersReader, registrationId: number, counterId: number);
+  constructor(reader: CountersReader, firstId: number, secondId?: number) {
+    const counterId = secondId ?? firstId;
     const state = reader.getCounterState(counterId);
     if (state !== CounterState.ALLOCATED) {
       throw new AeronError('INVALID_ARGUMENT', `counter not allocated: counterId=${counterId} state=${state}`);
     }
     this.reader = reader;
     this.counterId = counterId;
-    this.registrationId = registrationId ?? reader.getCounterRegistrationId(counterId);
+    this.registrationId = secondId === undefined ? reader.getCounterRegistrationId(counterId) : firstId;
     this.values = reader.valuesBuffer;
     this.offset = counterOffset(counterId);
   }

@@ -66,11 +66,11 @@ export class CopiedCounter {
   }
 
   keyInt32(offset: number): number {
-    return this.#copy.metadataBuffer.getInt32(counterMetadataOffset(this.id) + COUNTER_KEY_OFFSET + offset);
+    return this.#copy.metaDataBuffer.getInt32(counterMetadataOffset(this.id) + COUNTER_KEY_OFFSET + offset);
   }
 
   keyInt64(offset: number): number {
-    return this.#copy.metadataBuffer.getInt64(counterMetadataOffset(this.id) + COUNTER_KEY_OFFSET + offset);
+    return this.#copy.metaDataBuffer.getInt64(counterMetadataOffset(this.id) + COUNTER_KEY_OFFSET + offset);
   }
 }
 
@@ -99,7 +99,7 @@ export class CounterTable {
     const copy = (id: number): boolean => {
       metadata.putBytes(
         counterMetadataOffset(id),
-        mapped.metadataBuffer,
+        mapped.metaDataBuffer,
         counterMetadataOffset(id),
         COUNTER_METADATA_LENGTH,
       );

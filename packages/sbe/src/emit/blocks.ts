@@ -144,11 +144,21 @@ export function objectMethods(block: Block, scope: Scope): string[][] {
     ...block.groups.map((group) => `this.${group.name}.addAll(${elements(group)});`),
     ...block.data.map(({ name }) => `this.${name} = values.${name};`),
   ];
-  return plainMethods(scope.name, read, write);
+  return plainMethods(scope.name, scope.schema, read, write);
+}
+
+/** The type of the plain object that `set` takes. */
+export function inputType(name: string, { isForUsers }: Schema): string {
+  return isForUsers ? `SbeInput<${name}Fields>` : `${name}Fields`;
 }
 
 /** Emits the methods `toObject` and `set`, from the lines that read and write each field. */
-export function plainMethods(name: string, read: readonly string[], write: readonly string[]): string[][] {
+export function plainMethods(
+  name: string,
+  schema: Schema,
+  read: readonly string[],
+  write: readonly string[],
+): string[][] {
   const type = `${name}Fields`;
   if (read.length === 0) {
     return [
@@ -162,7 +172,11 @@ export function plainMethods(name: string, read: readonly string[], write: reado
       ['return {', ...read, '};'],
       'A copy, which stays valid when the buffer is used again.',
     ),
-    body(`set(values: ${type}): this`, [...write, 'return this;'], 'Sets all fields in the order of the schema.'),
+    body(
+      `set(values: ${inputType(name, schema)}): this`,
+      [...write, 'return this;'],
+      'Sets all fields in the order of the schema.',
+    ),
   ];
 }
 

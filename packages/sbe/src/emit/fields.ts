@@ -106,7 +106,8 @@ export function fieldAccessors(field: Field, schema: Schema, owner: string): str
 
 function singleAccessors(field: Field, value: Value, schema: Schema, at: string, owner: string): string[][] {
   const other = otherValue(field, schema, at);
-  const accepted = other === undefined ? value.type : 'number | bigint';
+  const takesBoth = other !== undefined || (schema.isForUsers && value.type === 'bigint');
+  const accepted = takesBoth ? 'number | bigint' : value.type;
   const blocks = [readValue(field, value)];
   if (other !== undefined) {
     const isExact = other.value.type === 'bigint';
@@ -195,7 +196,7 @@ function arrayAccessors(field: Field, type: ArrayType, schema: Schema, at: strin
       `${older}Array.from({ length: ${count} }, (_, index) => this.${name}At(index))`,
       `${doc} All ${count} as a new array.`.trim(),
     ),
-    setter(name, `readonly ${element}[]`, [
+    setter(name, `readonly ${isBigint ? '(number | bigint)' : element}[]`, [
       ...versionCheck(field, owner),
       ...nullIfEmpty(field, schema),
       `for (const [index, element] of checkElements(${owner}, '${name}', value, ${count}, ${count}).entries()) {`,

@@ -59,6 +59,7 @@ const SHARED = [
   'tooShort',
   'tooShortFor',
   'type SbeFlyweight',
+  'type SbeInput',
   'type SbeJson',
   'type SbeJsonValue',
   'type SbeLayout',

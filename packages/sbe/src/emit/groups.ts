@@ -3,7 +3,7 @@
 import { ENCODING_LENGTH, type Encoding, type Group } from '../model/model.ts';
 import { upperSnake } from '../model/names.ts';
 import { plus, readHeader, readNumber, writeNumber } from '../model/numbers.ts';
-import { blockAccessors, fieldsInterface, objectMethods } from './blocks.ts';
+import { blockAccessors, fieldsInterface, inputType, objectMethods } from './blocks.ts';
 import { blockJson } from './json.ts';
 import {
   emptyParts,
@@ -148,7 +148,7 @@ function addMembers({ header, counts }: Group, scope: Scope, hasTail: boolean): 
       'Adds an element behind the last one and moves to it. Set all its fields before the next one is added.',
     ),
     body(
-      `addAll(elements: readonly ${scope.name}Fields[]): this`,
+      `addAll(elements: readonly ${inputType(scope.name, scope.schema)}[]): this`,
       ['for (const element of elements) {', 'this.add().set(element);', '}', 'return this;'],
       'Adds an element for each plain object.',
     ),

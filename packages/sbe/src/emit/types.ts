@@ -44,7 +44,10 @@ export function emitComposite(composite: Composite): string[][] {
     ]),
     ...fields.flatMap((field) => fieldAccessors(field, schema, owner)),
     ...constants.map(constantAccessor),
-    ...plainMethods(name, fields.map(toPlain), [...gaps, ...fields.map((field) => fromPlain(field, schema, owner))]),
+    ...plainMethods(name, schema, fields.map(toPlain), [
+      ...gaps,
+      ...fields.map((field) => fromPlain(field, schema, owner)),
+    ]),
     getter(
       'isNull',
       'boolean',

@@ -308,7 +308,8 @@ export class Types {
 /** Identifiers that the generated code already uses, so the types of a schema can't have them. */
 const RESERVED =
   `Array AtomicBuffer BLOCK_LENGTH EMPTY_TAIL Generator Infinity LAYOUT NaN NO_BUFFER Number Object RangeError Readonly
-  Record SbeFlyweight SbeJson SbeJsonReader SbeJsonValue SbeLayout SbeSchema SCHEMA_ID SCHEMA_VERSION String Symbol
+  Record SbeFlyweight SbeInput
+  SbeJson SbeJsonReader SbeJsonValue SbeLayout SbeSchema SCHEMA_ID SCHEMA_VERSION String Symbol
   TEMPLATE_ID Uint8Array WeakMap WeakSet _`.split(/\s+/);
 
 /** The identifiers that the code declares for a name. */

@@ -73,7 +73,7 @@ export class NodeArchiveClient implements ArchiveOperations {
   }
 
   startRecording(channel: string, streamId: number, source: Source, autoStop?: boolean): Promise<number> {
-    return this.#archive.startRecording(channel, streamId, source, { autoStop });
+    return this.#archive.startRecording(channel, streamId, source, autoStop);
   }
 
   extendRecording(
@@ -123,7 +123,20 @@ export class NodeArchiveClient implements ArchiveOperations {
   }
 
   startReplay(recordingId: number, channel: string, streamId: number, range?: ReplayRange): Promise<bigint> {
-    return this.#archive.startReplay(recordingId, channel, streamId, range);
+    if (range?.fileIoMaxLength !== undefined) {
+      return this.#archive.startReplay(recordingId, channel, streamId, range);
+    }
+    const { position = AeronArchive.NULL_POSITION, length = AeronArchive.NULL_LENGTH } = range ?? {};
+    return range?.boundingLimitCounterId === undefined
+      ? this.#archive.startReplay(recordingId, position, length, channel, streamId)
+      : this.#archive.startBoundedReplay(
+          recordingId,
+          position,
+          length,
+          range.boundingLimitCounterId,
+          channel,
+          streamId,
+        );
   }
 
   async replay(
@@ -133,7 +146,10 @@ export class NodeArchiveClient implements ArchiveOperations {
     streamId: number,
     range?: ReplayRange,
   ): Promise<void> {
-    const { subscription } = await this.#archive.replay(recordingId, channel, streamId, range);
+    const { position = AeronArchive.NULL_POSITION, length = AeronArchive.NULL_LENGTH, ...more } = range ?? {};
+    const { subscription } = await (Object.keys(more).length === 0
+      ? this.#archive.replay(recordingId, position, length, channel, streamId)
+      : this.#archive.replay(recordingId, channel, streamId, range));
     this.#client.subscriptions.set(name, subscription);
   }
 

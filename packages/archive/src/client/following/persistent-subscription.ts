@@ -24,6 +24,7 @@ import {
   resolveArchiveClientOptions,
 } from '../control/archive-client-options.ts';
 import { ArchiveLink } from '../control/archive-link.ts';
+import { FROM_START } from '../control/replay-params.ts';
 import { FollowError, finalFailure } from './follow-error.ts';
 import {
   FOLLOW_STATES,
@@ -37,6 +38,11 @@ import { PolledStream } from './spliced-stream.ts';
 
 /** Reads a recording, joins its live stream, and returns to the recording when it falls behind. */
 export class PersistentSubscription {
+  /** The start position for the oldest message of the recording. */
+  static readonly FROM_START = FROM_START;
+  /** The start position for the next message of the live stream. */
+  static readonly FROM_LIVE = FROM_LIVE;
+
   readonly #aeron: Aeron;
   readonly #config: ArchiveClientConfig;
   readonly #link: ArchiveLink;

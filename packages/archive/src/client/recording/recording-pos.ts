@@ -18,6 +18,11 @@ const ANY_ARCHIVE = BigInt(NULL_VALUE);
  * @source aeron-archive/RecordingPos
  */
 export const RecordingPos = Object.freeze({
+  /** The type id of these counters. */
+  RECORDING_POSITION_TYPE_ID: ARCHIVE_COUNTERS.RECORDING_POSITION.typeId,
+  /** The result of `getRecordingId` for a counter that is not that of a recording. */
+  NULL_RECORDING_ID: NULL_VALUE,
+
   /** @returns the id of the counter, or NULL_COUNTER_ID if the recording is not active. */
   findCounterIdByRecording(counters: CountersReader, recordingId: number, archiveId: bigint = ANY_ARCHIVE): number {
     return (
@@ -47,7 +52,7 @@ export const RecordingPos = Object.freeze({
     const offset = counterMetadataOffset(counterId) + COUNTER_KEY_OFFSET;
     return (
       isRecordingCounter(counters, counterId) &&
-      counters.metadataBuffer.getInt64(offset) === recordingId &&
+      counters.metaDataBuffer.getInt64(offset) === recordingId &&
       isRecordingCounter(counters, counterId)
     );
   },
@@ -73,11 +78,11 @@ function readKey(counters: CountersReader, counterId: number): RecordingCounterK
   );
 }
 
-function isRecordingCounter({ metadataBuffer }: CountersReader, counterId: number): boolean {
+function isRecordingCounter({ metaDataBuffer }: CountersReader, counterId: number): boolean {
   const offset = counterId * COUNTER_METADATA_LENGTH;
   return (
     counterId !== NULL_COUNTER_ID &&
-    metadataBuffer.getInt32Volatile(offset) === CounterState.ALLOCATED &&
-    metadataBuffer.getInt32(offset + COUNTER_TYPE_ID_OFFSET) === ARCHIVE_COUNTERS.RECORDING_POSITION.typeId
+    metaDataBuffer.getInt32Volatile(offset) === CounterState.ALLOCATED &&
+    metaDataBuffer.getInt32(offset + COUNTER_TYPE_ID_OFFSET) === ARCHIVE_COUNTERS.RECORDING_POSITION.typeId
   );
 }

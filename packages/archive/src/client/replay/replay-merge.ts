@@ -52,6 +52,9 @@ export interface ReplayMergeOptions {
  * @source aeron-archive/ReplayMerge
  */
 export class ReplayMerge {
+  /** The live stream is not added while the replay lags by more than this many bytes. */
+  static readonly LIVE_ADD_MAX_WINDOW = LIVE_ADD_MAX_WINDOW;
+
   readonly #options: ReplayMergeOptions;
   readonly #state: StateMachine<MergeState>;
   readonly #recorded: RecordedPosition;

@@ -6,6 +6,7 @@ import {
   checkEnum,
   checkInteger,
   NO_BUFFER,
+  type SbeInput,
   type SbeJson,
   SbeJsonReader,
   type SbeLayout,
@@ -60,7 +61,7 @@ export class BoosterFlyweight {
   }
 
   /** Sets all fields in the order of the schema. */
-  set(values: BoosterFields): this {
+  set(values: SbeInput<BoosterFields>): this {
     this.boostType = values.boostType;
     this.horsePower = values.horsePower;
     return this;

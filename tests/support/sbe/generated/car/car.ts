@@ -21,6 +21,7 @@ import {
   putFixedOctets,
   putInt64Data,
   type SbeFlyweight,
+  type SbeInput,
   type SbeJson,
   SbeJsonReader,
   type SbeJsonValue,
@@ -103,7 +104,7 @@ export class CarFuelFigures {
   }
 
   /** Adds an element for each plain object. */
-  addAll(elements: readonly CarFuelFiguresFields[]): this {
+  addAll(elements: readonly SbeInput<CarFuelFiguresFields>[]): this {
     for (const element of elements) {
       this.add().set(element);
     }
@@ -186,7 +187,7 @@ export class CarFuelFigures {
   }
 
   /** Sets all fields in the order of the schema. */
-  set(values: CarFuelFiguresFields): this {
+  set(values: SbeInput<CarFuelFiguresFields>): this {
     this.speed = values.speed;
     this.mpg = values.mpg;
     this.usageDescription = values.usageDescription;
@@ -294,7 +295,7 @@ export class CarPerformanceFiguresAcceleration {
   }
 
   /** Adds an element for each plain object. */
-  addAll(elements: readonly CarPerformanceFiguresAccelerationFields[]): this {
+  addAll(elements: readonly SbeInput<CarPerformanceFiguresAccelerationFields>[]): this {
     for (const element of elements) {
       this.add().set(element);
     }
@@ -357,7 +358,7 @@ export class CarPerformanceFiguresAcceleration {
   }
 
   /** Sets all fields in the order of the schema. */
-  set(values: CarPerformanceFiguresAccelerationFields): this {
+  set(values: SbeInput<CarPerformanceFiguresAccelerationFields>): this {
     this.mph = values.mph;
     this.seconds = values.seconds;
     return this;
@@ -457,7 +458,7 @@ export class CarPerformanceFigures {
   }
 
   /** Adds an element for each plain object. */
-  addAll(elements: readonly CarPerformanceFiguresFields[]): this {
+  addAll(elements: readonly SbeInput<CarPerformanceFiguresFields>[]): this {
     for (const element of elements) {
       this.add().set(element);
     }
@@ -523,7 +524,7 @@ export class CarPerformanceFigures {
   }
 
   /** Sets all fields in the order of the schema. */
-  set(values: CarPerformanceFiguresFields): this {
+  set(values: SbeInput<CarPerformanceFiguresFields>): this {
     this.buffer.putUint8Array(this.offset + this.actingBlockLength, CAR_PERFORMANCE_FIGURES_EMPTY_TAIL);
     this.octaneRating = values.octaneRating;
     this.acceleration.addAll(checkElements('CarPerformanceFigures', 'acceleration', values.acceleration, 0, 65534));
@@ -869,7 +870,7 @@ export class CarFlyweight implements SbeFlyweight {
   }
 
   /** Sets all fields in the order of the schema. */
-  set(values: CarFields): this {
+  set(values: SbeInput<CarFields>): this {
     this.buffer.putUint8Array(this.offset + this.actingBlockLength, EMPTY_TAIL);
     this.serialNumber = values.serialNumber;
     this.modelYear = values.modelYear;

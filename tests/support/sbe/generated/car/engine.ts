@@ -10,6 +10,7 @@ import {
   getFixedText,
   NO_BUFFER,
   putFixedOctets,
+  type SbeInput,
   type SbeJson,
   SbeJsonReader,
   type SbeLayout,
@@ -118,7 +119,7 @@ export class EngineFlyweight {
   }
 
   /** Sets all fields in the order of the schema. */
-  set(values: EngineFields): this {
+  set(values: SbeInput<EngineFields>): this {
     this.capacity = values.capacity;
     this.numCylinders = values.numCylinders;
     this.manufacturerCode = values.manufacturerCode;

@@ -6,6 +6,7 @@ import {
   checkDouble,
   checkInteger,
   NO_BUFFER,
+  type SbeInput,
   type SbeJson,
   SbeJsonReader,
   type SbeLayout,
@@ -75,7 +76,7 @@ export class PositionFlyweight {
   }
 
   /** Sets all fields in the order of the schema. */
-  set(values: PositionFields): this {
+  set(values: SbeInput<PositionFields>): this {
     this.latitude = values.latitude;
     this.longitude = values.longitude;
     this.altitude = values.altitude;

@@ -23,6 +23,7 @@ import {
   putFixedOctets,
   putInt64Data,
   type SbeFlyweight,
+  type SbeInput,
   type SbeJson,
   SbeJsonReader,
   type SbeJsonValue,
@@ -104,7 +105,7 @@ export class ShipRoutesLegsStops {
   }
 
   /** Adds an element for each plain object. */
-  addAll(elements: readonly ShipRoutesLegsStopsFields[]): this {
+  addAll(elements: readonly SbeInput<ShipRoutesLegsStopsFields>[]): this {
     for (const element of elements) {
       this.add().set(element);
     }
@@ -179,7 +180,7 @@ export class ShipRoutesLegsStops {
   }
 
   /** Sets all fields in the order of the schema. */
-  set(values: ShipRoutesLegsStopsFields): this {
+  set(values: SbeInput<ShipRoutesLegsStopsFields>): this {
     this.minutes = values.minutes;
     this.reason = values.reason;
     return this;
@@ -286,7 +287,7 @@ export class ShipRoutesLegs {
   }
 
   /** Adds an element for each plain object. */
-  addAll(elements: readonly ShipRoutesLegsFields[]): this {
+  addAll(elements: readonly SbeInput<ShipRoutesLegsFields>[]): this {
     for (const element of elements) {
       this.add().set(element);
     }
@@ -377,7 +378,7 @@ export class ShipRoutesLegs {
   }
 
   /** Sets all fields in the order of the schema. */
-  set(values: ShipRoutesLegsFields): this {
+  set(values: SbeInput<ShipRoutesLegsFields>): this {
     this.buffer.putUint8Array(this.offset + this.actingBlockLength, SHIP_ROUTES_LEGS_EMPTY_TAIL);
     this.to.set(checkObject('ShipRoutesLegs', 'to', values.to));
     this.stops.addAll(checkElements('ShipRoutesLegs', 'stops', values.stops, 0, 254));
@@ -498,7 +499,7 @@ export class ShipRoutes {
   }
 
   /** Adds an element for each plain object. */
-  addAll(elements: readonly ShipRoutesFields[]): this {
+  addAll(elements: readonly SbeInput<ShipRoutesFields>[]): this {
     for (const element of elements) {
       this.add().set(element);
     }
@@ -584,7 +585,7 @@ export class ShipRoutes {
   }
 
   /** Sets all fields in the order of the schema. */
-  set(values: ShipRoutesFields): this {
+  set(values: SbeInput<ShipRoutesFields>): this {
     this.buffer.putUint8Array(this.offset + this.actingBlockLength, SHIP_ROUTES_EMPTY_TAIL);
     this.number = values.number;
     this.legs.addAll(checkElements('ShipRoutes', 'legs', values.legs, 0, 254));
@@ -742,7 +743,7 @@ export class ShipFlyweight implements SbeFlyweight {
     return this.buffer.view.getBigUint64(this.offset + 14);
   }
 
-  set equipment(value: bigint) {
+  set equipment(value: number | bigint) {
     putInt64Data(
       this.buffer,
       this.offset + 14,
@@ -777,7 +778,7 @@ export class ShipFlyweight implements SbeFlyweight {
     return Array.from({ length: 2 }, (_, index) => this.identifiersAt(index));
   }
 
-  set identifiers(value: readonly bigint[]) {
+  set identifiers(value: readonly (number | bigint)[]) {
     for (const [index, element] of checkElements('Ship', 'identifiers', value, 2, 2).entries()) {
       putInt64Data(
         this.buffer,
@@ -1029,7 +1030,7 @@ export class ShipFlyweight implements SbeFlyweight {
   }
 
   /** Sets all fields in the order of the schema. */
-  set(values: ShipFields): this {
+  set(values: SbeInput<ShipFields>): this {
     checkVersion('Ship', 'cargo', this.actingVersion, 3);
     this.buffer.setMemory(this.offset + 65, 7, 0);
     this.buffer.setMemory(this.offset + 99, 13, 0);

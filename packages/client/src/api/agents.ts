@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Agrona's runner and idle strategies, with Java's names and arguments, for the agents of an application. */
+import {
+  AeronError,
+  type Agent,
+  type ErrorHandler,
+  FixedIdleStrategy,
+  IDLE_CONTINUE,
+  IDLE_YIELD,
+  type IdleStrategy,
+} from '@aeron/core';
+import { AgentRunner as EventLoopRunner, NS_PER_MS, nodePlatform } from '@aeron/core/internal';
+import type { Counter } from '../conductor/counter.ts';
+
+/**
+ * Runs an agent on the event loop, in slices so short that timers and sockets are still served.
+ *
+ * @source agrona/AgentRunner
+ */
+export class AgentRunner {
+  readonly #runner: EventLoopRunner;
+
+  /**
+   * @param errorHandler receives what the agent throws. The agent goes on, unless it throws an AgentTerminationError.
+   * @param errorCounter counts those errors.
+   */
+  constructor(idleStrategy: IdleStrategy, errorHandler: ErrorHandler, errorCounter: Counter | null, agent: Agent) {
+    const countAndHandle = (error: Error): void => {
+      if (errorCounter?.isClosed === false) {
+        errorCounter.increment();
+      }
+      errorHandler(error);
+    };
+    this.#runner = new EventLoopRunner({ idleStrategy, errorHandler: countAndHandle, agent });
+  }
+
+  /** The agent that this runner runs. */
+  get agent(): Agent {
+    return this.#runner.agent;
+  }
+
+  /** Whether the agent has been closed. */
+  get isClosed(): boolean {
+    return this.#runner.isClosed;
+  }
+
+  /** Starts the agent, once. Resolves when the agent has closed, and rejects if the error handler throws. */
+  run(): Promise<void> {
+    const { scheduler, clock } = nodePlatform();
+    this.#runner.startOnEventLoop({ scheduler, clock });
+    return this.#runner.closed;
+  }
+
+  /** Closes the agent. If the agent calls this itself, its duty cycle ends first. Idempotent. */
+  close(): Promise<void> {
+    return this.#runner.close();
+  }
+}
+
+/** Runs the next duty cycle at once. */
+export class NoOpIdleStrategy extends FixedIdleStrategy {
+  constructor() {
+    super('noop', IDLE_CONTINUE);
+  }
+}
+
+/** Runs the next duty cycle at once. JavaScript has no spin hint, so this acts like `NoOpIdleStrategy`. */
+export class BusySpinIdleStrategy extends FixedIdleStrategy {
+  constructor() {
+    super('spin', IDLE_CONTINUE);
+  }
+}
+
+/** Gives the event loop a turn after each duty cycle without work. */
+export class YieldingIdleStrategy extends FixedIdleStrategy {
+  constructor() {
+    super('yield', IDLE_YIELD);
+  }
+}
+
+/** Sleeps after each duty cycle without work. The shortest timer of the event loop takes 1 ms. */
+export class SleepingIdleStrategy extends FixedIdleStrategy {
+  constructor(sleepPeriodNs = 1000) {
+    super('sleep-ns', positive('sleepPeriodNs', sleepPeriodNs));
+  }
+}
+
+/** Sleeps for some milliseconds after each duty cycle without work. */
+export class SleepingMillisIdleStrategy extends FixedIdleStrategy {
+  constructor(sleepPeriodMs = 1) {
+    super('sleep-ms', positive('sleepPeriodMs', sleepPeriodMs) * NS_PER_MS);
+  }
+}
+
+function positive(name: string, value: number): number {
+  if (!(Number.isFinite(value) && value > 0)) {
+    throw new AeronError('INVALID_ARGUMENT', `expected a number above 0: ${name}=${value}`);
+  }
+  return value;
+}

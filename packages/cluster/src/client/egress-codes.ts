@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Java's names for the codes that an `EgressListener` receives. Each value is its own name, so logs can show it. */
+import { AdminResponseCode as WireAdminResponseCode, EventCode as WireEventCode } from '@aeron/codecs/cluster';
+import type { ClusterAdminResponse, ClusterSessionEvent } from './egress-stream.ts';
+
+function namesOf<Name extends string>(codes: Readonly<Record<Name, number>>): { readonly [Key in Name]: Key } {
+  return Object.fromEntries(Object.keys(codes).map((name) => [name, name])) as { [Key in Name]: Key };
+}
+
+/** The values of `code` in `EgressListener.onSessionEvent`. */
+export const EventCode: { readonly [Name in ClusterSessionEvent['code']]: Name } = namesOf(WireEventCode);
+/** The values of `code` in `EgressListener.onAdminResponse`. */
+export const AdminResponseCode: { readonly [Name in ClusterAdminResponse['code']]: Name } =
+  namesOf(WireAdminResponseCode);

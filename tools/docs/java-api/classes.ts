@@ -1,0 +1,379 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The public classes of Aeron, and those of Agrona that applications use. rows.ts explains the notation. */
+import { type PackageMap, READ_COUNTERS } from './rows.ts';
+
+export const PACKAGES: readonly PackageMap[] = [
+  {
+    title: 'Client packages',
+    java: 'io.aeron',
+    same: {
+      client: `Aeron BufferClaim ChannelUri ConcurrentPublication Counter ErrorCode ExclusivePublication
+        FragmentAssembler FragmentHandler Header Image Publication Subscription`,
+      'client/low-level': `AvailableCounterHandler AvailableImageHandler BlockHandler BufferBuilder ChannelEndpointStatus
+        ChannelUriStringBuilder ControlledFragmentAssembler ControlledFragmentHandler DirectBufferVector
+        ImageControlledFragmentAssembler ImageFragmentAssembler PublicationErrorFrame
+        PublicationErrorFrameHandler RawBlockHandler ReadableCounter ReservedValueSupplier
+        UnavailableCounterHandler UnavailableImageHandler`,
+    },
+    other: [
+      ['Aeron.Context Aeron.Configuration', '{client:AeronOptions}'],
+      ['CommonContext CncFileDescriptor', '{client:DriverDirectory}'],
+      ['CommonContext.InferableBoolean', "Give the setting's value as text."],
+      ['AeronCounters', '{client/low-level:DRIVER_COUNTERS}, and [the other type ids](COUNTERS.md).'],
+      ['AeronVersion', 'Run a program with `--version`.'],
+      ['CounterProvider', '{client:Aeron.addCounter}'],
+      ['RethrowingErrorHandler', 'Throw in {client:AeronOptions.subscriberErrorHandler}.'],
+      ['ControlledFragmentHandler.Action', '{client/low-level:ControlledAction}'],
+      [
+        'AeronException AeronEvent ControlProtocolException StorageSpaceException TimeoutException',
+        '{client:AeronError}, whose [`code`](ERRORS.md) names the kind.',
+      ],
+      ['AeronException.Category', '{client/low-level:ErrorCategory}'],
+      ['ChannelEndpointException', '{client:ChannelEndpointError}'],
+      ['ClientTimeoutException', '{client:ClientTimeoutError}'],
+      ['ConductorServiceTimeoutException', '{client:ConductorServiceTimeoutError}'],
+      ['ConfigurationException', '{client:ConfigurationError}'],
+      ['DriverTimeoutException', '{client:DriverTimeoutError}'],
+      ['RegistrationException', '{client:RegistrationError}'],
+      ['ConcurrentConcludeException', 'Options can be reused, so this error does not exist.'],
+      ['HeartbeatTimestamp', '{client/low-level:findHeartbeatCounterId}, {client/low-level:isHeartbeatActive}'],
+      ['LocalSocketAddressStatus', '{client/low-level:findLocalSocketAddresses}'],
+      ['ResponseClient', '{client:Aeron.addRequester}'],
+      ['ResponseServer.ResponseHandler ResponseServer', '{client:Aeron.addResponder}'],
+      [
+        `DriverProxy ClientTimeoutFlyweight ControlProtocolEvents CorrelatedMessageFlyweight
+        CounterMessageFlyweight CounterUpdateFlyweight DestinationByIdMessageFlyweight
+        DestinationMessageFlyweight ErrorResponseFlyweight GetNextAvailableSessionIdMessageFlyweight
+        ImageBuffersReadyFlyweight ImageMessageFlyweight NextAvailableSessionIdFlyweight
+        OperationSucceededFlyweight PublicationBuffersReadyFlyweight PublicationErrorFrameFlyweight
+        PublicationMessageFlyweight RejectImageFlyweight RemoveCounterFlyweight RemoveMessageFlyweight
+        RemovePublicationFlyweight RemoveSubscriptionFlyweight StaticCounterFlyweight
+        StaticCounterMessageFlyweight SubscriptionMessageFlyweight SubscriptionReadyFlyweight
+        TerminateDriverFlyweight`,
+        '{client:Aeron} sends the commands. {codecs:COMMANDS} and {codecs:EVENTS} describe them.',
+      ],
+      [
+        `DataHeaderFlyweight ErrorFlyweight HeaderFlyweight NakFlyweight ResolutionEntryFlyweight
+        ResponseSetupFlyweight RttMeasurementFlyweight SetupFlyweight StatusMessageFlyweight
+        FrameDescriptor`,
+        "Read a fragment's {client:Header}. {codecs:FRAMES} describes all frames.",
+      ],
+      [
+        `LogBuffers HeaderWriter LogBufferDescriptor LogBufferUnblocker TermBlockScanner TermGapFiller
+        TermGapScanner.GapHandler TermGapScanner TermReader TermRebuilder TermScanner TermUnblocker.Status
+        TermUnblocker`,
+        'These are internal. Read raw terms with {client:Image.blockPoll} or `log-inspector`.',
+      ],
+      [
+        `InternalApi Config.IsTimeValue Config.Type Config ConfigInfo ConfigProcessor DefaultType
+        ExpectedCConfig ExpectedConfig GenerateConfigDocTask ValidateConfigExpectationsTask AeronCounter
+        CounterInfo CounterProcessor ValidateCounterExpectationsTask ElementIO Processor Grep Version
+        VersionProcessor Versioned`,
+        "Only Aeron's own build uses these.",
+      ],
+    ],
+  },
+  {
+    title: 'Security package',
+    java: 'io.aeron.security',
+    same: {
+      'client/low-level': `Authenticator AuthorisationService CredentialsSupplier SessionProxy SimpleAuthenticator
+        SimpleAuthorisationService`,
+    },
+    other: [
+      ['AuthenticationException', '{client:AeronError} with the code `AUTHENTICATION_REJECTED`.'],
+      [
+        'AuthenticatorSupplier AuthorisationServiceSupplier',
+        'Pass the object itself, as in {archive:ArchiveOptions.authenticator}, or name its module in {archive:ArchiveOptions.authenticatorSupplier}.',
+      ],
+      ['DefaultAuthenticatorSupplier', '{client/low-level:ALLOW_ALL_AUTHENTICATOR}'],
+      ['NullCredentialsSupplier', '{client/low-level:NULL_CREDENTIALS}'],
+      [
+        'SimpleAuthenticator.Builder SimpleAuthorisationService.Builder',
+        'Pass an array of {client/low-level:SimplePrincipal} or {client/low-level:AuthorisationRule} to the constructor.',
+      ],
+    ],
+  },
+  {
+    title: 'Driver packages',
+    java: 'io.aeron.driver',
+    same: {
+      driver: `CongestionControl CongestionControlSupplier ControlMode CubicCongestionControl FixedLossGenerator
+        FlowControl FlowControlSupplier LossGenerator MediaDriver MultiGapLossGenerator NameResolver
+        NameResolverAgent RandomLossGenerator TerminationValidator UdpChannel`,
+    },
+    other: [
+      ['MediaDriver.Context Configuration', '{driver:MediaDriverOptions}'],
+      ['ThreadingMode', "Write a string: `threadingMode: 'SHARED'`."],
+      ['MediaDriverVersion', 'Run `aeronmd --version`.'],
+      [
+        `AbstractMinMulticastFlowControl MaxMulticastFlowControl MinMulticastFlowControl
+        PreferredMulticastFlowControl TaggedMulticastFlowControl UnicastFlowControl
+        DefaultMulticastFlowControlSupplier DefaultUnicastFlowControlSupplier
+        MaxMulticastFlowControlSupplier MinMulticastFlowControlSupplier
+        PreferredMulticastFlowControlSupplier TaggedMulticastFlowControlSupplier`,
+        'Choose with the [channel parameter](CHANNELS.md) `fc`, or write your own {driver:DriverSuppliers.flowControl}.',
+      ],
+      [
+        `DefaultCongestionControlSupplier StaticWindowCongestionControl CubicCongestionControlConfiguration
+        CubicCongestionControlSupplier`,
+        'Choose with the channel parameter `cc`, or write your own {driver:DriverSuppliers.congestionControl}.',
+      ],
+      [
+        'DefaultAllowTerminationValidator DefaultDenyTerminationValidator',
+        'Give this class name in {driver:MediaDriverOptions.terminationValidator}.',
+      ],
+      ['DefaultNameResolver', 'It applies unless you give {driver:DriverSuppliers.nameResolver}.'],
+      [
+        `DebugChannelEndpointConfiguration DebugReceiveChannelEndpoint DebugReceiveChannelEndpointSupplier
+        DebugSendChannelEndpoint DebugSendChannelEndpointSupplier DefaultReceiveChannelEndpointSupplier
+        DefaultSendChannelEndpointSupplier ReceiveChannelEndpointSupplier SendChannelEndpointSupplier`,
+        "Endpoints can't be replaced. Inject loss with {driver:DriverSuppliers.sendEndpointLoss} and {driver:DriverSuppliers.receiveEndpointLoss}.",
+      ],
+      [
+        'FeedbackDelayGenerator OptimalMulticastDelayGenerator StaticDelayGenerator',
+        'Set delays such as {driver:MediaDriverOptions.nakUnicastDelayNs}.',
+      ],
+      [
+        'PortManager WildcardPortManager',
+        'Set {driver:MediaDriverOptions.senderWildcardPortRange} and {driver:MediaDriverOptions.receiverWildcardPortRange}.',
+      ],
+      [
+        'ActiveDriverException InvalidChannelException UnknownSubscriptionException',
+        '{client:AeronError}. A client gets a {client:RegistrationError}.',
+      ],
+      [
+        'LossReport.ReportEntry LossReport LossReportReader.EntryConsumer LossReportReader LossReportUtil',
+        'Run `loss-stat`.',
+      ],
+      [
+        'SystemCounterDescriptor SystemCounters',
+        '{client/low-level:SystemCounterId}, {client/low-level:SYSTEM_COUNTERS}',
+      ],
+      [
+        `ClientHeartbeatTimestamp DutyCycleStallTracker FlowControlReceivers MdcDestinations
+        PerImageIndicator PublisherLimit PublisherPos ReceiveChannelStatus ReceiveLocalSocketAddress
+        ReceiverHwm ReceiverNaksSent ReceiverPos SendChannelStatus SendLocalSocketAddress SenderBpe
+        SenderLimit SenderNaksReceived SenderPos StatusUtil StreamCounter SubscriberPos DutyCycleTracker`,
+        READ_COUNTERS,
+      ],
+      [
+        `DataPacketDispatcher DriverConductor DriverConductorProxy DriverManagedResource IpcPublication
+        LossDetector LossHandler NetworkPublication PublicationImage Receiver RetransmitHandler
+        RetransmitSender Sender Subscribable SubscriptionLink FileStoreLogFactory LogFactory RawLog
+        ControlTransportPoller DataTransportPoller ImageConnection NetworkUtil ReceiveChannelEndpoint
+        ReceiveChannelEndpointThreadLocals ReceiveDestinationTransport SendChannelEndpoint
+        UdpChannelTransport UdpNameResolutionTransport.UdpFrameHandler UdpNameResolutionTransport
+        UdpTransportPoller`,
+        'These are internal. Run a {driver:MediaDriver}, and watch it with the [tools](../guides/tools.md).',
+      ],
+    ],
+  },
+  {
+    title: 'Archive packages',
+    java: 'io.aeron.archive',
+    same: {
+      archive: 'Archive ArchivingMediaDriver ReplayParams ReplicationParams',
+      'archive/low-level': `AeronArchive ArchiveProxy PersistentSubscription RecordingEventsAdapter RecordingEventsListener
+        RecordingPos ReplayMerge`,
+    },
+    other: [
+      ['Archive.Configuration Archive.Context', '{archive:ArchiveOptions}'],
+      ['AeronArchive.Configuration AeronArchive.Context', '{archive:ArchiveClientOptions}'],
+      ['AeronArchive.AsyncConnect.State AeronArchive.AsyncConnect', '{archive/low-level:AsyncConnect}'],
+      ['AeronArchive.State', '{archive/low-level:AeronArchive.state} is a string.'],
+      ['ArchiveThreadingMode', "Write a string: `threadingMode: 'SHARED'`."],
+      ['ArchiveVersion AeronArchiveVersion', 'Run `aeron-archive --version`.'],
+      ['ArchiveEvent ArchiveException', '{archive:ArchiveError}'],
+      [
+        'ControlEventListener ControlResponseAdapter ControlResponseListener',
+        '{archive/low-level:ControlStream} takes a handler for each kind of message.',
+      ],
+      [
+        'ControlResponsePoller RecordingDescriptorPoller RecordingSubscriptionDescriptorPoller',
+        'Call {archive/low-level:ArchiveSession.poll} until {archive/low-level:ArchiveRequest.isDone}.',
+      ],
+      [
+        'RecordingDescriptorConsumer RecordingSubscriptionDescriptorConsumer RecordingSummary',
+        'Listings return arrays of {archive:RecordingDescriptor} or {archive:RecordingSubscriptionDescriptor}.',
+      ],
+      [
+        'RecordingSignalAdapter RecordingSignalConsumer RecordingSignalPoller',
+        'Listen to {archive/low-level:AeronArchiveEvents.recordingSignal}, or set {archive/low-level:ArchiveSession.listener}.',
+      ],
+      ['RecordingEventsPoller', '{archive/low-level:RecordingEventsAdapter}'],
+      ['PersistentSubscription.Context', '{archive/low-level:PersistentSubscriptionOptions}'],
+      [
+        'PersistentSubscriptionException.Reason PersistentSubscriptionException',
+        '{archive:FollowError}, {archive:FollowFailure}',
+      ],
+      ['PersistentSubscriptionListener', '{archive:FollowListener}'],
+      ['Checksum Checksums', 'Name the algorithm in {archive:ArchiveOptions.recordChecksum}.'],
+      [
+        `ArchiveTool.ActionConfirmation ArchiveTool.VerifyOption ArchiveTool CatalogTool CatalogView
+        ArchiveMarkFile`,
+        'Run `archive-tool`, or call functions such as {archive/tool:describe} and {archive/tool:verify}.',
+      ],
+      ['ArchiveCounters ControlSessionCounter', READ_COUNTERS],
+    ],
+  },
+  {
+    title: 'Cluster packages',
+    java: 'io.aeron.cluster',
+    same: {
+      cluster: `AppVersionValidator ClientSession Cluster ClusterBackup ClusterMember ClusterMembership ClusterTool
+        ClusteredService ClusteredServiceContainer ConsensusModule ConsensusModuleControl
+        ConsensusModuleExtension`,
+      'cluster/low-level': 'AeronCluster EgressListener',
+    },
+    other: [
+      ['AeronCluster.Configuration AeronCluster.Context', '{cluster:ClusterClientOptions}'],
+      ['AeronCluster.AsyncConnect.State AeronCluster.AsyncConnect', '{cluster/low-level:AsyncConnect}'],
+      ['ControlledEgressAdapter EgressAdapter EgressPoller', '{cluster/low-level:AeronCluster.pollEgress}'],
+      [
+        'ControlledEgressListener',
+        '{cluster/low-level:EgressListener.onMessage} may return a {client/low-level:ControlledAction}.',
+      ],
+      [
+        'ControlledEgressListenerExtension EgressListenerExtension',
+        '{cluster/low-level:EgressListener.onForeignMessage}',
+      ],
+      ['IngressSessionDecorator', "{cluster/low-level:AeronCluster.offer} adds the session's header."],
+      ['ClusterEvent ClusterException', '{client:AeronError}'],
+      ['ClusterTerminationException', '{client/low-level:AgentTerminationError}'],
+      [
+        'ClusterBackupVersion ConsensusModuleVersion AeronClusterVersion ClusteredServiceContainerVersion',
+        'Run `aeron-cluster --version`.',
+      ],
+      ['Cluster.Role', '{cluster:ClusterRole} is a string.'],
+      ['MillisecondClusterClock NanosecondClusterClock ClusterClock', 'Set {cluster:ConsensusModuleOptions.timeUnit}.'],
+      ['ClusteredServiceContainer.Configuration ClusteredServiceContainer.Context', '{cluster:ContainerOptions}'],
+      ['ConsensusModule.Configuration ConsensusModule.Context', '{cluster:ConsensusModuleOptions}'],
+      [
+        `ClusterBackup.Configuration.ReplayStart ClusterBackup.Configuration ClusterBackup.Context
+        ClusterBackup.SourceType`,
+        '{cluster:ClusterBackupOptions}',
+      ],
+      ['ClusterBackup.State', '{cluster:ClusterBackupState}'],
+      ['ClusterBackupEventsListener', '{cluster:ClusterBackupEvents}'],
+      [
+        'ClusterBackupAgent ClusterBackupMediaDriver',
+        'Launch an {archive:ArchivingMediaDriver} and a {cluster:ClusterBackup}.',
+      ],
+      [
+        'ClusteredArchive ClusteredMediaDriver',
+        'Run `aeron-cluster`, or launch an {archive:ArchivingMediaDriver} and a {cluster:ConsensusModule}.',
+      ],
+      [
+        'AllowBackupAndStandbyAuthorisationService',
+        'It applies unless you give {cluster:ConsensusModuleOptions.authorisationService}.',
+      ],
+      ['ClusterClientSession ConsensusControlState', 'An extension gets a {cluster:ConsensusModuleControl}.'],
+      ['ConsensusModuleProxy', 'A service calls its {cluster:Cluster}.'],
+      ['SnapshotTaker', 'Return the messages from {cluster:ClusteredService.onTakeSnapshot}.'],
+      [
+        `PriorityHeapTimerServiceSupplier TimerService.TimerHandler TimerService.TimerSnapshotTaker
+        TimerService TimerServiceSupplier WheelTimerServiceSupplier`,
+        'Call {cluster:Cluster.scheduleTimer}. Timers are always in a heap.',
+      ],
+      [
+        'RecordingLog.Entry RecordingLog.Log RecordingLog.RecoveryPlan RecordingLog.Snapshot RecordingLog',
+        '{cluster:ClusterTool.recordingLog}, or `cluster-tool recovery-plan`.',
+      ],
+      [
+        `ClusterControl.ToggleState ClusterControl NodeControl.ToggleState NodeControl
+        ClusterToolCommand.Action ClusterToolCommand ClusterToolOperator ClusterNodeControlProperties
+        ClusterMarkFile`,
+        'Pass a [command](../guides/cluster-tool.md) to {cluster:ClusterTool.run}.',
+      ],
+      [
+        'NodeStateFile.CandidateTerm NodeStateFile',
+        'This file is internal. {cluster:ClusterTool.members} gives the state of the members.',
+      ],
+      [
+        'ConsensusModuleSnapshotPendingServiceMessagesPatch',
+        'If your Java snapshots need this patch, apply it before you move them.',
+      ],
+      ['ClusterCounters ConsensusModule.State ElectionState RecoveryState SnapshotDurationTracker', READ_COUNTERS],
+    ],
+  },
+  {
+    title: 'Agent package',
+    java: 'io.aeron.agent',
+    same: {},
+    other: [
+      ['EventLogAgent', '{agent:installEventLog}'],
+      ['DynamicLoggingAgent', 'Run [`aeron-agent`](../guides/event-logging.md).'],
+      ['EventLogReaderAgent LogUtil', '{agent:EventWriter}, {agent:LineFormat}'],
+      ['CollectingEventLogReaderAgentMBean CollectingEventLogReaderAgent', '{agent:CollectingWriter}'],
+      ['DriverComponentLogger DriverEventCode DriverEventLogger', '{agent:driverEvents}'],
+      ['ArchiveComponentLogger ArchiveEventCode ArchiveEventLogger', '{agent:archiveEvents}'],
+      ['ClusterEventCode ClusterEventLogger ClusterComponentLogger', '{agent:clusterEvents}'],
+      ['ComponentLogger EventCode', 'Define your own events with {agent:eventTable}.'],
+    ],
+  },
+  {
+    title: 'Agrona',
+    java: 'org.agrona',
+    same: {
+      client: 'AtomicBuffer ErrorHandler',
+      'client/low-level': `Agent AgentRunner BackoffIdleStrategy BusySpinIdleStrategy ControllableIdleStrategy CountersReader
+        IdleStrategy NoOpIdleStrategy SleepingIdleStrategy SleepingMillisIdleStrategy YieldingIdleStrategy`,
+    },
+    other: [
+      [
+        'UnsafeBuffer DirectBuffer MutableDirectBuffer BufferUtil',
+        '{client:AtomicBuffer}, {client:AtomicBuffer.allocate}',
+      ],
+      [
+        'ExpandableArrayBuffer ExpandableDirectByteBuffer',
+        'Append to a {client/low-level:BufferBuilder}, or allocate the longest message once. An `AtomicBuffer` never grows.',
+      ],
+      ['AgentInvoker', 'Call {client/low-level:Agent.doWork} from your own loop.'],
+      [
+        'CompositeAgent DynamicCompositeAgent',
+        'Give each agent an {client/low-level:AgentRunner}. All runners share the event loop.',
+      ],
+      ['AgentTerminationException', '{client/low-level:AgentTerminationError}'],
+      ['AtomicCounter CountersManager', '{client:Aeron.addCounter} returns a {client:Counter}.'],
+      ['CountedErrorHandler', 'Call {client:Counter.increment} in your handler.'],
+      ['DistinctErrorLog ErrorLogReader', "{client:DriverDirectory.errorLog} reads the driver's log."],
+      [
+        `RingBuffer OneToOneRingBuffer ManyToOneRingBuffer BroadcastTransmitter BroadcastReceiver
+        CopyBroadcastReceiver OneToOneConcurrentArrayQueue ManyToOneConcurrentArrayQueue`,
+        'Use an `aeron:ipc` stream between threads and processes.',
+      ],
+      [
+        'EpochClock SystemEpochClock CachedEpochClock NanoClock SystemNanoClock',
+        'Use `Date.now()` and `process.hrtime.bigint()`. A clustered service reads {cluster:Cluster.time}.',
+      ],
+      ['DeadlineTimerWheel', 'Use `setTimeout`. A clustered service calls {cluster:Cluster.scheduleTimer}.'],
+      ['ShutdownSignalBarrier', "Use {client:Aeron.run}, or `process.once('SIGINT', …)`."],
+      ['CloseHelper', 'Write `await using`.'],
+      ['SystemUtil', '{core:parseSize}, {core:parseDurationNs}'],
+      ['IoUtil', 'Use `node:fs`.'],
+      ['BitUtil SemanticVersion MutableBoolean MutableInteger MutableLong', 'Use plain variables and arithmetic.'],
+      [
+        `Int2ObjectHashMap Long2ObjectHashMap Long2LongHashMap Object2ObjectHashMap IntHashSet LongHashSet
+        IntArrayList LongArrayList`,
+        'Use `Map`, `Set` and arrays.',
+      ],
+    ],
+  },
+  {
+    title: 'SBE',
+    java: 'org.agrona.sbe',
+    same: {},
+    other: [
+      [
+        `Flyweight MessageDecoderFlyweight MessageEncoderFlyweight MessageFlyweight EncoderFlyweight
+        DecoderFlyweight`,
+        '{codecs/sbe:SbeFlyweight}. One generated `NewOrderFlyweight` replaces `NewOrderEncoder`, `NewOrderDecoder`, `MessageHeaderEncoder` and `MessageHeaderDecoder`. {codecs/sbe:SbeRouter} replaces the switch on `templateId`.',
+      ],
+      [
+        'CompositeDecoderFlyweight CompositeEncoderFlyweight',
+        'A composite is a property of its message. [`aeron-sbe`](../guides/sbe.md) replaces `SbeTool`.',
+      ],
+    ],
+  },
+];

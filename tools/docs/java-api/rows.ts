@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The form of the tables that map Java's API to ours. A list of names is one string, separated by white space.
+ * Advice puts our names in braces, so that a test can look them up: `{client:Aeron.connect}` is a member of an export
+ * of `@aeron/client`, and `{close}` is a member of the class that the row belongs to.
+ */
+
+/** Names that we don't have, or have with other arguments, and what to do instead. */
+export type AdviceRow = readonly [javaNames: string, advice: string];
+
+/** The public classes of a Java package and of its sub-packages. */
+export interface PackageMap {
+  readonly title: string;
+  readonly java: string;
+  /** The classes that we export under Java's name, by entry. */
+  readonly same: Readonly<Record<string, string>>;
+  readonly other: readonly AdviceRow[];
+}
+
+/** The public methods and constants of a class that applications call. */
+export interface ClassMap {
+  readonly java: string;
+  /** The entry and the name of the counterpart, such as `client:Aeron`. */
+  readonly ours: string;
+  /** The members with Java's name. Those that are methods here end in `()`. */
+  readonly same: string;
+  /** The name `new` stands for the constructors. */
+  readonly other: readonly AdviceRow[];
+}
+
+export const REFERENCE = /\{(?:([\w/-]+):)?([\w.]+)\}/g;
+
+export function namesOf(list: string): string[] {
+  return list.match(/\S+/g) ?? [];
+}
+
+/** Turns `io.aeron.Aeron.Context` into `Aeron.Context`. */
+export function withoutPackage(javaName: string): string {
+  return javaName.replace(/^[a-z.]+/, '');
+}
+
+// Advice that several rows share.
+export const LEAVE_OUT = 'Leave these out. The component manages such parts itself.';
+export const READ_COUNTERS = 'Read these [counters](COUNTERS.md) with {client:Aeron.countersReader}.';
+export const CLOSE_YOUR_OWN =
+  'The client closes only an `Aeron` that it has connected itself. Close your own with `await using`.';
+export const WAITING = 'Leave it out. The client waits with promises, on the event loop.';

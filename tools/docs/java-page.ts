@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The page docs/reference/JAVA.md, generated from the tables in java-api. */
+import { PACKAGES } from './java-api/classes.ts';
+import { CLIENT_CLASSES } from './java-api/client-members.ts';
+import { type AdviceRow, type ClassMap, namesOf, type PackageMap, REFERENCE, withoutPackage } from './java-api/rows.ts';
+import { SERVER_CLASSES } from './java-api/server-members.ts';
+import { GENERATED, markdownTable } from './markdown.ts';
+
+export const CLASSES: readonly ClassMap[] = [...CLIENT_CLASSES, ...SERVER_CLASSES];
+
+export function javaPage(): string {
+  return `# Java's API in Node.js
+
+${GENERATED}
+
+Search this page for a name of Aeron 1.51, of its agent 1.44, or of Agrona. [Coming from Java](../guides/coming-from-java.md) has examples. These rules apply everywhere:
+
+- A member with Java's name is a method if it is shown with \`()\`, and otherwise a property or an option: \`publication.isConnected\`.
+- A method that blocks in Java returns a promise.
+- A \`Context\` is a plain object of [options](CONFIG.md).
+- \`(client)\` after a name means that \`@aeron/client\` exports it.
+
+Aeron's \`codecs\` packages are generated code. Run [\`aeron-sbe\`](../guides/sbe.md) on Aeron's schemas to get them.
+
+## Classes
+
+${PACKAGES.map(packageSection).join('\n\n')}
+
+## Methods and constants
+
+${CLASSES.map(classSection).join('\n\n')}
+`;
+}
+
+function packageSection({ title, same, other }: PackageMap): string {
+  const rows = Object.entries(same).map(([entry, names]): AdviceRow => [names, `The same, in \`@aeron/${entry}\`.`]);
+  return `### ${title}\n\n${adviceTable([...rows, ...other])}`;
+}
+
+function classSection({ java, ours, same, other }: ClassMap): string {
+  const opening = `${adviceText(`{${ours}}`)} ${same === '' ? 'takes its place' : `has ${codeList(same)}`}.`;
+  return [`### ${withoutPackage(java)}`, opening, ...(other.length > 0 ? [adviceTable(other)] : [])].join('\n\n');
+}
+
+function adviceTable(rows: readonly AdviceRow[]): string {
+  return markdownTable(
+    ['Java', 'Node.js'],
+    rows.map(([names, advice]) => [codeList(names), adviceText(advice)]),
+  );
+}
+
+function adviceText(advice: string): string {
+  return advice.replace(REFERENCE, (_, entry, name) => `\`${name}\`${entry === undefined ? '' : ` (${entry})`}`);
+}
+
+function codeList(names: string): string {
+  return namesOf(names)
+    .map((name) => `\`${name}\``)
+    .join(', ');
+}
