@@ -10,7 +10,11 @@ export function programOf(root: string, files: Readonly<Record<string, string>>)
   const host = ts.createCompilerHost(options);
   host.readFile = (path) => files[path] ?? ts.sys.readFile(path);
   host.fileExists = (path) => path in files || ts.sys.fileExists(path);
-  return ts.createProgram(Object.keys(files), { ...options, noUnusedLocals: false, noUnusedParameters: false }, host);
+  return ts.createProgram(
+    Object.keys(files),
+    { ...options, noUnusedLocals: false, noUnusedParameters: false, verbatimModuleSyntax: false },
+    host,
+  );
 }
 
 /** The exports of the modules that one file of a program imports. */

@@ -16,7 +16,7 @@ import type { ArchiveError } from '../../common/archive-error.ts';
 import { ArchiveProxy } from '../control/archive-proxy.ts';
 import type { ArchiveRequest } from '../control/archive-request.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
-import { type ReplayParams, replayFields, replayRequestName } from '../control/replay-params.ts';
+import { FROM_START, type ReplayParams, replayFields, replayRequestName } from '../control/replay-params.ts';
 import { Replay, stopReplay } from './replay.ts';
 
 /** The current step. The names are those of states of Java Aeron's PersistentSubscription. */
@@ -146,7 +146,7 @@ class ReplayOpening {
 
   #checkJoinPosition({ joinPosition }: Image): void {
     const { recordingId, params } = this.#target;
-    if (params.position !== undefined && params.position !== joinPosition) {
+    if ((params.position ?? FROM_START) !== FROM_START && params.position !== joinPosition) {
       const details = `recordingId=${recordingId} position=${params.position} joinPosition=${joinPosition}`;
       throw new AeronError('AERON', `unexpected replay start position: ${details}`);
     }
