@@ -163,7 +163,7 @@ describe('publishing', () => {
     const publication = await aeron.addPublication('aeron:udp?endpoint=127.0.0.1:20306', 101);
     const said = await refusal(publication.offerAsync('into the dark', { timeoutMs: SHORT_MS }));
     expect(said).toMatch(/^TIMEOUT offer timed out: lastResult=NOT_CONNECTED channel=\S+:20306 streamId=101: /);
-    expect(said).toMatch(/that its driver runs, and that no firewall is in between$/);
+    expect(said).toMatch(/that its driver runs, and that no firewall is in between.*20306 is a loopback address/);
     // The channel is open and nothing was sent, because no receiver has sent a status message.
     const { stdout } = await runTool('aeron-stat', directory, 'watch=false');
     expect(stdout).toMatch(/ 1 - snd-channel: aeron:udp\?endpoint=127\.0\.0\.1:20306/);

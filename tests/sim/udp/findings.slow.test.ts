@@ -6,6 +6,7 @@
 import { BACK_PRESSURED } from '@aeron/client';
 import { SeededRandom } from '@aeron/core/testing';
 import { DriverObserver } from '@aeron/driver/observe/driver-observer';
+import { LASTING_MS } from '@aeron/driver/observe/driver-state';
 import { explain } from '@aeron/driver/observe/explain';
 import { DIRECTORY, UdpWorld } from './udp-world.ts';
 
@@ -21,6 +22,7 @@ const PUBLISHERS = ['floods', 'trickles'] as const;
 interface Truth {
   readonly reader: (typeof READERS)[number];
   readonly wasBackPressured: boolean;
+  /** Within the last `LASTING_MS`, which is the time that a finding speaks about. */
   readonly hasPublished: boolean;
 }
 
@@ -67,14 +69,19 @@ it.each(Array.from({ length: SEED_COUNT }, (_, index) => index + 1))('tells the 
   run(1000);
 
   wasBackPressured = false;
-  const startPosition = publication.position;
+  const positions: number[] = [];
   const observers = world.nodes.map(({ host }) => new DriverObserver(world.world.platform(host), host, DIRECTORY));
   let drivers = observers.map((observer) => observer.sample([]));
   for (let i = 1; i < SAMPLE_COUNT; i++) {
+    positions.push(publication.position);
     run(SAMPLE_INTERVAL_MS);
     drivers = observers.map((observer) => observer.sample([]));
   }
-  const truth = { reader, wasBackPressured, hasPublished: publication.position > startPosition };
+  const truth = {
+    reader,
+    wasBackPressured,
+    hasPublished: publication.position !== positions.at(-LASTING_MS / SAMPLE_INTERVAL_MS),
+  };
   const views = { publisher: drivers.slice(0, 1), subscriber: drivers.slice(-1), both: drivers };
   for (const [view, seen] of Object.entries(views)) {
     const findings = explain(seen).filter(({ flowKey }) => flowKey !== undefined);

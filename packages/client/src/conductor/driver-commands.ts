@@ -118,10 +118,7 @@ export class DriverCommands {
     if (this.#conductor.callbacks.guard.state === 'closed') {
       return NULL_VALUE; // a handler of the application has closed the client during this call
     }
-    const correlationId = this.#conductor.proxy.send(name, fields);
-    for (const text of misspeltParameterNotices(channelOf(fields) ?? '')) {
-      this.#conductor.callbacks.warn(text);
-    }
+    const correlationId = this.#write(name, fields);
     this.#pending.set(correlationId, {
       correlationId,
       name,
@@ -157,7 +154,7 @@ export class DriverCommands {
       signal?.throwIfAborted();
       this.#conductor.callbacks.guard.ensureUsable();
       try {
-        const correlationId = this.#conductor.proxy.send(name, fields);
+        const correlationId = this.#write(name, fields);
         onSent?.(correlationId);
         const answer = this.#await(
           { correlationId, name, channel: channelOf(fields) },
@@ -221,6 +218,14 @@ export class DriverCommands {
     for (const correlationId of [...this.#pending.keys()]) {
       this.take(correlationId)?.waiter?.reject(reason);
     }
+  }
+
+  #write<Name extends ClientCommandName>(name: Name, fields: CommandFields<Name>): number {
+    const correlationId = this.#conductor.proxy.send(name, fields);
+    for (const text of misspeltParameterNotices(channelOf(fields) ?? '')) {
+      this.#conductor.callbacks.warn(text);
+    }
+    return correlationId;
   }
 
   #deadlineOf({ correlationId, waiter }: PendingCommand): number {

@@ -2,6 +2,7 @@
 /** With the real libraries on the other side. */
 import {
   ARCHIVE_COUNTERS,
+  CLUSTER_COUNTERS,
   DRIVER_COUNTERS,
   SYSTEM_COUNTERS,
   SystemCounterId,
@@ -181,7 +182,7 @@ describe('Prometheus metrics', () => {
     const names = COUNTER_FAMILIES.map((family) => prometheusName(family, 'aeron'));
     expect(new Set(names).size).toBe(names.length);
     expect(names.length).toBe(
-      SYSTEM_COUNTERS.length + Object.keys({ ...DRIVER_COUNTERS, ...ARCHIVE_COUNTERS }).length + 3,
+      SYSTEM_COUNTERS.length + [DRIVER_COUNTERS, ARCHIVE_COUNTERS, CLUSTER_COUNTERS].flatMap(Object.keys).length + 5,
     );
     expect(
       names.filter((name) => !/^aeron(_[a-z0-9]+)+$/.test(name) || /bytes.*bytes|total.*total/.test(name)),
