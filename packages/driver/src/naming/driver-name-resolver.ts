@@ -156,7 +156,9 @@ export class DriverNameResolver implements NameResolverAgent {
       hostName: this.#config.resolverName,
     };
     const neighbors = this.#neighbors.addresses;
-    const targets = this.#bootstrap.flatMap((bootstrap) => bootstrap.address ?? []);
+    const targets = this.#bootstrap
+      .flatMap((bootstrap) => bootstrap.address ?? [])
+      .filter((each) => !this.#isOwn(each));
     targets.push(...neighbors.filter((neighbor) => !this.#bootstrap.some((bootstrap) => bootstrap.isAt(neighbor))));
     this.#send([entry], targets);
     for (const [index, bootstrap] of this.#bootstrap.entries()) {
@@ -239,6 +241,16 @@ export class DriverNameResolver implements NameResolverAgent {
       return undefined;
     }
     return { family: address.includes(':') ? 'IPv6' : 'IPv4', address, port };
+  }
+
+  /** Drivers often share one list of bootstrap neighbors. With keys, a socket does not answer its own handshakes. */
+  #isOwn({ address, port }: SocketAddress): boolean {
+    const local = this.#localAddress();
+    if (port !== local.port) {
+      return false;
+    }
+    const own = isWildcardAddress(local.address) ? this.#dependencies.datagrams.interfaces() : [local];
+    return own.some((each) => each.address === address);
   }
 
   #localAddress(): SocketAddress {

@@ -310,11 +310,11 @@ describe('the socket of the name resolver', () => {
 
   /** A socket that takes what `send` says. */
   function socketThat(send: DatagramSocket['send']) {
-    const { platform, hosts } = newHosts();
+    const { hosts } = newHosts();
     const seen = { shortSends: 0, errors: [] as string[] };
     const open = { state: 'open', send, close() {} } as Partial<DatagramSocket> as DatagramSocket;
     const dependencies = {
-      datagrams: { ...platform.datagrams, open: () => open },
+      datagrams: { interfaces: () => [], open: () => open },
       hosts,
       events: NO_DRIVER_EVENTS,
       status: { onShortSend: () => seen.shortSends++ },

@@ -9,7 +9,7 @@ import type { CounterMemory, ResolverCounters } from './resolver-counters.ts';
 export interface NameResolverDependencies {
   readonly clock: Clock;
   readonly names: Names;
-  readonly datagrams: Pick<Datagrams, 'open'>;
+  readonly datagrams: Pick<Datagrams, 'open' | 'interfaces'>;
   readonly counters: CounterMemory;
   readonly events: DriverEvents;
   readonly onError: ErrorHandler;

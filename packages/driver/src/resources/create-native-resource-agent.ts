@@ -62,7 +62,10 @@ function createChannelDependencies(
       {
         clock,
         names,
-        datagrams: { open: (options) => sockets.open({ ...options, onReadable }) },
+        datagrams: {
+          open: (options) => sockets.open({ ...options, onReadable }),
+          interfaces: () => datagrams.interfaces(),
+        },
         counters,
         events,
         onError,
