@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options of `ClusterBackup.launch`: the settings, plus options whose values are objects or functions. */
+
 import type { ArchiveClientOptions } from '@aeron/archive';
 import { type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client/low-level';
 import { ChannelUri, defaultAeronDirectory } from '@aeron/codecs/internal';
@@ -19,6 +20,7 @@ import {
   size,
   text,
 } from '@aeron/core/internal';
+import { channelSettings } from '../config/channel-settings.ts';
 
 const ENDPOINT = /^[^\s|=]+:\d{1,5}$/;
 const LOCAL_ENDPOINT = /^(localhost|127\.\d+\.\d+\.\d+):/;
@@ -70,7 +72,8 @@ export function planBackup(options: ClusterBackupOptions) {
   };
   const localOptions: ArchiveClientOptions = {
     properties,
-    controlRequestChannel: 'aeron:ipc',
+    controlRequestChannel: config.archiveControlChannel,
+    controlRequestStreamId: config.archiveControlStreamId,
     controlResponseChannel: 'aeron:ipc',
     ...archive,
   };
@@ -180,6 +183,8 @@ export const clusterBackupSettings = settingsTable(
       min: '1ms',
       doc: 'How long the copy of a snapshot may stand still.',
     }),
+    archiveControlChannel: channelSettings.rows.archiveControlChannel,
+    archiveControlStreamId: channelSettings.rows.archiveControlStreamId,
     coolDownIntervalNs: duration({
       property: 'aeron.cluster.backup.cool.down.interval',
       default: '30s',

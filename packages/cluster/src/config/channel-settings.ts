@@ -143,7 +143,12 @@ export const channelSettings = settingsTable(
     archiveControlStreamId: integer({
       property: 'aeron.archive.local.control.stream.id',
       default: 10,
-      doc: 'Stream id on this channel, and on the control channels of the archives of other members.',
+      doc: 'Stream id on this channel.',
+    }),
+    leaderArchiveControlStreamId: integer({
+      property: 'aeron.archive.control.stream.id',
+      default: 10,
+      doc: 'Stream id on the control channels of the archives of other members.',
     }),
   },
   'Channels',

@@ -69,7 +69,7 @@ export function sourceAt(config: ConsensusModuleConfig, archive: ArchiveSession,
   uri.put('endpoint', endpoint);
   return {
     controlChannel: uri.toString(),
-    controlStreamId: config.archiveControlStreamId,
+    controlStreamId: config.leaderArchiveControlStreamId,
     replicationChannel: config.replicationChannel,
     progressTimeoutNs: 2 * archive.config.settings.messageTimeoutNs,
   };

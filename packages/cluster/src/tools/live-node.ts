@@ -53,8 +53,16 @@ export function withNodeArchive<Result>(
   act: (archive: AeronArchive) => Promise<Result>,
 ): Promise<Result> {
   return withNode(call, async ({ aeron, header }) => {
-    const properties = { 'aeron.archive.control.stream.id': String(header.archiveStreamId), ...call.properties };
-    const archive = await AeronArchive.connect({ aeron, properties, signal: call.signal, clientName: CLIENT_NAME });
+    // The tool may have the member's settings, whose control channel and stream id are those for remote clients.
+    const archive = await AeronArchive.connect({
+      aeron,
+      properties: call.properties,
+      controlRequestChannel: 'aeron:ipc',
+      controlRequestStreamId: header.archiveStreamId,
+      controlResponseChannel: 'aeron:ipc',
+      signal: call.signal,
+      clientName: CLIENT_NAME,
+    });
     try {
       return await act(archive);
     } finally {
