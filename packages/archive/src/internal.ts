@@ -10,8 +10,10 @@ export { canVerify, listDamage, protectRecordings, verifyRecording } from './cli
 export { findActiveRecording } from './client/recording/recording-pos.ts';
 export { openReplay, type ReplayTarget, settled } from './client/replay/open-replay.ts';
 export { stopReplay } from './client/replay/replay.ts';
+export { losslessChannel } from './common/lossless-channel.ts';
 export type { RecordingDamage } from './common/recording-damage.ts';
 export { archiveSettings } from './config/archive-config.ts';
+export { clusterRetentionProblem } from './config/recording-settings.ts';
 export { isOutOfSpace } from './recorder/next-segment.ts';
 export { DAMAGE_REPORTS_NAME } from './server/conductor/shared-files.ts';
 export { readAroundBadSectors, writeOverBadSectors } from './storage/bad-sectors.ts';

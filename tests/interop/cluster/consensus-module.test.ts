@@ -113,3 +113,20 @@ it(
   },
   120 * SECONDS,
 );
+
+it(
+  "a Java module's nanoseconds pass our service and reach our client with all digits @nightly",
+  async () => {
+    const properties = { 'aeron.cluster.clock': 'io.aeron.cluster.NanosecondClusterClock' };
+    await using nodes = await startMixedNodes(['Java module, our service'], { properties });
+    const client = await nodes.connect();
+    const errors: bigint[] = [];
+    while (errors.length < 20) {
+      const { timestamp, timestampExact } = await client.request('now', () => true);
+      expect(Number(timestampExact)).toBe(timestamp);
+      errors.push(timestampExact - BigInt(timestamp));
+    }
+    expect(errors.filter((error) => error !== 0n)).not.toEqual([]);
+  },
+  300 * SECONDS,
+);

@@ -11,6 +11,7 @@ import {
   int64,
   integer,
   list,
+  type SettingsConfig,
   settingsTable,
   size,
   text,
@@ -253,3 +254,27 @@ export const directorySettings = settingsTable(
   },
   'Directories and identity',
 );
+
+/**
+ * Retention knows nothing of snapshots, so it must not reach the recordings of a cluster.
+ *
+ * @param clusterStreamIds the streams of the log and the snapshots, as far as the caller knows them.
+ * @returns why a cluster can't use an archive with these settings, or undefined.
+ */
+export function clusterRetentionProblem(
+  config: SettingsConfig<typeof retentionSettings>,
+  clusterStreamIds: readonly number[],
+): string | undefined {
+  const key = (['retentionMaxAgeNs', 'retentionMaxBytes', 'retentionMaxCount'] as const).find(
+    (each) => config[each] !== undefined,
+  );
+  const isReached = config.retentionStreamIds?.some((id) => clusterStreamIds.includes(Number(id))) ?? true;
+  if (key === undefined || !isReached || config.retentionDryRun) {
+    return undefined;
+  }
+  const row = retentionSettings.rows[key];
+  return (
+    `${row.property}=${row.format(config[key])} would delete the log or the snapshots of the cluster. ` +
+    'Use aeron.cluster.retention.snapshots for these, and list only other streams in aeron.archive.retention.stream.ids'
+  );
+}

@@ -27,6 +27,8 @@ export interface Invoked {
 
 export class ArchiveStage {
   readonly world: SimulatedWorld;
+  /** Properties for the next starts of media driver and archive. */
+  properties: Readonly<Record<string, string>> = {};
   readonly #driverOptions: MediaDriverOptions;
   #driver: MediaDriver | undefined;
   /** The errors that the archive's error handler has received. */
@@ -64,6 +66,7 @@ export class ArchiveStage {
       threadingMode: 'INVOKER',
       platform: wokenPlatform(this.platform(), this.world.seed),
       environment: {},
+      properties: this.properties,
       ...this.#driverOptions,
     });
     this.#invoked.add(this.#driver.invoker);
@@ -111,6 +114,7 @@ export class ArchiveStage {
       segmentFileLength: '256k',
       replayLingerTimeoutNs: '10ms', // With the default, each test that reads a replay to its end would take seconds.
       platform: woken,
+      properties: this.properties,
       environment: {},
       errorHandler: (error) => this.errors.push(error),
       notice: () => undefined,

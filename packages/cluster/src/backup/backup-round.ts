@@ -6,7 +6,7 @@
  *     query ─▶ snapshots ─▶ start the log (once) ─▶ terms ─▶ follow the log ─▶ query …
  */
 
-import { replayFields, settled, stopReplay } from '@aeron/archive/internal';
+import { losslessChannel, replayFields, settled, stopReplay } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { addSubscription } from '@aeron/client/internal';
 import type { BackupResponseFields } from '@aeron/codecs/cluster';
@@ -347,7 +347,7 @@ class LiveLog {
     if (hasFreePort) {
       uri.put('tags', `${aeron.nextCorrelationId()},${aeron.nextCorrelationId()}`);
     }
-    const pending = addSubscription(aeron, uri.toString(), config.logStreamId);
+    const pending = addSubscription(aeron, losslessChannel(uri.toString()), config.logStreamId);
     try {
       const resolved = yield* until('RESOLVE_PORT', () =>
         pending.poll(platform.clock.nanoTime())?.tryResolveChannelEndpointPort(),

@@ -306,7 +306,11 @@ export class ClientPoller {
     if (this.#queues.size > 0 || this.requests.size > 0 || this.#events.listenerCount('message') > 0) {
       const data = Buffer.allocUnsafe(length);
       buffer.getBytes(offset, data, 0, length);
-      const message = new ClusterMessage(data, timestamp);
+      // The timestamp is the last field before the payload.
+      const exact = Number.isSafeInteger(timestamp)
+        ? timestamp
+        : buffer.getBigInt64(offset - BigInt64Array.BYTES_PER_ELEMENT);
+      const message = new ClusterMessage(data, exact);
       this.#queues.push(message);
       this.requests.onMessage(message);
       this.#events.emit('message', message);

@@ -173,11 +173,18 @@ export class ClusterMessage {
   readonly data: Buffer;
   /** Cluster time at which the service has sent it, in the time unit of the cluster. */
   readonly timestamp: number;
+  readonly #timestamp: number | bigint;
 
   /** @internal */
-  constructor(data: Buffer, timestamp: number) {
+  constructor(data: Buffer, timestamp: number | bigint) {
     this.data = data;
-    this.timestamp = timestamp;
+    this.timestamp = Number(timestamp);
+    this.#timestamp = timestamp;
+  }
+
+  /** All 64 bits of `timestamp`, which in nanoseconds is only the nearest number. */
+  get timestampExact(): bigint {
+    return BigInt(this.#timestamp);
   }
 
   /** Decodes the payload as UTF-8. */
@@ -187,7 +194,7 @@ export class ClusterMessage {
 
   /** A short description for logs. */
   toString(): string {
-    return `ClusterMessage{length=${this.data.length} timestamp=${this.timestamp}}`;
+    return `ClusterMessage{length=${this.data.length} timestamp=${this.#timestamp}}`;
   }
 
   /** The text for `console.log`. */
@@ -235,7 +242,8 @@ export interface EgressListener {
   /**
    * A message of a service.
    *
-   * @param timestamp cluster time at which the service has sent it, in the time unit of the cluster.
+   * @param timestamp cluster time at which the service has sent it, in the time unit of the cluster. In nanoseconds it
+   * is the nearest number, and `buffer.getBigInt64(offset - 8)` has all 64 bits.
    */
   onMessage(
     clusterSessionId: number,

@@ -87,7 +87,7 @@ export const sessionSettings = settingsTable(
         'io.aeron.cluster.NanosecondClusterClock': 'NANOS',
       },
       default: 'MILLIS',
-      doc: 'Unit of timestamps and timer deadlines, the same on all members. The clock advances in whole milliseconds. Services see nanoseconds rounded to a multiple of 256.',
+      doc: 'Unit of timestamps and timer deadlines, the same on all members. In nanoseconds, the clock advances in steps of 256, and `cluster.timeExact` has all digits of the time of a Java leader.',
     }),
     timerServiceSupplier: ignored(
       choice(['wheel', 'heap'], {

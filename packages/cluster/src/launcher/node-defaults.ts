@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Defaults that differ when the parts of a node share a process. Whatever the user sets has priority. */
 
-import { archiveSettings } from '@aeron/archive/internal';
-import { type Files, refuseNewerFiles, resolveSettings } from '@aeron/core/internal';
+import { archiveSettings, clusterRetentionProblem } from '@aeron/archive/internal';
+import { ConfigurationError, type Files, refuseNewerFiles, resolveSettings } from '@aeron/core/internal';
+import { channelSettings } from '../config/channel-settings.ts';
 import { directorySettings } from '../config/directory-settings.ts';
+import { containerSettings } from '../service/container-settings.ts';
 
 /** The settings of all parts of a node. */
 export interface NodeSources {
@@ -31,7 +33,17 @@ export function withDefaults(sources: NodeSources, defaults: NodeSources['proper
 
 /** The defaults of a node that has its own archive. Launcher and test kit both take them from here. */
 export function withNodeDefaults(sources: NodeSources): NodeSources {
+  refuseArchiveRetention(sources);
   return withStorageReserve(withDefaults(sources, PROTECTION_DEFAULTS));
+}
+
+function refuseArchiveRetention(sources: NodeSources): void {
+  const { logStreamId, snapshotStreamId } = resolveSettings(channelSettings, sources);
+  const streamIds = [logStreamId, snapshotStreamId, resolveSettings(containerSettings, sources).snapshotStreamId];
+  const problem = clusterRetentionProblem(resolveSettings(archiveSettings, sources), streamIds);
+  if (problem !== undefined) {
+    throw new ConfigurationError(problem);
+  }
 }
 
 /**

@@ -5,6 +5,7 @@
  *
  *     mark file ─▶ Aeron client ─▶ counters ─▶ streams from and to the consensus module ─▶ agent
  */
+import { losslessChannel } from '@aeron/archive/internal';
 import { resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import { Aeron } from '@aeron/client';
 import { MARK_FILE_HEADER_MEMBER_ID_OFFSET } from '@aeron/codecs/cluster';
@@ -132,7 +133,7 @@ async function assemble(
   const [counters, publication, subscription] = await Promise.all([
     addContainerCounters(aeron, config, plan.notice),
     aeron.addPublication(controlChannel, config.consensusModuleStreamId),
-    aeron.addSubscription(controlChannel, config.serviceStreamId),
+    aeron.addSubscription(losslessChannel(controlChannel), config.serviceStreamId),
   ]);
   errors.counter = counters.errors;
   const state: LogState = {
@@ -140,6 +141,7 @@ async function assemble(
     role: 'FOLLOWER',
     logPosition: -1,
     time: 0,
+    timeExact: undefined,
     timeUnit: undefined,
     leadershipTermId: -1,
   };

@@ -158,7 +158,7 @@ export interface EgressDependencies {
 interface WaitingMessage {
   readonly bytes: Uint8Array;
   readonly leadershipTermId: number;
-  readonly timestamp: number;
+  readonly timestamp: number | bigint;
   /** See `AnswerHold`. */
   readonly failedPosition: number;
 }
@@ -278,7 +278,8 @@ export class SessionEgress {
     if (!this.#isLeader) {
       return;
     }
-    const { leadershipTermId, time: timestamp } = this.#dependencies.state;
+    const { leadershipTermId, time, timeExact } = this.#dependencies.state;
+    const timestamp = timeExact ?? time;
     if (this.#waiting.length === 0 && this.#publication !== undefined && !this.#dependencies.hold.isHolding) {
       this.#setTermIdAndTimestamp(leadershipTermId, timestamp);
       if (this.#offer(this.#publication, message, offset, length)) {
@@ -336,7 +337,7 @@ export class SessionEgress {
   claim(length: number, write: ClaimWriter): void {
     const { claims, tap, state } = this.#dependencies;
     const maySend = this.#waiting.length === 0 && !this.#dependencies.hold.isHolding;
-    this.#setTermIdAndTimestamp(state.leadershipTermId, state.time);
+    this.#setTermIdAndTimestamp(state.leadershipTermId, state.timeExact ?? state.time);
     const tapped = tap.claimWriter('send', this.#info.clusterSessionId, length, write);
     const unsent = claims.write(maySend ? this.#publication : undefined, this.#header, length, tapped);
     if (unsent !== undefined) {
@@ -428,7 +429,7 @@ export class SessionEgress {
     }
   }
 
-  #setTermIdAndTimestamp(leadershipTermId: number, timestamp: number): void {
+  #setTermIdAndTimestamp(leadershipTermId: number, timestamp: number | bigint): void {
     this.#header.leadershipTermId = leadershipTermId;
     this.#header.timestamp = timestamp;
   }

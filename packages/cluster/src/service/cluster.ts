@@ -130,6 +130,11 @@ export class Cluster {
     return this.#state.time;
   }
 
+  /** All 64 bits of `time`. In nanoseconds, `time` and the `timestamp` of a callback are only the nearest number. */
+  get timeExact(): bigint {
+    return this.#state.timeExact ?? BigInt(this.#state.time);
+  }
+
   /** The unit of `time`. Undefined until the first leader of a new cluster has logged it. */
   get timeUnit(): ClusterTimeUnitName | undefined {
     return this.#state.timeUnit;

@@ -73,8 +73,9 @@ export class LogEntries {
     this.versions = new VersionWatch(dependencies.config, dependencies.onError);
     const { service, callbacks } = dependencies;
     this.#router = new SbeRouter(CLUSTER_SCHEMA, {
-      TimerEvent: ({ correlationIdExact, timestamp }, header) => {
-        this.#advance(header, timestamp);
+      TimerEvent: (event, header) => {
+        const { correlationIdExact, timestamp } = event;
+        this.#advance(header, event);
         dependencies.link.onTimerEvent(header.position);
         this.versions.check(header.position);
         const id = exactValue(correlationIdExact);
@@ -106,7 +107,7 @@ export class LogEntries {
     }
     const { service, callbacks, meter, sessions, state, tap } = this.#dependencies;
     const { timestamp, clusterSessionId } = this.#message.wrap(buffer, offset);
-    this.#advance(header, timestamp);
+    this.#advance(header, this.#message);
     this.versions.check(state.logPosition);
     const session = sessions.get(clusterSessionId);
     const payloadOffset = offset + SESSION_HEADER_LENGTH;
@@ -120,16 +121,18 @@ export class LogEntries {
     );
   }
 
-  #advance({ position }: Header, timestamp: number): void {
+  #advance({ position }: Header, entry: { readonly timestamp: number; readonly timestampExact: bigint }): void {
     const { state } = this.#dependencies;
     state.logPosition = position;
-    state.time = timestamp;
+    state.time = entry.timestamp;
+    // A bigint is an allocation, which only the nanosecond clock needs.
+    state.timeExact = Number.isSafeInteger(state.time) ? undefined : entry.timestampExact;
   }
 
   #onSessionOpen(event: SessionOpenEventFlyweight, header: Header): void {
     const { service, callbacks, sessions, state, config } = this.#dependencies;
     const { clusterSessionId, timestamp, responseStreamId, responseChannel, encodedPrincipal } = event;
-    this.#advance(header, timestamp);
+    this.#advance(header, event);
     const info = { clusterSessionId, responseStreamId, responseChannel, encodedPrincipal: encodedPrincipal.slice() };
     const session = sessions.add(info);
     if (state.role === 'LEADER' && config.isRespondingService) {
@@ -145,7 +148,7 @@ export class LogEntries {
     const { service, callbacks, sessions, onError } = this.#dependencies;
     const { clusterSessionId, timestamp } = event;
     const reason = closeReasonName(event.closeReason) ?? 'SERVICE_ACTION';
-    this.#advance(header, timestamp);
+    this.#advance(header, event);
     const session = sessions.remove(clusterSessionId);
     if (session === undefined) {
       const details = `clusterSessionId=${clusterSessionId} reason=${reason} logPosition=${header.position}`;
@@ -158,8 +161,9 @@ export class LogEntries {
     callbacks.applyEntry('onSessionClose', session.id, () => service.onSessionClose?.(session, timestamp, reason));
   }
 
-  #onAction({ action, flags, timestamp }: ClusterActionRequestFlyweight, header: Header): void {
-    this.#advance(header, timestamp);
+  #onAction(event: ClusterActionRequestFlyweight, header: Header): void {
+    const { action, flags } = event;
+    this.#advance(header, event);
     if (action === ClusterAction.SNAPSHOT) {
       this.snapshotRequest = { flags };
     }
@@ -175,7 +179,7 @@ export class LogEntries {
         `the leader runs an incompatible version of the service: ${versions}`,
       );
     }
-    this.#advance(header, timestamp);
+    this.#advance(header, event);
     const timeUnit = timeUnitName(event.timeUnit) ?? 'MILLIS';
     state.leadershipTermId = leadershipTermId;
     state.timeUnit = timeUnit;

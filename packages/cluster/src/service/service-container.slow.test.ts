@@ -105,6 +105,26 @@ describe('a service container', () => {
     await module.until(() => service.list.length === 2);
   });
 
+  it('gives the service and its answer all digits of a timestamp in nanoseconds', async () => {
+    const timestamp = 1_800_000_000_123_456_789n;
+    const service = new ListService();
+    const module = await joined(service);
+    const cluster = service.cluster as Cluster;
+    module.openSession(3, 'aeron:ipc');
+    service.onText = () => cluster.session(3)?.send(String(cluster.timeExact));
+    module.commit(
+      module.append('SessionMessageHeader', { leadershipTermId: 0, clusterSessionId: 3, timestamp }, 'now'),
+    );
+    const egress = await stage.settle(cluster.aeron.addSubscription('aeron:ipc', 102));
+    const found: bigint[] = [];
+    const onFragment = (buffer: AtomicBuffer, offset: number, length: number): void => {
+      const start = offset + SESSION_HEADER_LENGTH;
+      found.push(buffer.getBigInt64(start - 8), BigInt(buffer.getAscii(start, length - SESSION_HEADER_LENGTH)));
+    };
+    await module.until(() => egress.poll(onFragment, 1) > 0);
+    expect(found).toEqual([timestamp, timestamp]);
+  });
+
   it('acknowledges each request to join a log, also one that was replaced at once', async () => {
     const module = await joined(new ListService());
     module.join({ logSessionId: 99 }); // this log does not exist

@@ -13,7 +13,7 @@
  * @source aeron-cluster/ClusteredServiceAgent
  */
 
-import { findActiveRecording, openReplay } from '@aeron/archive/internal';
+import { findActiveRecording, losslessChannel, openReplay } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { Image } from '@aeron/client';
 import { addSubscription, CounterWatch } from '@aeron/client/internal';
@@ -173,7 +173,7 @@ export class ServiceLife {
     const { aeron, clock, config, requests, onError } = this.#dependencies;
     const isOld = (): boolean => requests.join !== request;
     const channel = new ChannelUriStringBuilder(request.logChannel).alias(`log-sc-${config.serviceId}`).build();
-    const pending = addSubscription(aeron, channel, request.logStreamId, NO_HANDLERS);
+    const pending = addSubscription(aeron, losslessChannel(channel), request.logStreamId, NO_HANDLERS);
     let log: JoinedLog | undefined;
     try {
       const deadlineNs = clock.nanoTime() + IMAGE_TIMEOUT_NS;

@@ -25,6 +25,8 @@ export interface LogState {
   role: ClusterRole;
   logPosition: number;
   time: number;
+  /** All 64 bits of `time`, if a number may have rounded them. */
+  timeExact: bigint | undefined;
   timeUnit: ClusterTimeUnitName | undefined;
   leadershipTermId: number;
 }

@@ -8,11 +8,13 @@
  * | `control-mode=response` | subscribe, open a request stream that names the subscription, get a token, ask |
  * | any other | ask for the replay, subscribe to its session only |
  */
+
 import type { Image, Subscription } from '@aeron/client';
 import { addPublication, addSubscription } from '@aeron/client/internal';
 import { ChannelUri, connectionAdvice } from '@aeron/codecs/internal';
 import { AeronError, NS_PER_MS, type Task, until } from '@aeron/core/internal';
 import type { ArchiveError } from '../../common/archive-error.ts';
+import { losslessChannel } from '../../common/lossless-channel.ts';
 import { ArchiveProxy } from '../control/archive-proxy.ts';
 import type { ArchiveRequest } from '../control/archive-request.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
@@ -101,7 +103,7 @@ class ReplayOpening {
   *#subscribe(uri: ChannelUri): Task<Subscription, OpenReplayStep> {
     const { aeron, config } = this.#session;
     uri.put('rejoin', 'false');
-    const pending = addSubscription(aeron, uri.toString(), this.#target.replayStreamId);
+    const pending = addSubscription(aeron, losslessChannel(uri.toString()), this.#target.replayStreamId);
     this.#cancelActions.push(() => pending.cancel());
     return yield* until('AWAIT_REPLAY_SUBSCRIPTION', () => pending.poll(config.platform.clock.nanoTime()));
   }

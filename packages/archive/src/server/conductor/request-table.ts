@@ -20,6 +20,7 @@ import {
 import { ChannelUri } from '@aeron/codecs/internal';
 import type { SbeMessageOf } from '@aeron/codecs/sbe';
 import { ArchiveError } from '../../common/archive-error.ts';
+import { clusterRetentionProblem } from '../../config/recording-settings.ts';
 import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
 import { positionAtTime, readTimes } from '../../storage/time-index.ts';
 import type { ControlRequest } from '../control/control-request.ts';
@@ -170,6 +171,11 @@ export const REQUESTS = {
     session.responses.fileChunk(correlationId, readTimes(dependencies.store, recordingId, position));
   },
   ProtectRecordingsRequest: (_message, { dependencies }, { session }) => {
+    // Only members and backups send this request. One in another process can't see the settings of this archive.
+    const problem = clusterRetentionProblem(dependencies.config, []);
+    if (problem !== undefined) {
+      throw new ArchiveError('GENERIC', problem);
+    }
     session.protectsRecordings = true;
     dependencies.nameWeakSettings();
     return dependencies.config.protectedSyncLevel;

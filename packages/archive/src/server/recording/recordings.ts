@@ -4,6 +4,7 @@
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
 import { ChannelUri, type Identity, PeerQuotas, quotaBoundsOf } from '@aeron/codecs/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
+import { losslessChannel } from '../../common/lossless-channel.ts';
 import type { StorageSpace } from '../../common/storage-space.ts';
 import { type RecorderReply, warningText } from '../../recorder/recorder-commands.ts';
 import { damageText } from '../../storage/commit-file.ts';
@@ -102,10 +103,13 @@ export class Recordings {
     const stripped = strippedChannel(uri);
     checkDescribable(stripped, channel);
     const subscribed = rights.isUnlimited ? stripped : strippedChannel(uri, { owner: identity });
+    const source = isLocal && uri.isUdp ? `aeron-spy:${stripped}` : subscribed;
+    // A replication, which has a key of its own, and a cluster's recording must equal their source.
+    const isExact = requested.key !== undefined || request.session.protectsRecordings;
     const info = {
       key,
       owner,
-      channel: isLocal && uri.isUdp ? `aeron-spy:${stripped}` : subscribed,
+      channel: isExact ? losslessChannel(source) : source,
       streamId,
       strippedChannel: stripped,
       originalChannel: channel,

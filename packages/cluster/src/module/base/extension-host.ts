@@ -6,6 +6,7 @@
  * leader does not read its own log, so on a leader this host subscribes to the log.
  */
 
+import { losslessChannel } from '@aeron/archive/internal';
 import { AeronArchive, type ArchiveSession } from '@aeron/archive/low-level';
 import type { Aeron, FragmentHandler, Header, Image, Subscription } from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
@@ -115,7 +116,7 @@ export class ExtensionHost {
   *join({ role, channel, streamId, sessionId, position }: ServiceLog): Task<void> {
     if (role === 'LEADER') {
       const { aeron, platform } = this.#dependencies;
-      const pending = addSubscription(aeron, channel, streamId, NO_HANDLERS);
+      const pending = addSubscription(aeron, losslessChannel(channel), streamId, NO_HANDLERS);
       this.#subscription = pending;
       const image = yield* until('JOIN_EXTENSION', () =>
         pending.poll(platform.clock.nanoTime())?.imageBySessionId(sessionId),

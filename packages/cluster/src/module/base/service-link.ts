@@ -5,6 +5,7 @@
  * @source aeron-cluster/ServiceProxy, aeron-cluster/ConsensusModuleAdapter
  */
 
+import { losslessChannel } from '@aeron/archive/internal';
 import type { Aeron, ExclusivePublication, Subscription } from '@aeron/client';
 import { ControlledAction, ControlledFragmentAssembler } from '@aeron/client/low-level';
 import {
@@ -122,7 +123,7 @@ export class ServiceLink {
     const { controlChannel, serviceStreamId, consensusModuleStreamId } = config;
     const [publication, subscription] = await Promise.all([
       aeron.addExclusivePublication(controlChannel, serviceStreamId),
-      aeron.addSubscription(controlChannel, consensusModuleStreamId),
+      aeron.addSubscription(losslessChannel(controlChannel), consensusModuleStreamId),
     ]);
     return new ServiceLink(publication, subscription, config.serviceCount);
   }

@@ -11,7 +11,7 @@
  * | joinLogAsLeader, joinLogAsFollower | logJoined, liveLogMissed |
  * | appendTermEvent | termEventAppended |
  */
-import { openReplay } from '@aeron/archive/internal';
+import { losslessChannel, openReplay } from '@aeron/archive/internal';
 import type { Subscription } from '@aeron/client';
 import { addSubscription } from '@aeron/client/internal';
 import { ChannelUri, connectionAdvice } from '@aeron/codecs/internal';
@@ -161,7 +161,12 @@ function* listenAfterEarlierReplay(
 
 function* subscribe({ aeron, config, platform }: LogDependencies, logSessionId: number): Task<Subscription> {
   const tags = [aeron.nextCorrelationId(), aeron.nextCorrelationId()] as const;
-  const pending = addSubscription(aeron, followerChannel(config, tags, logSessionId), config.logStreamId, NO_HANDLERS);
+  const pending = addSubscription(
+    aeron,
+    losslessChannel(followerChannel(config, tags, logSessionId)),
+    config.logStreamId,
+    NO_HANDLERS,
+  );
   let subscription: Subscription | undefined;
   try {
     subscription = yield* until('ADD_LOG_SUBSCRIPTION', () => pending.poll(platform.clock.nanoTime()));

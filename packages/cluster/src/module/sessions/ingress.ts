@@ -5,6 +5,7 @@
  * @source aeron-cluster/IngressAdapter, aeron-cluster/ConsensusModuleAgent
  */
 
+import { losslessChannel } from '@aeron/archive/internal';
 import type { Header, Image, Subscription } from '@aeron/client';
 import { addSubscription, defaultPrincipal, PeerReader, type PendingResource } from '@aeron/client/internal';
 import { ALLOW_ALL, ALLOW_ALL_AUTHENTICATOR, ControlledAction } from '@aeron/client/low-level';
@@ -179,7 +180,7 @@ function ingressChannels(config: ConsensusModuleConfig, isLeader: boolean): read
   if (isLeader && config.isIpcIngressAllowed && uri.isUdp) {
     channels.push('aeron:ipc');
   }
-  return channels;
+  return channels.map(losslessChannel);
 }
 
 interface RequestTargets {

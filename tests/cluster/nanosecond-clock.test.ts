@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+import { ClusterNodes } from '../support/cluster-nodes.ts';
+
+it('three members with the nanosecond clock elect a leader and answer', async () => {
+  const startMs = Date.now();
+  const properties = { 'aeron.cluster.clock': 'io.aeron.cluster.NanosecondClusterClock' };
+  await using nodes = await ClusterNodes.start({ properties });
+  const client = await nodes.connect();
+  const answer = await client.request('7', () => true, { timeoutMs: '120s' });
+  expect(answer.text()).toBe('7@1');
+  expect(Number(answer.timestampExact / 1_000_000n) / startMs).toBeCloseTo(1, 5);
+  expect(nodes.reports()).not.toContain('BigInt');
+}, 300_000);
