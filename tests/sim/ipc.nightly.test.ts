@@ -42,7 +42,7 @@ describe('a driver and its clients over IPC', () => {
     ['the disk fills up before the driver has answered the only request of a stopped client', 1798349811054],
     ['a client awaits an answer while the ring of commands is blocked', 1798349813753],
   ])('keep all invariants when %s', async (_situation, seed) => {
-    await expect(runSeed('ipc', seed)).resolves.toBeDefined();
+    await expect(runSeed('ipc', seed, {})).resolves.toBeDefined();
   });
 
   it('repeat a run exactly for the same seed, and differ for another seed', async () => {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The scenarios of the simulation, by name. */
+
+import type { Properties } from '../settings/row.ts';
+import { SettingsRun } from '../settings/simulated-run.ts';
 import { ArchiveSimulation } from './archive/archive-simulation.ts';
 import { ChangesSimulation } from './archive/changes-simulation.ts';
 import { StorageSimulation } from './archive/storage-simulation.ts';
@@ -19,8 +22,12 @@ export interface SimulatedRun {
   readonly world: { readonly nowNs: number };
   /** Last of the things that happened. */
   readonly trace: readonly string[];
-  /** @throws the broken invariant. */
-  run(): Promise<RunSummary>;
+  /**
+   * @param drawn the settings that the seed has drawn. The scenario's own override them. A scenario that runs models
+   * or single classes, and no whole component, ignores them.
+   * @throws the broken invariant.
+   */
+  run(drawn: Properties): Promise<RunSummary>;
 }
 
 export const SCENARIOS: Readonly<Record<string, (seed: number) => SimulatedRun>> = {
@@ -30,6 +37,7 @@ export const SCENARIOS: Readonly<Record<string, (seed: number) => SimulatedRun>>
   gateways: (seed) => new TopicsRun(seed, { ...chooseTopicsPlan(seed), hasGateways: true, network: undefined }),
   storage: (seed) => new StorageRun(seed),
   rights: (seed) => new RightsRun(seed),
+  settings: (seed) => new SettingsRun(seed),
   ipc: (seed) => new Simulation(seed, ipcPlan),
   udp: (seed) => new UdpSimulation(seed),
   'udp-secure': (seed) => new UdpSimulation(seed, true),

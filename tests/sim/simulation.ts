@@ -7,8 +7,10 @@
  *     liveness   no more faults, everybody is served: all must come to rest in exactly the state that the model expects
  *     end        all close; nothing may remain
  */
+
 import type { Image, Publication } from '@aeron/client';
 import { SimulatedWorld } from '@aeron/core/testing';
+import type { Properties } from '../settings/row.ts';
 import type { Action } from './actions/action.ts';
 import { comeToRest, endAll } from './calm.ts';
 import { StreamModel } from './model/stream-model.ts';
@@ -72,7 +74,10 @@ export class Simulation implements ClientDependencies {
   };
 
   /** @throws the broken invariant. */
-  async run(): Promise<RunSummary> {
+  async run(drawn: Properties = {}): Promise<RunSummary> {
+    for (const driver of this.drivers) {
+      driver.properties = drawn;
+    }
     for (const action of this.plan.opening) {
       await this.#act(action);
     }

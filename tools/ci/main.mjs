@@ -36,7 +36,7 @@ const CI_STEPS = [
   // Fixed seeds give the same result on each run. New ones belong to the nightly run.
   background(
     'simulation',
-    'npm run sim -- --except cluster-nodes,cluster-operator,cluster-secure,gateways,rights,storage,topics,udp-secure --seeds 4',
+    'npm run sim -- --except cluster-nodes,cluster-operator,cluster-secure,gateways,rights,settings,storage,topics,udp-secure --seeds 4',
   ),
   background('simulated-nodes', 'npm run sim -- --built --scenario cluster-nodes --seeds 8'),
   background('simulated-rights', 'npm run sim -- --scenario rights --first 19 --seeds 3'),
@@ -83,6 +83,8 @@ const NIGHTLY_STEPS = [
     'simulation',
     'npm run sim -- --except cluster-nodes,cluster-operator,gateways,rights,storage,topics --first random --minutes 6 --workers 2',
   ],
+  ['settings', 'npm run script -- tests/settings/main.ts simulated real'],
+  ['settings-java', 'npm run script -- tests/settings/main.ts java'],
   ['typed-services', 'npm run script -- tests/sim/typed/main.ts 40'],
   ['sbe', 'npm run script -- tests/interop/sbe/main.ts --schemas 500 --first random'],
   ['search', 'npm run script -- tests/sim/consensus/search/main.ts pairs,5,1 pairs,4,2 all,2,2 delays,2,0'],

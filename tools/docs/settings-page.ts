@@ -62,7 +62,7 @@ interface Part {
   readonly tables: readonly SettingsTable[];
 }
 
-const PARTS: readonly Part[] = [
+export const PARTS: readonly Part[] = [
   { title: 'Client', text: 'Options of `Aeron.connect`.', tables: [clientSettings] },
   {
     title: 'Media driver',

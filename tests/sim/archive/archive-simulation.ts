@@ -9,9 +9,11 @@
  * - every recording stops after its publisher, and becomes durable;
  * - the archive starts again by itself, and serves every client in one session.
  */
+
 import { ArchiveClient, type RecordingDescriptor } from '@aeron/archive';
 import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import { SimulatedWorld } from '@aeron/core/testing';
+import type { Properties } from '../../settings/row.ts';
 import { RunLog } from '../run-log.ts';
 import type { SimulatedRun } from '../scenarios.ts';
 import type { RunSummary } from '../simulation.ts';
@@ -65,7 +67,8 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies,
     this.#violation ??= violation;
   }
 
-  async run(): Promise<RunSummary> {
+  async run(drawn: Properties = {}): Promise<RunSummary> {
+    this.stage.properties = drawn;
     heal(this.stage);
     await this.stage.startDriver();
     await this.stage.startArchive({

@@ -7,11 +7,13 @@
  * - otherwise the archive reports damage, with a confirmed position that is not too low;
  * - a crash alone is never reported as damage, and neither is damage of the catalog or the mark file.
  */
+
 import { ok } from 'node:assert/strict';
 import { verifyRecording } from '@aeron/archive/internal';
 import { ARCHIVE_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import { ProtectedStage } from '@aeron/archive/testing/protected-stage';
 import { SimulatedWorld } from '@aeron/core/testing';
+import type { Properties } from '../../settings/row.ts';
 import { RunLog } from '../run-log.ts';
 import type { SimulatedRun } from '../scenarios.ts';
 import type { RunSummary } from '../simulation.ts';
@@ -55,7 +57,8 @@ export class ChangesSimulation implements SimulatedRun {
     return this.#log.trace;
   }
 
-  async run(): Promise<RunSummary> {
+  async run(drawn: Properties = {}): Promise<RunSummary> {
+    this.#stage.properties = drawn;
     const { random } = this.world;
     await this.#stage.startDriver();
     await this.#stage.startArchive({

@@ -4,6 +4,7 @@
  */
 
 import type { BackgroundSnapshot, ClientSession, Cluster, ClusteredService, SnapshotMessages } from '@aeron/cluster';
+import { UNITS_PER_MS } from '@aeron/cluster/state/cluster-clock';
 import { simulateWork } from '@aeron/cluster/testing';
 import type { AtomicBuffer } from '@aeron/core';
 import { AgentTerminationError } from '@aeron/core';
@@ -57,9 +58,10 @@ class TallyService implements ClusteredService {
     if (serviceId === 0) {
       session.send(`${first} ${state.messages}`);
       if (state.messages % 5 === 0) {
+        const delay = TIMER_DELAY_MS * UNITS_PER_MS[this.#cluster.timeUnit ?? 'MILLIS'];
         state.timers.push(state.messages);
-        this.#cluster.scheduleTimer(state.messages, time + 1000 * TIMER_DELAY_MS); // is moved at once
-        this.#cluster.scheduleTimer(state.messages, time + TIMER_DELAY_MS);
+        this.#cluster.scheduleTimer(state.messages, time + 1000 * delay); // is moved at once
+        this.#cluster.scheduleTimer(state.messages, time + delay);
       }
     }
   }

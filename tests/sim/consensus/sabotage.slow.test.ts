@@ -29,7 +29,7 @@ jest.mock('@aeron/cluster/consensus/quorum', () => {
 async function findFault(create: (seed: number) => SimulatedRun): Promise<string> {
   for (let seed = 1; seed <= SEEDS_MAX; seed++) {
     try {
-      await create(seed).run();
+      await create(seed).run({});
     } catch (error) {
       return (error as Error).message;
     }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The scenario `rights`: a hostile key sends the built-in calls to real nodes, beside an honest owner of topics. */
+
 import { createHash } from 'node:crypto';
 import { SimulationFailure } from '@aeron/cluster/testing';
 import { MemoryPool, SeededRandom } from '@aeron/core/testing';
@@ -7,6 +8,7 @@ import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
 import { BUILT_IN_CALLS, type BuiltInName, type TopicRight } from '@aeron/services/internal';
 import { topicService } from '@aeron/topics';
 import { simulateService } from '@aeron/typed/testing';
+import type { Properties } from '../../settings/row.ts';
 import type { SimulatedRun } from '../scenarios.ts';
 import type { RunSummary } from '../simulation.ts';
 import { CALL_NAMES } from './call-inputs.ts';
@@ -98,7 +100,7 @@ export class RightsRun implements SimulatedRun {
     this.trace = [JSON.stringify(plan)];
   }
 
-  async run(): Promise<RunSummary> {
+  async run(drawn: Properties = {}): Promise<RunSummary> {
     const plan = this.#plan;
     let hostile!: HostileCaller;
     memory.reclaim();
@@ -109,6 +111,7 @@ export class RightsRun implements SimulatedRun {
         nodes: plan.nodes,
         stepMs: STEP_MS,
         properties: {
+          ...drawn,
           ...KEY_PROPERTIES,
           'aeron.cluster.storage.reserve.bytes': String(RESERVE_LENGTH),
           'aeron.cluster.snapshot.log.bytes': '2m',

@@ -9,6 +9,7 @@ import { ManyToOneRingBuffer, type Platform, threadWatches } from '@aeron/core/i
 import { type SimulatedPlatform, type SimulatedWorld, wokenPlatform } from '@aeron/core/testing';
 import { type DriverOptions, MediaDriver, type MediaDriverOptions } from '@aeron/driver';
 import { launchWithRingQueues, type SteppedDriver } from '@aeron/driver/testing/ring-queue-driver';
+import type { Properties } from '../../settings/row.ts';
 import { ClientTimeouts } from '../model/client-timeouts.ts';
 import { expectThat } from '../model/expect.ts';
 
@@ -31,6 +32,8 @@ export interface DriverNodeOptions {
 
 export class DriverNode {
   readonly options: DriverNodeOptions;
+  /** The drawn settings. Those of `options` override them. */
+  properties: Properties = {};
   state: DriverState = 'absent';
   /** Number of drivers that were started here. */
   incarnation = 0;
@@ -173,6 +176,7 @@ export class DriverNode {
       driverTimeoutMs,
       platform,
       environment: {},
+      properties: this.properties,
       notice: () => undefined,
       errorHandler: (error) => {
         // After a pause, it may read commands of clients that it has already timed out.

@@ -7,8 +7,10 @@
  *     liveness   the network heals, all come back: every route carries again, and everything that is published is heard
  *     end        all close; no counter, log file or socket may remain
  */
+
 import { SimulatedWorld } from '@aeron/core/testing';
 import { testKey, writeKeys } from '@aeron/driver/testing/security-harness';
+import type { Properties } from '../../settings/row.ts';
 import { Attacker } from '../attacker.ts';
 import { expectThat } from '../model/expect.ts';
 import { type StreamInfo, StreamModel } from '../model/stream-model.ts';
@@ -109,7 +111,10 @@ export class UdpSimulation {
   }
 
   /** @throws the broken invariant. */
-  async run(): Promise<RunSummary> {
+  async run(drawn: Properties = {}): Promise<RunSummary> {
+    for (const driver of this.drivers) {
+      driver.properties = drawn;
+    }
     for (const { kind } of this.routes) {
       this.#count(`route ${kind}`);
     }

@@ -39,6 +39,7 @@ const EXEMPT: readonly { readonly path: RegExp; readonly reason: string }[] = [
   },
   { path: /\/(ledger\/ledger\.ts|kubernetes\/member\.mjs)$/, reason: 'loaded by aeron-cluster or cluster-tool' },
   { path: /^tests\/system\/programs\/own-reader\.mjs$/, reason: 'loaded by the agent, by a setting' },
+  { path: /^tests\/settings\/plugins\.mjs$/, reason: 'loaded by a node, by its settings' },
   { path: /^tests\/platforms\/(examples\/service\.mjs|jest-globals\.ts)$/, reason: 'loaded by a node, or by esbuild' },
   { path: /^tools\/ci\/run-steps\.mjs$/, reason: 'tested through the source text of a process' },
   { path: /^tools\/docs\/links\.ts$/, reason: 'the checks that the test of links applies to all pages' },

@@ -48,7 +48,8 @@ const PATTERNS: readonly TextRule[] = [
       /'aeron\.[a-z.]*(liveness|unblock|connection|receiver|heartbeat|session|driver)\.timeout':|(Liveness|Unblock|Connection|Heartbeat)TimeoutNs:/,
     message: 'a test in real time takes its liveness timeouts from tests/support/timeouts.ts',
     alsoInTests: true,
-    paths: /^tests\/(?!sim\/|golden\/|support\/timeouts\.ts$)/,
+    // The tables of drawn settings give such timeouts only to simulations.
+    paths: /^tests\/(?!sim\/|golden\/|settings\/\w+-values\.ts$|support\/timeouts\.ts$)/,
   },
 ];
 

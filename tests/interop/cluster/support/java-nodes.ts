@@ -20,8 +20,6 @@ type Properties = Readonly<Record<string, string>>;
 const COUNTING_SERVICE = fileURLToPath(new URL('../programs/counting-service.mjs', import.meta.url));
 const MARK_FILES = ['archive/archive-mark.dat', 'cluster/cluster-mark.dat', 'cluster/cluster-mark-service-0.dat'];
 const SETTINGS = { ...LONG_TIMEOUTS, ...LONG_LEADER_TIMEOUTS, 'aeron.archive.segment.file.length': '4194304' };
-/** The label of the position of a subscriber of the log, which has stream id 100 in both implementations. */
-const LOG_READER = /^sub-pos: \d+ -?\d+ 100 /;
 
 /** Starts a node of each kind. Each has processes of its own. They may not have a leader yet. */
 export function startMixedNodes(
@@ -40,7 +38,7 @@ export function startMixedNodes(
 }
 
 /** A node that was down need not be of the same kind as before. @param ownProperties for the parts that are ours. */
-export function ofKind(kind: NodeKind, ownProperties: Properties = {}): Launcher {
+export function ofKind(kind: NodeKind, ownProperties: Properties = {}, javaProperties: Properties = {}): Launcher {
   return async (nodes, memberId) => {
     if (kind === 'ours') {
       return nodes.runProgram(memberId, ownProperties);
@@ -57,7 +55,7 @@ export function ofKind(kind: NodeKind, ownProperties: Properties = {}): Launcher
       await peer.call('service', 'service', nodes.directory(memberId, 'driver'), nodes.directory(memberId));
       return;
     }
-    await startInPeer(peer, nodes, memberId, kind === 'java');
+    await startInPeer(peer, nodes, memberId, kind === 'java', javaProperties);
     if (kind !== 'java') {
       await nodes.runProgram(memberId, ownProperties, ['--parts', 'service']);
     }
@@ -84,7 +82,8 @@ export async function killForRestart(nodes: ClusterNodes, memberId: number): Pro
  *
  * @returns the id of the leader.
  */
-export function untilLevel(nodes: ClusterNodes): Promise<number> {
+export function untilLevel(nodes: ClusterNodes, logStreamId = '100'): Promise<number> {
+  const logReader = new RegExp(`^sub-pos: \\d+ -?\\d+ ${logStreamId} `);
   return nodes.until(() => {
     const leaderId = nodes.settledLeader();
     if (leaderId === undefined) {
@@ -94,7 +93,7 @@ export function untilLevel(nodes: ClusterNodes): Promise<number> {
     const isLevel = (memberId: number): boolean =>
       nodes.status(memberId)?.commitPosition === position &&
       readCounters(nodes.directory(memberId, 'driver')).every(
-        ({ label, value }) => !LOG_READER.test(label) || value >= (position ?? 0),
+        ({ label, value }) => !logReader.test(label) || value >= (position ?? 0),
       );
     return nodes.runningIds.every(isLevel) ? leaderId : undefined;
   }, 'all nodes have the same log');
@@ -118,8 +117,14 @@ export function startJavaNodes(
   return ClusterNodes.start({ count, properties: { ...SETTINGS, ...properties }, launcher });
 }
 
-async function startInPeer(peer: JavaPeer, nodes: ClusterNodes, memberId: number, hasService: boolean): Promise<void> {
+async function startInPeer(
+  peer: JavaPeer,
+  nodes: ClusterNodes,
+  memberId: number,
+  hasService: boolean,
+  properties: Properties = {},
+): Promise<void> {
   const directories = [nodes.directory(memberId, 'driver'), nodes.directory(memberId)];
-  const settings = Object.entries(nodes.properties).map(([name, value]) => `${name}=${value}`);
+  const settings = Object.entries({ ...nodes.properties, ...properties }).map(([name, value]) => `${name}=${value}`);
   await peer.call('node', String(memberId), ...directories, memberId, nodes.members, hasService ? 1 : 0, ...settings);
 }

@@ -52,6 +52,8 @@ export class BackupStage {
   readonly cluster: SimulatedCluster<Tally>;
   readonly endpoints: string;
   sentCount = 0;
+  /** The time of one turn of the event loop of a tool or a backup. */
+  turnMs = 1;
   #client: ClusterClient | undefined;
 
   constructor(cluster: SimulatedCluster<Tally>) {
@@ -102,11 +104,11 @@ export class BackupStage {
   }
 
   /** Starts a process with media driver and archive on the machine for backups. */
-  async startArchive() {
+  async startArchive(properties: Readonly<Record<string, string>> = PROPERTIES) {
     const platform = this.#process(VAULT);
     const common = { platform, threadingMode: 'SHARED', callingThread: 'guest', notice: () => undefined } as const;
     const server = await ArchivingMediaDriver.launch({
-      properties: PROPERTIES,
+      properties,
       errorHandler: (error) => this.cluster.note(`vault: ${error.message}`),
       driver: { ...common, dirDeleteOnStart: true },
       archive: {
@@ -168,11 +170,11 @@ export class BackupStage {
     );
   }
 
-  /** A turn of its event loop takes 1 ms, as a duty cycle of the members does. */
+  /** A turn of its event loop takes time, as a duty cycle of the members does. */
   #process(host: string) {
     const platform = this.cluster.world.platform(host);
     const { scheduler } = platform;
-    scheduler.soon = (callback) => scheduler.after(1, callback, true);
+    scheduler.soon = (callback) => scheduler.after(this.turnMs, callback, true);
     return platform;
   }
 

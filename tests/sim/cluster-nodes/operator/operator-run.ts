@@ -2,9 +2,11 @@
 /**
  * The scenario `cluster-operator`: real nodes and tools in the hands of an operator who makes mistakes. See ADR 219.
  */
+
 import { createHash } from 'node:crypto';
 import { SimulationFailure, simulate } from '@aeron/cluster/testing';
 import { MemoryPool } from '@aeron/core/testing';
+import type { Properties } from '../../../settings/row.ts';
 import type { SimulatedRun } from '../../scenarios.ts';
 import type { RunSummary } from '../../simulation.ts';
 import { ACTIONS, type Scene } from './actions.ts';
@@ -27,7 +29,7 @@ export class OperatorRun implements SimulatedRun {
     this.#seed = seed;
   }
 
-  async run(): Promise<RunSummary> {
+  async run(drawn: Properties = {}): Promise<RunSummary> {
     const seed = this.#seed;
     const log = (line: string): void => void this.trace.push(line);
     const nodes = seed % 3 === 0 ? 3 : 1;
@@ -36,6 +38,7 @@ export class OperatorRun implements SimulatedRun {
       seed,
       nodes,
       stepMs: STEP_MS,
+      properties: drawn,
       log,
       memory,
       allowsNodeFailures: true,

@@ -4,10 +4,12 @@
  * called complete must restore to exactly its state, and the documented commands must lead back to service. See
  * ADR 260.
  */
+
 import { createHash } from 'node:crypto';
 import { SimulationFailure } from '@aeron/cluster/testing';
 import { MemoryPool } from '@aeron/core/testing';
 import { simulateService } from '@aeron/typed/testing';
+import type { Properties } from '../../../settings/row.ts';
 import { requireCorrect } from '../../../support/topics/checker.ts';
 import { TopicWorkload } from '../../../support/topics/workload.ts';
 import type { SimulatedRun } from '../../scenarios.ts';
@@ -78,13 +80,13 @@ export class StorageRun implements SimulatedRun {
     this.trace = [JSON.stringify(plan)];
   }
 
-  async run(): Promise<RunSummary> {
+  async run(drawn: Properties = {}): Promise<RunSummary> {
     const options = {
       service: storageService,
       seed: this.#seed,
       nodes: this.#plan.nodes,
       stepMs: STEP_MS,
-      properties: PROPERTIES,
+      properties: { ...drawn, ...PROPERTIES },
       log: (line: string): void => void this.trace.push(line),
       memory,
       allowsNodeFailures: true,

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The clients of a run, and what they were answered. */
+
 import type { ClusterClient } from '@aeron/cluster';
+import { sessionSettings } from '@aeron/cluster/config/session-settings';
+import { UNITS_PER_MS } from '@aeron/cluster/state/cluster-clock';
 import type { SimulatedCluster } from '@aeron/cluster/testing';
+import { resolveSettings } from '@aeron/core/internal';
 import type { SeededRandom } from '@aeron/core/testing';
 import type { Plan } from './plan.ts';
 
@@ -48,10 +52,13 @@ export class Load {
   }
 
   async connect(): Promise<void> {
+    const { timeUnit } = resolveSettings(sessionSettings, { properties: this.#cluster.nodes[0]?.properties ?? {} });
     while (this.#clients.length < this.#plan.clientCount) {
       const client = await this.#cluster.connect();
       const { clock } = this.#cluster.world.platform('clients');
-      client.on('message', (message) => this.#onAnswer(message.text(), message.timestamp - clock.epochMs()));
+      client.on('message', (message) =>
+        this.#onAnswer(message.text(), message.timestamp / UNITS_PER_MS[timeUnit] - clock.epochMs()),
+      );
       this.#clients.push(client);
     }
   }

@@ -5,6 +5,7 @@ import { createHash } from 'node:crypto';
 import { SimulationFailure, simulate } from '@aeron/cluster/testing';
 import { MemoryPool } from '@aeron/core/testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
+import type { Properties } from '../../../settings/row.ts';
 import { Attacker } from '../../attacker.ts';
 import { HOSTILE_PROPERTIES } from '../../hostile/hostile-scene.ts';
 import type { SimulatedRun } from '../../scenarios.ts';
@@ -34,7 +35,7 @@ export class SwarmRun implements SimulatedRun {
     this.trace = [JSON.stringify(plan)];
   }
 
-  async run(): Promise<RunSummary> {
+  async run(drawn: Properties = {}): Promise<RunSummary> {
     const { nodes, stepMs, properties, serviceCount, hasHostileClient } = this.#plan;
     const service = Array.from({ length: serviceCount }, () => createTally);
     const log = (line: string): void => void this.trace.push(line);
@@ -42,7 +43,12 @@ export class SwarmRun implements SimulatedRun {
       seed: this.#seed,
       nodes,
       stepMs,
-      properties: { ...properties, ...(hasHostileClient && HOSTILE_PROPERTIES), ...(this.#isSecure && KEY_PROPERTIES) },
+      properties: {
+        ...drawn,
+        ...properties,
+        ...(hasHostileClient && HOSTILE_PROPERTIES),
+        ...(this.#isSecure && KEY_PROPERTIES),
+      },
       prepare: this.#isSecure ? giveKeys : undefined,
       module: () => ({ authorisationService: ALLOW_JOINS }),
       service,

@@ -3,11 +3,13 @@
  * The scenario `topics`: programs use topics on real nodes under random faults, and a checker judges what they saw. See
  * ADR 244.
  */
+
 import { createHash } from 'node:crypto';
 import { SimulationFailure } from '@aeron/cluster/testing';
 import { MemoryPool, SeededRandom, type SimulatedPlatform } from '@aeron/core/testing';
 import { type TopicClient, topicService } from '@aeron/topics';
 import { simulateService } from '@aeron/typed/testing';
+import type { Properties } from '../../../settings/row.ts';
 import { requireCorrect } from '../../../support/topics/checker.ts';
 import type { History, TopicPlan } from '../../../support/topics/history.ts';
 import type { WorkloadClient } from '../../../support/topics/program.ts';
@@ -75,7 +77,7 @@ export class TopicsRun implements SimulatedRun {
     this.trace = [JSON.stringify(plan)];
   }
 
-  async run(): Promise<RunSummary> {
+  async run(drawn: Properties = {}): Promise<RunSummary> {
     const plan = this.#plan;
     const options = {
       service: topicService,
@@ -83,6 +85,7 @@ export class TopicsRun implements SimulatedRun {
       nodes: plan.nodes,
       stepMs: plan.stepMs,
       properties: {
+        ...drawn,
         ...plan.properties,
         'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL',
         // A step is one duty cycle. With two datagrams in each, a replay is hardly faster than the programs write.

@@ -14,7 +14,6 @@ import io.aeron.security.AuthorisationService;
 import io.aeron.security.AuthorisationServiceSupplier;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentTerminationException;
-import org.agrona.concurrent.BackoffIdleStrategy;
 
 import java.io.File;
 import java.util.HashMap;
@@ -85,9 +84,8 @@ final class ClusterNodes implements AutoCloseable
         node.driver = ClusteredMediaDriver.launch(
             new MediaDriver.Context()
                 .aeronDirectoryName(a[1])
-                .threadingMode(ThreadingMode.SHARED)
-                .sharedIdleStrategy(new BackoffIdleStrategy())
-                .termBufferSparseFile(true)
+                .threadingMode(ThreadingMode.valueOf(System.getProperty("aeron.threading.mode", "SHARED")))
+                .termBufferSparseFile(Boolean.parseBoolean(System.getProperty("aeron.term.buffer.sparse.file", "true")))
                 .dirDeleteOnStart(true)
                 .dirDeleteOnShutdown(true)
                 .errorHandler(this::onError),
@@ -95,19 +93,17 @@ final class ClusterNodes implements AutoCloseable
                 .aeronDirectoryName(a[1])
                 .archiveDir(new File(a[2], "archive"))
                 .controlChannel("aeron:udp?endpoint=" + endpoints[5])
-                .localControlChannel("aeron:ipc?term-length=64k")
-                .replicationChannel("aeron:udp?endpoint=localhost:0")
-                .recordingEventsEnabled(false)
-                .threadingMode(ArchiveThreadingMode.SHARED)
+                .replicationChannel(System.getProperty("aeron.archive.replication.channel", "aeron:udp?endpoint=localhost:0"))
+                .threadingMode(ArchiveThreadingMode.valueOf(System.getProperty("aeron.archive.threading.mode", "SHARED")))
                 .errorHandler(this::onError),
             new ConsensusModule.Context()
                 .aeronDirectoryName(a[1])
                 .clusterDir(clusterDir)
                 .clusterMemberId(Integer.parseInt(a[3]))
                 .clusterMembers(a[4])
-                .ingressChannel("aeron:udp")
-                .logChannel("aeron:udp?term-length=256k|control-mode=manual")
-                .replicationChannel("aeron:udp?endpoint=localhost:0")
+                .ingressChannel(System.getProperty("aeron.cluster.ingress.channel", "aeron:udp"))
+                .logChannel(System.getProperty("aeron.cluster.log.channel", "aeron:udp?term-length=256k|control-mode=manual"))
+                .replicationChannel(System.getProperty("aeron.cluster.replication.channel", "aeron:udp?endpoint=localhost:0"))
                 .terminationHook(() -> {})
                 .errorHandler(this::onError));
         nodes.put(a[0], node);

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The faults that drawn settings have found. */
+import { simulate } from '@aeron/cluster/testing';
+import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
+import { onStage, PROPERTIES } from './cluster-nodes/backup/backup-stage.ts';
+import { createTally } from './cluster-nodes/tally-service.ts';
+import { runSeed } from './run-seed.ts';
+
+it('a cluster works with all settings that have once broken it', () =>
+  runSeed('settings', 1, {
+    'aeron.cluster.clock': 'NANOS',
+    // Followers skipped the lost part of the log.
+    'aeron.reliable.stream': 'false',
+    'aeron.udp.channel.incoming.interceptors': 'fixed-loss',
+    'aeron.udp.channel.transport.bindings.fixed.loss.args': 'term-id=0|term-offset=1024|length=4096',
+    // Members and backups took one of these for the other.
+    'aeron.archive.control.stream.id': '11',
+    'aeron.archive.local.control.stream.id': '12',
+  }));
+
+it.each(['{host}', '0.0.0.0'])('a driver with keys at %s may be its own bootstrap neighbor @nightly', (host) =>
+  runSeed('settings', 1, {
+    ...KEY_PROPERTIES,
+    'aeron.driver.resolver.name': 'driver-of-{host}',
+    'aeron.driver.resolver.interface': `${host}:8050`,
+    'aeron.driver.resolver.bootstrap.neighbor': 'node0:8050,node1:8050',
+    // The run checks for errors before its failover, and a silent peer is reported after 10 s.
+    'aeron.cluster.bootstrap.delay': '12s',
+  }),
+);
+
+it.each([undefined, '100', '5,106', '107'])(
+  "a member refuses the archive's retention for the streams %s",
+  async (ids) => {
+    const properties = { 'aeron.archive.retention.max.count': '1', 'aeron.archive.retention.stream.ids': ids };
+    await expect(simulate({ service: createTally, nodes: 1, properties }, () => Promise.resolve())).rejects.toThrow(
+      'aeron.archive.retention.max.count=1 would delete the log or the snapshots',
+    );
+  },
+);
+
+it('an archive with retention for all streams refuses a backup of another process', () =>
+  onStage({ nodes: 1, stepMs: 8 }, async (stage) => {
+    await stage.startArchive({ ...PROPERTIES, 'aeron.archive.retention.max.bytes': '1g' });
+    await expect(stage.startBackup()).rejects.toThrow('aeron.archive.retention.max.bytes=1g would delete');
+  }));
+
+it('a slow service stays on the log although subscriptions are untethered by default', () => {
+  const properties = {
+    'aeron.tether.subscriptions': 'false',
+    'aeron.untethered.window.limit.timeout': '100ms',
+    'aeron.cluster.log.channel': 'aeron:udp?term-length=64k',
+  };
+  return onStage({ properties, stepMs: 4 }, async (stage) => {
+    const { cluster } = stage;
+    const follower = cluster.nodes.find(({ role }) => role === 'FOLLOWER');
+    follower?.pause('service');
+    await stage.send(10);
+    await cluster.advance(2500);
+    follower?.resume();
+    await stage.send(1);
+    await cluster.settle();
+    expect(follower?.errors).toEqual([]);
+  });
+});
