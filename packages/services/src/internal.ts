@@ -189,6 +189,7 @@ export {
 export { RESOURCE_NAMES, RESOURCES, type Resource } from './wire/resources.ts';
 export { READ_RESULT, RUN_LENGTH } from './wire/results.ts';
 export {
+  type Acquired,
   type CallerInfo,
   type ConsumerInfo,
   type ConsumerPlace,

@@ -82,6 +82,7 @@ export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, 
     ['token', ONE_CALL],
   ],
   'services/src/definition/limits.ts': [['set-limit', 'SMALL_HEAP']],
+  'services/src/topics/messages.ts': [['skip', by('tests/sim/topics/stuck.slow.test.ts', 'and skip gets it going')]],
   'services/src/topics/sink.ts': [['reset', by('tests/sim/topics/sinks.slow.test.ts', 'until the advised reset')]],
   'services/src/topics/settings.ts': [['configure', ONE_CALL]],
   'services/src/wire/damage.ts': [

@@ -88,7 +88,7 @@ describe('a single consumer', () => {
       });
       const loop = follow(() => orders.consumeBatches('books'));
       await cluster.until(() => loop.items.length === 1);
-      await orders.resetConsumer('books', 'start');
+      await orders.resetConsumer('books', 'start', { force: true });
       await cluster.until(() => loop.items.length === 2);
       expect(loop.items.map((batch) => batch.map(({ offset }) => offset))).toEqual([[1], [0, 1]]);
       expect([await orders.dropConsumer('books'), await orders.dropConsumer('books')]).toEqual([true, false]);

@@ -146,6 +146,8 @@ it('a refused message is done, and one that the command cannot take stops the si
     await expect(sink()).rejects.toMatchObject(stopped);
     await expect(sink()).rejects.toMatchObject(stopped);
     expect([refused, await client.placed()]).toEqual([['NEGATIVE 1'], range(3)]);
+    const [stuck] = (await client.admin.inspect(orders.name, 'intake')).messages;
+    expect(stuck).toMatchObject({ offset: 4, state: 'stopped', lastError: expect.stringContaining('the sink stops') });
     await orders.resetConsumer('intake', { offset: 5 });
     const sinking = sink().catch(({ code }) => code);
     await simulation.cluster.poll(isDone);

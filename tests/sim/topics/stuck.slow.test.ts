@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What an operator sees of a consumer that is stuck, and what gets it going. See ADR 275. */
+import * as v from 'valibot';
 import { follow, run } from './stage.ts';
 
 const HOUR_MS = 3_600_000;
@@ -150,3 +151,50 @@ it('evicts the instance of a single consumer, and skips its next message @nightl
     expect(second.items).toMatchObject([{ offset: 1 }]);
     await second.stop();
   }));
+
+it.each([
+  ['the cluster stores', [1, 4]],
+  ['its program stores', [1, 4]],
+  ['its program has not stored yet', [1, 1, 1, 4]],
+])('shows what has ended a consumer whose checkpoint %s, and skip gets it going', (kind, expected) =>
+  run(async ({ client, cluster }) => {
+    const unchecked = await client.topic('orders', { schema: v.unknown() });
+    const orders = await client.topic('orders', { schema: v.number() });
+    await Promise.all([1, 'two', 'three', 4].map((value) => unchecked.publish(value)));
+    const seen: number[] = [];
+    let stored: string | undefined;
+    const consume = async (): Promise<void> => {
+      const options = kind === 'the cluster stores' ? {} : { checkpoint: () => stored };
+      for await (const { value, checkpoint } of orders.consume('books', options)) {
+        seen.push(value);
+        stored = kind === 'its program stores' ? checkpoint : undefined;
+        if (value === 4) {
+          throw new Error('a bug of the program');
+        }
+      }
+    };
+    const expectStop = async (offset: number, text: string): Promise<void> => {
+      const [first] = (await client.admin.inspect('orders', 'books')).messages;
+      expect(first).toMatchObject({ offset, state: 'stopped', lastError: expect.stringContaining(text) });
+    };
+    for (const offset of [1, 2]) {
+      await expect(consume()).rejects.toThrow(`aeron-topics skip orders CONSUMER ${offset}`);
+      await expectStop(offset, 'does not fit the schema');
+      await client.admin.skip('orders', 'books', offset);
+    }
+    await cluster.snapshot();
+    await Promise.all(cluster.nodes.map((node) => node.stop()));
+    await cluster.recover();
+    await expect(consume()).rejects.toThrow('a bug of the program');
+    await expectStop(3, 'has left its loop');
+    expect(seen).toEqual(expected);
+
+    const force = kind !== 'the cluster stores';
+    if (force) {
+      await expect(orders.resetConsumer('books', 'start')).rejects.toThrow('delete its checkpoint');
+    }
+    stored = undefined;
+    await orders.resetConsumer('books', { offset: 2 }, { force });
+    await expect(consume()).rejects.toMatchObject({ code: 'INVALID_VALUE', data: { offset: 2 } });
+  }),
+);

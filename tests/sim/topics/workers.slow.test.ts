@@ -222,7 +222,7 @@ describe('a bad message harms only its key', () => {
         headers: { 'aeron-error': expect.stringMatching(/^the message does not fit the schema; caused by: .*bike/) },
       });
       const error = await follow(() => topic.consume('c')).ended;
-      expect(error.message).toMatch(/offset: 2 }, or move a named consumer there with resetConsumer/);
+      expect(error.message).toMatch(/offset: 2 }, or for a named consumer run aeron-topics skip \w+ CONSUMER 1/);
       await topic.resetConsumer('c', { offset: 2 });
       expect((await topic.consume('c').next()).value?.offset).toBe(2);
     }, ONE));

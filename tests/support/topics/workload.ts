@@ -130,7 +130,9 @@ export class TopicWorkload implements Scene {
   async reset({ topic, name }: Consumer, reset: Reset): Promise<void> {
     const handle = this.#topics.get(topic) as Topic;
     this.#world.note(`a consumer is reset: topic=${topic} consumer=${name}`);
-    reset.offset = (await this.#insist(() => handle.resetConsumer(name, 'start', WITHOUT_END))).offset;
+    reset.offset = (
+      await this.#insist(() => handle.resetConsumer(name, 'start', { ...WITHOUT_END, force: true }))
+    ).offset;
     reset.ended = this.now();
   }
 

@@ -211,7 +211,7 @@ export class Delivery implements Delivered {
  * Joins the messages of an error and of its causes. The causes matter because an error of `fetch`, for example, says
  * only "fetch failed".
  */
-export function errorTextOf(thrown: unknown): string {
+export function errorTextOf(thrown: unknown, maxLength = MAX_ERROR_LENGTH): string {
   const texts: string[] = [];
   // The message of an INVALID_VALUE error is replaced, because its advice is for `read` and `consume` loops, not for
   // workers.
@@ -230,6 +230,6 @@ export function errorTextOf(thrown: unknown): string {
   }
   return texts
     .join('; caused by: ')
-    .slice(0, MAX_ERROR_LENGTH)
+    .slice(0, maxLength)
     .replace(/[\p{Cs}\ufeff]/gu, '?');
 }

@@ -108,7 +108,7 @@ export function valueDecoder(topic: string, schema: Schema | undefined): Message
       try {
         value = isPacked ? validate(schema, unpackedValue(bytes), 'value') : validate(schema, bytes, RAW_VALUE);
       } catch (cause) {
-        const advice = `To pass over it, read from { offset: ${offset + 1} }, or move a named consumer there with resetConsumer and delete its stored checkpoint`;
+        const advice = `To pass over it, read from { offset: ${offset + 1} }, or for a named consumer run aeron-topics skip ${topic} CONSUMER ${offset}`;
         const text = `a message does not fit the schema: topic=${topic} offset=${offset}: ${messageOf(cause)}. ${advice}`;
         throw new CallError('INVALID_VALUE', text, { outcome: 'not-applied', data: { offset }, cause });
       }

@@ -7,8 +7,10 @@ import { fail, isAeronError } from '@aeron/base/internal';
 import { invalid } from '../session/calls.ts';
 import { bufferOf } from '../wire/bytes.ts';
 import { CallError } from '../wire/call-error.ts';
+import { MAX_ENDING_LENGTH } from '../wire/inspection.ts';
 import { decodeRecord, recordEndOf } from '../wire/records.ts';
 import { type Acquired, type Place, parseCheckpoint, type ReadResult, type Start } from '../wire/topic-values.ts';
+import { errorTextOf } from './delivery.ts';
 import type { MessageDecoder, MessageInfo } from './messages.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';
 
@@ -29,6 +31,8 @@ export interface Source {
   readonly link: TopicLink;
   readonly topic: string;
   readonly decode: MessageDecoder;
+  /** These offsets are not even decoded, because they may not fit the schema. */
+  readonly skipped?: Acquired['skipped'];
 }
 
 export interface ReadPlan {
@@ -106,7 +110,8 @@ export class Cursor {
       decodeRuns(this.#source, result, this.#endOffset, messages);
     } catch (error) {
       this.#failure = error;
-      return { messages, nextOffset: (messages.at(-1)?.offset ?? result.start.offset - 1) + 1 };
+      const failed = (error as CallError).data as { readonly offset?: number } | undefined;
+      return { messages, nextOffset: failed?.offset ?? (messages.at(-1)?.offset ?? result.start.offset - 1) + 1 };
     }
     this.#place = result.next;
     return { messages, nextOffset: result.next.offset };
@@ -184,15 +189,26 @@ export class Cursor {
 }
 
 /** Adds the messages before `endOffset` to the list. */
-export function decodeRuns({ decode }: Source, { runs }: ReadResult, endOffset: number, messages: MessageInfo[]): void {
+export function decodeRuns(
+  { decode, skipped = [] }: Source,
+  { runs }: ReadResult,
+  endOffset: number,
+  messages: MessageInfo[],
+): void {
   for (const { offset: runOffset, timeMs, fingerprint, records: bytes } of runs) {
     const records = bufferOf(bytes);
     const suffix = `-${fingerprint.toString(16)}`; // as in `checkpointText`, but once for each run
     for (let start = 0, offset = runOffset; start < records.length && offset < endOffset; offset++) {
-      messages.push(decode(decodeRecord(records, start), offset, timeMs, `${offset + 1}${suffix}`));
+      if (skipped.length === 0 || !isWithin(skipped, offset)) {
+        messages.push(decode(decodeRecord(records, start), offset, timeMs, `${offset + 1}${suffix}`));
+      }
       start = recordEndOf(records, start);
     }
   }
+}
+
+function isWithin(ranges: Acquired['skipped'], offset: number): boolean {
+  return ranges.some(([firstOffset, nextOffset]) => offset >= firstOffset && offset < nextOffset);
 }
 
 /**
@@ -250,6 +266,8 @@ class Tenure {
   lateOffset = 0;
   /** Whether the body of the loop is handling a message right now. */
   isHandling = false;
+  /** Why the loop ends. The last commit stores it, for `aeron-topics why`. */
+  error: string | null = null;
   #onHandled: (() => void) | undefined;
   /** All messages before this offset are done. */
   #offset: number;
@@ -370,7 +388,11 @@ class Tenure {
       const input = { topic, consumer: this.#consumer, epoch: this.epoch, offset };
       const isWanted = (): boolean => this.#ending === undefined;
       try {
-        this.lateOffset = await link.tell('aeron.commit', { ...input, isLast: isLast && !this.isHandling }, isWanted);
+        this.lateOffset = await link.tell(
+          'aeron.commit',
+          { ...input, isLast: isLast && !this.isHandling, error: this.error },
+          isWanted,
+        );
       } catch (error) {
         if (isLast && hasCode(error, 'FENCED') && offset > this.#storedOffset) {
           await link.tell('aeron.commitLate', input, isWanted);
@@ -389,7 +411,7 @@ class Tenure {
 async function acquire(
   source: Source,
   consumer: string,
-  { from, signal, instance }: ConsumePlan & { readonly instance: number },
+  { checkpoint, from, signal, instance }: ConsumePlan & { readonly instance: number },
   checkIncarnation: () => void,
 ) {
   const { link, topic } = source;
@@ -403,7 +425,7 @@ async function acquire(
       .withStart(topic, from, signal, (start) =>
         link.command(
           'aeron.acquire',
-          { topic, consumer, from: start, instance, ...link.origin },
+          { topic, consumer, from: start, instance, hasOwnCheckpoint: checkpoint !== undefined, ...link.origin },
           { timeoutMs: WITHOUT_END },
         ),
       )
@@ -485,11 +507,16 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
           `messages may come again, because an instance has not finished: ${details} host=${host} pid=${pid}`,
         );
       }
-      cursor = new Cursor(source, { ...plan, from: await startOf(plan, acquired) }, consumer, acquired.epoch);
+      const from = await startOf(plan, acquired);
+      cursor = new Cursor({ ...source, skipped: acquired.skipped }, { ...plan, from }, consumer, acquired.epoch);
       for (;;) {
         const { messages, nextOffset } = (await cursor.next()) ?? fail('the cursor of a consumer has ended');
         for (const item of portions(messages)) {
           const { offset } = lastOf(item);
+          // A stored checkpoint may differ from the cluster's position. An operator must see where the loop really is.
+          if (plan.checkpoint !== undefined) {
+            tenure.onDone(Array.isArray(item) ? (item[0]?.offset ?? offset) : offset);
+          }
           for (let wait = link.turn() ?? tenure.confirm(); wait !== undefined; wait = tenure.confirm()) {
             await untilAborted(wait, signal);
           }
@@ -511,6 +538,9 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
       }
     } catch (error) {
       if (!signal?.aborted) {
+        if (tenure !== undefined && !hasCode(error, 'CLOSED')) {
+          tenure.error = errorTextOf(error, MAX_ENDING_LENGTH);
+        }
         checkIncarnation();
       }
       // After FENCED, the loop waits for the name again. But FENCED before the instance held the name means that an
@@ -521,6 +551,10 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
       const text = `this instance has lost the name of its consumer, and waits for it again: topic=${topic} consumer=${consumer}`;
       link.warn('CONSUMER_TAKEN_OVER', text, error);
     } finally {
+      // JavaScript does not tell an iterator what the body of its loop has thrown.
+      if (tenure?.isHandling) {
+        tenure.error ??= 'the program has left its loop at this message, by an error or a break';
+      }
       tenure?.onHandled();
       cursor?.close();
       await (tenure && link.linger(tenure.end()));

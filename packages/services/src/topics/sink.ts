@@ -10,8 +10,10 @@ import { AeronError, fail } from '@aeron/base/internal';
 import type { Schema } from '../definition/shape.ts';
 import { invalid } from '../session/calls.ts';
 import { CallError, isRefusalByService, messageOf } from '../wire/call-error.ts';
+import { MAX_ENDING_LENGTH } from '../wire/inspection.ts';
 import type { Acquired, KnownStart, Start } from '../wire/topic-values.ts';
 import { inConsumerSpan } from '../wire/tracing.ts';
+import { errorTextOf } from './delivery.ts';
 import type { Contents, Stored } from './messages.ts';
 import { Cursor, type Source, untilAborted } from './reading.ts';
 import { hasCode, type Position } from './topic-link.ts';
@@ -129,16 +131,20 @@ class Sink {
   async run(): Promise<void> {
     const { link } = this.#source;
     const { signal } = this.#plan;
+    let ending: string | null = null;
     try {
       while (!signal.aborted) {
         await this.#serve().catch((error) => this.#recoverFrom(error));
       }
     } catch (error) {
       if (error !== signal.reason && !hasCode(error, 'CLOSED')) {
+        ending = errorTextOf(error, MAX_ENDING_LENGTH);
         throw error;
       }
     } finally {
-      await link.linger(this.#release().catch((error) => RELEASED_CODES.includes(error.code) || link.report(error)));
+      await link.linger(
+        this.#release(ending).catch((error) => RELEASED_CODES.includes(error.code) || link.report(error)),
+      );
     }
   }
 
@@ -177,7 +183,7 @@ class Sink {
         if (nextOffset > offset) {
           checkIncarnation();
           offset = nextOffset;
-          await link.command('aeron.commit', { ...this.#named, epoch, offset, isLast: false }, PATIENT);
+          await link.command('aeron.commit', { ...this.#named, epoch, offset, isLast: false, error: null }, PATIENT);
         }
       }
     } finally {
@@ -277,18 +283,22 @@ class Sink {
 
   #acquire(from: KnownStart | null): Promise<Acquired | null> {
     const { link } = this.#source;
-    return link.command('aeron.acquire', { ...this.#named, ...link.origin, from, instance: this.#instance }, PATIENT);
+    return link.command(
+      'aeron.acquire',
+      { ...this.#named, ...link.origin, from, instance: this.#instance, hasOwnCheckpoint: false },
+      PATIENT,
+    );
   }
 
   /**
    * Releases the consumer's name. The command that does this also stores an offset, which must be the final one. So the
    * sink first acquires a new epoch, after which no command that is still in flight can move the consumer.
    */
-  async #release(): Promise<void> {
+  async #release(error: string | null): Promise<void> {
     const acquired = await this.#acquire(null);
     if (acquired !== null) {
       const { epoch, offset } = acquired;
-      await this.#source.link.command('aeron.commit', { ...this.#named, epoch, offset, isLast: true }, PATIENT);
+      await this.#source.link.command('aeron.commit', { ...this.#named, epoch, offset, isLast: true, error }, PATIENT);
     }
   }
 }

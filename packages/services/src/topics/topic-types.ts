@@ -188,8 +188,17 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
   work(consumer: string, handle: WorkHandler<Body>): Promise<void>;
   /** Like `work(consumer, handle)`, but takes options for concurrency, deadlines and retries. */
   work(consumer: string, options: WorkOptions, handle: WorkHandler<Body>): Promise<void>;
-  /** Moves a consumer to another place in the topic. Its running instances continue from there. */
-  resetConsumer(consumer: string, to: Position, options?: CallOptions): Promise<ConsumerPlace>;
+  /**
+   * Moves a consumer to another place in the topic. Its running instances continue from there.
+   *
+   * @throws CallError INVALID_INPUT if its program stores its own checkpoint, which would override the move. Stop that
+   * program, delete the checkpoint, and then pass `force`.
+   */
+  resetConsumer(
+    consumer: string,
+    to: Position,
+    options?: CallOptions & { readonly force?: boolean | undefined },
+  ): Promise<ConsumerPlace>;
   /** Forgets a consumer, but keeps its dead letters. Its loops fail. @returns whether there was one. */
   dropConsumer(consumer: string, options?: CallOptions): Promise<boolean>;
   /**

@@ -179,10 +179,15 @@ class TopicHandle {
     );
   }
 
-  async resetConsumer(consumer: string, to: Position, options?: CallOptions): Promise<ConsumerPlace> {
+  async resetConsumer(
+    consumer: string,
+    to: Position,
+    given: CallOptions & { readonly force?: boolean | undefined } = {},
+  ): Promise<ConsumerPlace> {
+    const { force = false, ...options } = given;
     const named = this.#named(consumer);
     const from = await this.#link.locate(named.topic, startOf(this.#link, 'to', to), options);
-    return this.#link.command('aeron.reset', { ...named, from }, options);
+    return this.#link.command('aeron.reset', { ...named, from, isForced: force }, options);
   }
 
   async dropConsumer(consumer: string, options?: CallOptions): Promise<boolean> {

@@ -23,7 +23,7 @@ import {
   textUpTo,
   type ValuesOf,
 } from './fields.ts';
-import type { Inspection } from './inspection.ts';
+import { type Inspection, MAX_ENDING_LENGTH } from './inspection.ts';
 import { RESOURCES, type Resource } from './resources.ts';
 import { NOTHING, PUBLISH_RESULT, plain, READ_RESULT, type ResultCodec } from './results.ts';
 import {
@@ -258,9 +258,9 @@ export const BUILT_IN_CALLS = {
   'aeron.acquire': {
     kind: 'command',
     doc: 'Gives the name of a single consumer to an instance, and creates that consumer if it is new and `from` is not nil.',
-    fields: { ...OF_CONSUMER, from: orNull(KNOWN_START), instance: COUNT, ...ORIGIN },
+    fields: { ...OF_CONSUMER, from: orNull(KNOWN_START), instance: COUNT, hasOwnCheckpoint: FLAG, ...ORIGIN },
     result: plain<Acquired | null>(
-      '`{ epoch, offset, initialOffset, isNew, lost }`, or nil while another has the name',
+      '`{ epoch, offset, initialOffset, isNew, lost, skipped }`, or nil while another has the name',
     ),
     right: 'consume',
     grows: ['consumerNames', 'topicConsumers', 'consumerMetrics'],
@@ -268,8 +268,8 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.commit': {
     kind: 'command',
-    doc: 'Stores the position of a single consumer. With `isLast`, it also frees the name.',
-    fields: { ...OF_CONSUMER, epoch: COUNT, offset: COUNT, isLast: FLAG },
+    doc: 'Stores the position of a single consumer. With `isLast`, it also frees the name. `error` says why the instance ends at this offset.',
+    fields: { ...OF_CONSUMER, epoch: COUNT, offset: COUNT, isLast: FLAG, error: orNull(textUpTo(MAX_ENDING_LENGTH)) },
     result: plain<number>('the offset up to which an earlier instance has done the messages; 0 if none has come late'),
     right: 'consume',
     grows: [],
@@ -340,8 +340,8 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.reset': {
     kind: 'command',
-    doc: 'Moves a consumer.',
-    fields: { ...OF_CONSUMER, from: KNOWN_START },
+    doc: 'Moves a consumer. One whose program stores its own checkpoint needs `isForced`.',
+    fields: { ...OF_CONSUMER, from: KNOWN_START, isForced: FLAG },
     result: plain<ConsumerPlace>('a `ConsumerInfo` without `lagMs`, `overdueMs`, `retryingCount` and `delayedCount`'),
     right: 'consume',
     grows: ['heldMemoryBytes'],

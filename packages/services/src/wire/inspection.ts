@@ -6,6 +6,8 @@
 
 export const MAX_INSPECTED_MESSAGES = 20;
 export const MAX_INSPECTED_INSTANCES = 100;
+/** The longest text that says why an instance of a single consumer has ended. */
+export const MAX_ENDING_LENGTH = 300;
 
 /** A loop or a worker that runs under the name of a consumer. */
 export interface InstanceInfo {
@@ -36,8 +38,9 @@ export interface WaitingMessage {
    * - `delayed`: it waits for the time that its publisher has chosen.
    * - `behind`: it waits for an earlier message.
    * - `dying`: it is about to become a dead letter.
+   * - `stopped`: the last instance of a single consumer has ended at it. `lastError` says why.
    */
-  readonly state: 'ready' | 'held' | 'retry' | 'delayed' | 'behind' | 'dying';
+  readonly state: 'ready' | 'held' | 'retry' | 'delayed' | 'behind' | 'dying' | 'stopped';
   /** The number of deliveries that have begun. The cluster does not count the deliveries of a single consumer. */
   readonly deliveryCount: number;
   readonly lastError: string | null;

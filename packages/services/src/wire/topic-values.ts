@@ -240,6 +240,8 @@ export interface Acquired {
    * done. Otherwise null.
    */
   readonly lost: InstanceOrigin | null;
+  /** The latest offsets that an operator has skipped. A checkpoint that the program stores may lie before them. */
+  readonly skipped: readonly (readonly [firstOffset: number, nextOffset: number])[];
 }
 
 /** The messages between two places that pass the reader's filter. */

@@ -198,10 +198,14 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   reset: {
     group: 'Consumers',
     usage: '<topic> <consumer> <place>',
-    doc: 'Moves a consumer, unless its program stores its own checkpoint.',
+    doc: 'Moves a consumer. If its program stores its own checkpoint, delete that first, and add --force.',
+    options: ['force'],
     async run(call, name, consumer, place) {
       const to = parsePlace(place, call.nowMs);
-      const moved = await (await open(call, name)).resetConsumer(consumer, to, { signal: call.signal });
+      const moved = await (await open(call, name)).resetConsumer(consumer, to, {
+        force: call.settings.force,
+        signal: call.signal,
+      });
       await show(call, [moved], () => [
         `moved the consumer ${consumer}: offset=${moved.offset} lag=${moved.lagMessages}`,
       ]);

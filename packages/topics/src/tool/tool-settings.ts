@@ -70,7 +70,7 @@ export const toolSettings = settingsTable({
   heir: text({ doc: 'The caller that gets the topics and consumers of a removed one, so that none is deleted.' }),
   force: boolean({
     default: false,
-    doc: 'Deletes topics that other callers use, or gives up messages that a member that is down may have.',
+    doc: 'Deletes topics that other callers use, gives up messages that a member that is down may have, or resets a consumer whose own checkpoint you have deleted.',
   }),
   catchupEndpoint,
   follow,

@@ -21,7 +21,15 @@ const base = defineService({ version: 1, state: { rows: table<number>() } });
 
 const READ = { topic: '$events', from: 'start', maxBytes: 1e6, only: null, reader: null, consumer: null, epoch: 0 };
 const readOf = (fields: object) => [2, 1, 'aeron.read', { ...READ, ...fields }];
-const consumerOf = (consumer: string) => ({ topic: '$events', consumer, from: 'start', instance: 1, host: '', pid: 1 });
+const consumerOf = (consumer: string) => ({
+  topic: '$events',
+  consumer,
+  from: 'start',
+  hasOwnCheckpoint: false,
+  instance: 1,
+  host: '',
+  pid: 1,
+});
 /** Each event is a batch of its own. */
 const eventsOf = (answer: unknown[] | undefined): unknown[] =>
   READ_RESULT.unpack(answer?.[2]).runs.map(
@@ -422,7 +430,7 @@ describe('events', () => {
       const named = { topic: '$events', consumer: 'name' };
       const calls = Object.entries({
         acquire: consumerOf('name'),
-        reset: { ...named, from: 'now' },
+        reset: { ...named, from: 'now', isForced: false },
         dropConsumer: named,
       });
       return ['bob', 'member'].map((name) =>

@@ -106,6 +106,9 @@ function publish({ topics }: ServiceState, count: number): void {
       instance: 6,
       origin: { host: 'a', pid: 2 },
       isReset: false,
+      hasOwnCheckpoint: true,
+      skipped: [[1, 2]],
+      lastError: 'no number',
       sessionId: 9,
     });
   }
@@ -297,7 +300,7 @@ describe('a snapshot', () => {
         .update(Buffer.concat([...each.snapshot()]))
         .digest('hex')
         .slice(0, 16);
-    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['cf2a32b5357f5f59', 'cf2a32b5357f5f59']);
+    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['a25902ff3dbeb787', 'a25902ff3dbeb787']);
   });
 
   it('ends the member, without a repair, if it has a later format or feature level', async () => {

@@ -43,7 +43,7 @@ type ConsumerCommand =
 const NO_POLICY: RetryPolicy = { maxDeliveries: null, backoffMs: null, maxBackoffMs: null };
 
 export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
-  'aeron.acquire'(call, { topic: topicName, consumer: name, from, instance, host, pid }) {
+  'aeron.acquire'(call, { topic: topicName, consumer: name, from, instance, hasOwnCheckpoint, host, pid }) {
     const { topics, sessionId, moment } = call;
     const topic = topics.get(topicName);
     refuseEvicted(topic, name, instance);
@@ -64,14 +64,15 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
       const offset = Math.max(consumer.offset, consumer.lateOffset);
       const lost = offset < topic.log.nextOffset && !consumer.isReset ? consumer.origin : null;
       const epoch = topics.nextToken(moment.nowMs);
-      Object.assign(consumer, { offset, lateOffset: 0, epoch, instance, sessionId, isReset: false });
+      Object.assign(consumer, { offset, lateOffset: 0, epoch, instance, sessionId, hasOwnCheckpoint, isReset: false });
       consumer.origin = originOf(host, pid);
       topics.onProgress(topic, moment.nowMs);
-      return { epoch, offset, initialOffset: consumer.initialOffset, isNew: existing === undefined, lost };
+      const { initialOffset, skipped } = consumer;
+      return { epoch, offset, initialOffset, isNew: existing === undefined, lost, skipped };
     };
   },
 
-  'aeron.commit'({ topics, sessionId, moment }, { topic: topicName, consumer: name, epoch, offset, isLast }) {
+  'aeron.commit'({ topics, sessionId, moment }, { topic: topicName, consumer: name, epoch, offset, isLast, error }) {
     const topic = topics.get(topicName);
     const fenced = consumerOf(topic, name);
     if (isLast && fenced.kind === 'single' && fenced.isReset && fenced.epoch === epoch) {
@@ -84,6 +85,8 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     const consumer = activeConsumerOf(topic, name, epoch);
     requireWithin(topic, offset);
     return () => {
+      const earlierError = offset === consumer.offset ? consumer.lastError : null;
+      consumer.lastError = error === null ? earlierError : wellFormed(error);
       consumer.offset = offset;
       // An instance that has reconnected with a new session keeps the consumer's name, unless another instance has
       // taken it meanwhile.
@@ -185,12 +188,18 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     };
   },
 
-  'aeron.reset'(call, { topic: topicName, consumer: name, from }) {
+  'aeron.reset'(call, { topic: topicName, consumer: name, from, isForced }) {
     const { topics } = call;
     const { nowMs } = call.moment;
     const topic = topics.get(topicName);
     const consumer = consumerOf(topic, name);
     const offset = offsetOf(topic, from);
+    if (consumer.kind === 'single' && consumer.hasOwnCheckpoint && !isForced) {
+      const problem =
+        'nothing was moved, because the program of this consumer continues at a checkpoint that it stores';
+      const advice = 'Stop the program, delete its checkpoint, and repeat this with force (--force)';
+      reject('INVALID_INPUT', `${problem}: topic=${topicName} consumer=${name}. ${advice}`);
+    }
     return () => {
       consumer.offset = offset;
       if (consumer.kind === 'single') {
@@ -198,6 +207,8 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
         consumer.firstEpoch = topics.scalars.lastToken + 1;
         consumer.lateOffset = 0;
         consumer.isReset = true;
+        consumer.skipped = [];
+        consumer.lastError = null;
       } else {
         keepSentBack(consumer);
         consumer.deliveries.reset();
@@ -299,6 +310,9 @@ function newSingleConsumer(info: NewConsumer, firstEpoch: number): SingleConsume
     origin: null,
     sessionId: null,
     isReset: false,
+    hasOwnCheckpoint: false,
+    skipped: [],
+    lastError: null,
   };
 }
 

@@ -60,8 +60,12 @@ function instancesOf(consumer: Consumer): InstanceInfo[] {
   return sessionId === null || origin === null ? [] : [{ id, host: origin.host, pid: origin.pid, heldCount: null }];
 }
 
-function nextOfSingle(topic: Topic, { offset: first, sessionId, instance }: SingleConsumer): Listed[] {
-  const next = sessionId === null ? { state: 'ready' as const } : { state: 'held' as const, instance };
+function nextOfSingle(topic: Topic, consumer: SingleConsumer): Listed[] {
+  const { offset: first, sessionId, instance, origin, isReset } = consumer;
+  const isLost = sessionId === null && origin !== null && !isReset;
+  const lastError = consumer.lastError ?? (isLost ? 'its last instance was lost or evicted' : null);
+  const state = consumer.lastError === null ? 'ready' : 'stopped';
+  const next = sessionId === null ? ({ state, lastError } as const) : ({ state: 'held', lastError, instance } as const);
   return offsetsFrom(topic, first, topic.log.nextOffset).map((offset, index) => ({
     ...UNTRIED,
     offset,

@@ -65,6 +65,6 @@ export function refusalOfStep(
 }
 
 function commitOf({ topic, consumer, epoch, to }: SinkStep) {
-  const input: CallInput<typeof COMMIT> = { topic, consumer, epoch, offset: to, isLast: false };
+  const input: CallInput<typeof COMMIT> = { topic, consumer, epoch, offset: to, isLast: false, error: null };
   return { input, idempotencyKey: null };
 }

@@ -178,7 +178,7 @@ it('dead letters have a limit, at which a message stays with its consumer', () =
   codeOf('aeron.publish', { topic: 't', records: recordOf(400_000) });
   codeOf('aeron.join', { ...OF, ...JOIN });
   for (let round = 0; round < 10; round++) {
-    codeOf('aeron.reset', { ...OF, from: 'start' });
+    codeOf('aeron.reset', { ...OF, isForced: false, from: 'start' });
     codeOf('aeron.redeliver', OF);
     for (let taken = take(); taken.messages.length > 0; ) {
       taken = take({ failed: taken.messages });
@@ -195,7 +195,7 @@ it('ACLs and the files of a topic are bounded', () => {
   const read = range(32).map((index) => `${index}`.padEnd(255));
   expect(codeOf('aeron.create', { topic: 't', settings: { access: { read } } })).toBe('INVALID_INPUT');
   codeOf('aeron.create', { topic: 't', settings: { maxAgeMs: 1000, keepUnread: true } });
-  codeOf('aeron.acquire', { ...OF, from: 'start', ...ORIGIN });
+  codeOf('aeron.acquire', { ...OF, from: 'start', hasOwnCheckpoint: false, ...ORIGIN });
   for (let count = 0; count < 500; count++) {
     cluster.time += 125;
     codeOf('aeron.publish', { topic: 't', records: recordOf(0) });
@@ -209,12 +209,13 @@ it('waits that get no answer cost an entry nothing, and a change of access ends 
   const { callerOf, ask, answers } = start(server.allow('topics', () => ++askedCount > 0));
   const { codeOf } = callerOf('ann');
   codeOf('aeron.create', { topic: 't', settings: { access: { share: ['eve'] } } });
-  codeOf('aeron.acquire', { ...OF, from: 'start', ...ORIGIN });
+  codeOf('aeron.acquire', { ...OF, from: 'start', hasOwnCheckpoint: false, ...ORIGIN });
   for (const reader of range(100)) {
     ask('eve', 'aeron.await', { ...OF, reader: 2 * reader });
     ask('eve', 'aeron.read', { ...READ, reader: 2 * reader + 1 });
   }
-  const change = () => codeOf('aeron.acquire', { topic: 't', consumer: 'other', from: 'start', ...ORIGIN });
+  const change = () =>
+    codeOf('aeron.acquire', { topic: 't', consumer: 'other', from: 'start', hasOwnCheckpoint: false, ...ORIGIN });
   change();
   askedCount = 0;
   change();
@@ -375,7 +376,13 @@ describe('dead letters', () => {
   ])('of a topic that is later given %j are down to %d after that age', (settings, count) => {
     const { eve, ann, bury, advance, letterCountOf } = withMessages();
     bury(eve, 'c');
-    eve.codeOf('aeron.acquire', { topic: 't/c/dead', consumer: 'behind', from: 'start', ...ORIGIN });
+    eve.codeOf('aeron.acquire', {
+      topic: 't/c/dead',
+      consumer: 'behind',
+      from: 'start',
+      hasOwnCheckpoint: false,
+      ...ORIGIN,
+    });
     ann.codeOf('aeron.configure', { topic: 't', settings });
     advance(15_000);
     expect(letterCountOf('c')).toBe(10);
@@ -452,7 +459,7 @@ it('the consumers of one caller push another neither out of a topic nor out of t
   const { callerOf, state, requests } = start();
   const [eve, ann] = [callerOf('eve'), callerOf('ann')];
   const acquire = (caller: typeof eve, consumer: string, from: string) =>
-    caller.codeOf('aeron.acquire', { ...OF, consumer, from, ...ORIGIN });
+    caller.codeOf('aeron.acquire', { ...OF, consumer, from, hasOwnCheckpoint: false, ...ORIGIN });
   for (const topic of [...range(100).map((index) => `e${index}`), 't']) {
     const owner = topic === 't' ? ann : eve;
     owner.codeOf('aeron.create', { topic, settings: {} });
@@ -482,7 +489,7 @@ describe('the timer', () => {
     for (const topic of names) {
       caller.codeOf('aeron.create', { topic, settings });
       caller.codeOf('aeron.publish', { topic, records: recordOf(0) });
-      caller.codeOf('aeron.acquire', { ...OF, topic, from: 'start', ...ORIGIN });
+      caller.codeOf('aeron.acquire', { ...OF, topic, from: 'start', hasOwnCheckpoint: false, ...ORIGIN });
     }
     return caller;
   }
@@ -493,7 +500,7 @@ describe('the timer', () => {
     const eve = aging(stage, 'eve', many, { maxAgeMs: 1000, keepUnread: true });
     stage.advance(2000);
     expect(stage.advance(60_000)).toBe(0);
-    eve.codeOf('aeron.reset', { ...OF, topic: 'g7', from: 'now' });
+    eve.codeOf('aeron.reset', { ...OF, topic: 'g7', isForced: false, from: 'now' });
     stage.advance(100);
     expect(many.filter((name) => stage.state.topics.get(name).log.isEmpty)).toEqual(['g7']);
   });
@@ -576,7 +583,7 @@ describe('removing a caller', () => {
     member.codeOf('aeron.publish', { topic: 't', records: recordOf(0) });
     member.codeOf('aeron.join', { ...OF, ...JOIN });
     eve.take({ leaseMs: 3e12 });
-    member.codeOf('aeron.reset', { ...OF, from: 'start' });
+    member.codeOf('aeron.reset', { ...OF, isForced: false, from: 'start' });
     expect([member.holdAll({}), member.codeOf('aeron.removeCaller', REMOVE), member.holdAll({})]).toEqual([0, null, 1]);
   });
 
@@ -611,11 +618,11 @@ it('a command makes only those resources grow that its row names', () => {
   const preparations: Partial<Record<BuiltInCommand, () => unknown>> = {
     'aeron.publish': () => codeOf('aeron.join', { ...OF, ...JOIN, consumer: 'early' }),
     'aeron.acquire': () => codeOf('aeron.publish', { topic: 't', records: recordOf(0) }),
-    'aeron.evict': () => codeOf('aeron.acquire', { ...named, from: 'start', ...ORIGIN }),
+    'aeron.evict': () => codeOf('aeron.acquire', { ...named, from: 'start', hasOwnCheckpoint: false, ...ORIGIN }),
     'aeron.take': () => (taken = take({ count: 2 }).messages),
     'aeron.reset': () => {
       take({ isStopping: true, done: taken });
-      codeOf('aeron.reset', { ...OF, from: 'now' });
+      codeOf('aeron.reset', { ...OF, isForced: false, from: 'now' });
     },
   };
   const inputs: Record<BuiltInCommand, () => object> = {
@@ -623,8 +630,8 @@ it('a command makes only those resources grow that its row names', () => {
     'aeron.configure': () => ({ topic: 't', settings: { keepUnread: true } }),
     'aeron.declare': () => ({ topic: 't', settings: { maxBytes: null } }),
     'aeron.publish': () => ({ topic: 't', records }),
-    'aeron.acquire': () => ({ ...named, from: 'start', ...ORIGIN }),
-    'aeron.commit': () => ({ ...named, epoch: 1e15, offset: 500, isLast: true }),
+    'aeron.acquire': () => ({ ...named, from: 'start', hasOwnCheckpoint: false, ...ORIGIN }),
+    'aeron.commit': () => ({ ...named, epoch: 1e15, offset: 500, isLast: true, error: null }),
     'aeron.commitLate': () => ({ ...named, epoch: 1e15, offset: 1 }),
     'aeron.join': () => ({ ...OF, ...JOIN }),
     'aeron.take': () => {
@@ -636,7 +643,7 @@ it('a command makes only those resources grow that its row names', () => {
       return { ...OF, lease: taken[1]?.lease, id: taken[1]?.id, outputs };
     },
     'aeron.redeliver': () => OF,
-    'aeron.reset': () => ({ ...OF, from: { offset: 0 } }),
+    'aeron.reset': () => ({ ...OF, isForced: false, from: { offset: 0 } }),
     'aeron.retryNow': () => ({ ...OF, offset: null, isSentBack: false, fromId: 0 }),
     'aeron.skip': () => ({ ...named, offset: 500, isSentBack: false }),
     'aeron.evict': () => ({ ...named, instance: ORIGIN.instance }),

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands by which an operator gets a stuck consumer going. None needs disk space. See ADR 275. */
-import type { CallInput } from '@aeron/services/internal';
+import type { Acquired, CallInput } from '@aeron/services/internal';
 import { reject } from '../../machine/budgets.ts';
 import { DELAYED, ENDED, IS_SENT_BACK, NONE } from '../store/message-table.ts';
 import { consumerOf, type SharedConsumer, sharedConsumerOf } from '../store/topic.ts';
@@ -20,6 +20,8 @@ const ROWS_PER_WORK = 4;
  * next call.
  */
 const MAX_EVICTED_COUNT = 16;
+/** How many ranges of skipped offsets a consumer remembers. A range matters until a checkpoint is stored after it. */
+const MAX_SKIPPED_COUNT = 16;
 
 type Call = Pick<CommandCall<'aeron.skip'>, 'state'>;
 type Named = CallInput<'aeron.skip'>;
@@ -62,9 +64,16 @@ export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'e
     if (consumer.kind === 'single') {
       const reset = CONSUMER_COMMANDS['aeron.reset'](
         { ...call, requireRoom: () => undefined },
-        { ...input, from: { offset: offset + 1 } },
+        { ...input, from: { offset: offset + 1 }, isForced: true },
       );
-      return () => void reset();
+      return () => {
+        const { initialOffset, skipped } = consumer;
+        reset();
+        // A program that stores its own checkpoint may begin before the message, and must miss no other one.
+        if (consumer.hasOwnCheckpoint) {
+          Object.assign(consumer, { initialOffset, skipped: withOffset(skipped, offset) });
+        }
+      };
     }
     return () => {
       if (isNext) {
@@ -99,6 +108,13 @@ export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'e
     };
   },
 };
+
+function withOffset(ranges: Acquired['skipped'], offset: number): Acquired['skipped'] {
+  const last = ranges.at(-1);
+  return last?.[1] === offset
+    ? [...ranges.slice(0, -1), [last[0], offset + 1]]
+    : [...ranges.slice(1 - MAX_SKIPPED_COUNT), [offset, offset + 1]];
+}
 
 function rowOf({ state: { work } }: Call, { deliveries: { table } }: SharedConsumer, wanted: Named): number {
   const { state, flags, offset } = table.columns;

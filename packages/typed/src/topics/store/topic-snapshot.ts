@@ -152,6 +152,9 @@ const CONSUMER = storedForm<ConsumerRow>({
   instance: 'instance',
   origin: ['origin', { host: 'host', pid: 'pid' }],
   sessionId: 'sessionId',
+  hasOwnCheckpoint: 'hasOwnCheckpoint',
+  skipped: 'skipped',
+  lastError: 'lastError',
   policy: ['policy', { maxDeliveries: 'maxDeliveries', backoffMs: 'backoffMs', maxBackoffMs: 'maxBackoffMs' }],
   dueMs: 'dueMs',
   deadOffset: 'deadOffset',
@@ -232,7 +235,9 @@ function consumerRowOf(consumer: Consumer) {
   const common = { name, owner, hasOtherUsers, evicted, offset };
   if (consumer.kind === 'single') {
     const { kind, isReset, initialOffset, epoch, firstEpoch, lateOffset, instance, origin, sessionId } = consumer;
-    return { kind, ...common, isReset, initialOffset, epoch, firstEpoch, lateOffset, instance, origin, sessionId };
+    const { hasOwnCheckpoint, skipped, lastError } = consumer;
+    const holder = { epoch, firstEpoch, instance, origin, sessionId, hasOwnCheckpoint };
+    return { kind, ...common, ...holder, isReset, initialOffset, lateOffset, skipped, lastError };
   }
   const { kind, dueMs, deadOffset, isAtLimit, deliveries, messageIndex, deadLetterIndex, letter } = consumer;
   return {

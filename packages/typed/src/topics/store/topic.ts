@@ -4,6 +4,7 @@
  * 239.
  */
 import type {
+  Acquired,
   ConsumerPlace,
   InstanceOrigin,
   KnownStart,
@@ -66,6 +67,11 @@ export interface SingleConsumer extends ConsumerBase {
   sessionId: number | null;
   /** True after a reset. The active instance is then fenced, but holds the consumer's name until it has stopped. */
   isReset: boolean;
+  /** Whether the last instance has begun at a checkpoint that its program stores, instead of at `offset`. */
+  hasOwnCheckpoint: boolean;
+  skipped: Acquired['skipped'];
+  /** Why an instance has ended at `offset`. */
+  lastError: string | null;
 }
 
 /** A consumer whose instances, the workers, share the messages among themselves. */
