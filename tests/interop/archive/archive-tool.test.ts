@@ -97,7 +97,9 @@ describe.each<ArchiveKind>(['node', 'java'])('on the directory of an archive of 
     const own = await outcomeOf(nodeTool, cut, ['verify']);
     expect(own.lines.join()).toContain(`(recordingId=${CUT_ID}, file=<directory>/${CUT_ID}-0.rec) ERR`);
     const theirs = await outcomeOf(javaToolAlone, cut, ['verify']);
-    expect([own, theirs.status]).toEqual([{ ...theirs, status: 1 }, JAVA_FAILURE]);
+    // Java's tool makes the same change, but does not name it.
+    const lines = own.lines.filter((line) => !line.includes('mark-valid'));
+    expect([{ ...own, lines }, theirs.status]).toEqual([{ ...theirs, status: 1 }, JAVA_FAILURE]);
   });
 
   it('refuses the same: an unknown command @nightly', async () => {

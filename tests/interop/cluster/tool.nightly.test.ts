@@ -105,7 +105,9 @@ it.each(['ours', 'java'] as const)(
         'invalidate-latest-snapshot',
         'seed-recording-log-from-snapshot',
       ]) {
-        outputs.push(await tool(copy, command), await reader(copy, 'recording-log'));
+        // Java's tool does not name the effect of seeding.
+        const output = (await tool(copy, command)).replace(/(there is no snapshot, so )?the member will start.*/, '');
+        outputs.push(output.trim(), await reader(copy, 'recording-log'));
       }
       results.push(outputs);
     }

@@ -71,11 +71,16 @@ void runProgram(
       // With --json, questions go to standard error, so that standard output holds only the results.
       const ask = (question: string) =>
         answer(question, call.has('--json') ? process.stderr : process.stdout, call.signal);
+      let isDeclined = false;
       const toolCall: ArchiveToolCall = {
         platform,
         directory: path,
         print: call.print,
-        confirm: async (question) => options.yes || (await ask(`${question} (type yes)`)) === 'yes',
+        confirm: async (question) => {
+          const isConfirmed = options.yes || (await ask(`${question} (type yes)`)) === 'yes';
+          isDeclined ||= !isConfirmed;
+          return isConfirmed;
+        },
         askForMore: async (question) => options.yes || ['', 'y', 'yes'].includes((await ask(question)).toLowerCase()),
         isForced: options.force,
       };
@@ -89,6 +94,10 @@ void runProgram(
           maxCount: options.maxCount,
         }),
       ).finally(() => terminal?.close()); // an open terminal would keep the process alive
+      // A script without input declines each question, and must not take that for success.
+      if (isDeclined) {
+        throw new AeronError('ARCHIVE', 'a change was not confirmed, and so was not made. Type yes, or pass --yes');
+      }
       return isFine === false ? EXIT_FAILURE : undefined;
     },
   },

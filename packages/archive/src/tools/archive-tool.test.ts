@@ -112,9 +112,11 @@ describe('verify', () => {
     damage('0-65536.rec', 8);
     expect(await run('verify 0')).toBe(true); // only looks at the last segment
     expect(await run('verify 0', { isComplete: true })).toBe(false);
-    expect(output.at(-1)).toContain('(recordingId=0, file=/var/archive/0-65536.rec) ERR: termOffset=99');
+    expect(output.at(-1)).toMatch(/hidden from clients.*archive-tool \/var\/archive mark-valid 0$/);
+    expect(output.at(-2)).toContain('(recordingId=0, file=/var/archive/0-65536.rec) ERR: termOffset=99');
     expect(stateOf(0)).toEqual({ state: RecordingState.INVALID, stopPosition: end });
     expect(await run('verify 0')).toBe(true);
+    expect(output.at(-2)).toContain('clients see it again');
     expect(stateOf(0).state).toBe(RecordingState.VALID);
   });
 
@@ -124,7 +126,7 @@ describe('verify', () => {
     expect(await run('verify', { checksum: 'CRC-32C' })).toBe(true);
     damage('0-0.rec', 5000);
     expect(await run('verify', { checksum: 'CRC-32C' })).toBe(false);
-    expect(output.at(-1)).toContain('checksum failed');
+    expect(output.at(-2)).toContain('checksum failed');
   });
 
   it('finds the end of a recording whose archive was killed, as describe does', async () => {
@@ -132,6 +134,7 @@ describe('verify', () => {
     await run('describe 0');
     expect(output.at(-1)).toContain(`its archive is dead: stopPosition=${end}`);
     await run('verify');
+    expect(output.at(-2)).toContain(`stopPosition=${end} oldStopPosition=-1`);
     expect(stateOf(0).stopPosition).toBe(end);
   });
 });

@@ -83,7 +83,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   verify: {
     group: 'Check and repair',
     usage: '[recordingId]',
-    doc: 'Checks the last segment of each recording, with -a all segments; faulty recordings become INVALID.',
+    doc: 'Checks the last segment of each recording, with -a all segments; hides faulty recordings, which mark-valid undoes.',
     options: ['all', 'checksum', 'yes', 'force'],
     run: (call, [id], { isComplete, checksum }) =>
       verify(call, { recordingId: parseOptionalId(id), isComplete, checksum }),

@@ -13,8 +13,9 @@ import { type ArchiveToolCall, segmentsOf, whileStopped } from './tool-call.ts';
 
 /** Removes recordings that are not VALID from the catalog, with their segment files. */
 export async function compact(call: ArchiveToolCall): Promise<void> {
-  const question =
-    'All recordings that are not VALID will be deleted with their segment files. This can not be undone. Continue?';
+  const hidden = readCatalog(call).recordings.filter(({ state }) => state === RecordingState.INVALID);
+  const details = `hiddenRecordingIds=${hidden.map(({ recordingId }) => recordingId).join() || 'none'}`;
+  const question = `All recordings that are not VALID will be deleted with their segment files: ${details}. This can not be undone. Continue?`;
   if (!(await call.confirm(question))) {
     return;
   }

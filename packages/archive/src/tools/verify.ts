@@ -70,15 +70,18 @@ class Verifier {
     const problem = this.#problemOf(recording);
     if (problem !== undefined) {
       this.#call.print(problem, { recordingId, isValid: false, problem });
-      this.#change(recordingId, { state: RecordingState.INVALID });
+      const undo = `archive-tool ${this.#call.directory} mark-valid ${recordingId}`;
+      const effect = `the recording is hidden from clients, and compact would delete it. To read its intact part, run: ${undo}`;
+      this.#change(recordingId, { state: RecordingState.INVALID }, effect);
       return false;
     }
     const computed = await this.#computeStopPosition(recording);
     if (computed !== stopPosition) {
-      this.#change(recordingId, { stopPosition: computed, stopTimestamp: this.#call.platform.clock.epochMs() });
+      const effect = `the recording now ends where its files end: stopPosition=${computed} oldStopPosition=${stopPosition}`;
+      this.#change(recordingId, { stopPosition: computed, stopTimestamp: this.#call.platform.clock.epochMs() }, effect);
     }
     if (state === RecordingState.INVALID && this.#segments.has(recordingId)) {
-      this.#change(recordingId, { state: RecordingState.VALID });
+      this.#change(recordingId, { state: RecordingState.VALID }, 'the recording was hidden, and clients see it again');
     }
     this.#call.print(`(recordingId=${recordingId}) OK`, { recordingId, isValid: true });
     return true;
@@ -171,13 +174,14 @@ class Verifier {
     return position;
   }
 
-  #change(recordingId: number, changes: Partial<RecordingDescriptor>): void {
+  #change(recordingId: number, changes: Partial<RecordingDescriptor>, effect: string): void {
     const checksum = this.#checksum;
     changeCatalog(
       this.#call,
       (catalog) => catalog.update(recordingId, changes),
       checksum === undefined ? {} : { checksum },
     );
+    this.#call.print(`(recordingId=${recordingId}) CHANGED: ${effect}`, { recordingId, effect });
   }
 }
 

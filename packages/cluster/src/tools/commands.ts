@@ -86,7 +86,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
     group: 'Operate',
     doc: 'On the leader: all members take a snapshot.',
     options: ['timeoutNs'],
-    run: toggle({ action: 'SNAPSHOT', isAwaited: true }),
+    run: toggle({ action: 'SNAPSHOT' }),
   },
   purge: {
     group: 'Operate',
@@ -99,25 +99,25 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
     group: 'Operate',
     doc: 'On the leader: stops appending to the log.',
     options: ['timeoutNs'],
-    run: toggle({ action: 'SUSPEND', isAwaited: false }),
+    run: toggle({ action: 'SUSPEND' }),
   },
   resume: {
     group: 'Operate',
     doc: 'On the leader: goes on after suspend.',
     options: ['timeoutNs'],
-    run: toggle({ action: 'RESUME', during: 'SUSPENDED', isAwaited: true }),
+    run: toggle({ action: 'RESUME', during: 'SUSPENDED' }),
   },
   shutdown: {
     group: 'Operate',
     doc: 'On the leader: all members take a snapshot and stop.',
     options: ['timeoutNs'],
-    run: toggle({ action: 'SHUTDOWN', isAwaited: false }),
+    run: toggle({ action: 'SHUTDOWN' }),
   },
   abort: {
     group: 'Operate',
     doc: 'On the leader: all members stop without a snapshot.',
     options: ['timeoutNs'],
-    run: toggle({ action: 'ABORT', isAwaited: false }),
+    run: toggle({ action: 'ABORT' }),
   },
   'add-member': {
     group: 'Change the members',
@@ -202,13 +202,13 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
     group: 'Back up and restore',
     doc: 'On the leader: only standby nodes take a snapshot.',
     options: ['timeoutNs'],
-    run: toggle({ action: 'STANDBY_SNAPSHOT', isAwaited: true }),
+    run: toggle({ action: 'STANDBY_SNAPSHOT' }),
   },
   'replicate-standby-snapshot': {
     group: 'Back up and restore',
     doc: 'Makes the member copy the newest snapshot of a standby.',
     options: ['timeoutNs'],
-    run: toggle({ action: 'REPLICATE_STANDBY_SNAPSHOT', isAwaited: false }),
+    run: toggle({ action: 'REPLICATE_STANDBY_SNAPSHOT' }),
   },
   'recording-log': {
     group: 'See the log and the snapshots',
@@ -248,7 +248,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
     group: 'Repair',
     doc: 'Invalidates snapshots whose recordings are gone.',
     options: ['timeoutNs'],
-    run: toggle({ action: 'VALIDATE_RECORDING_LOG', isAwaited: true }),
+    run: toggle({ action: 'VALIDATE_RECORDING_LOG' }),
   },
   'invalidate-latest-snapshot': {
     group: 'Repair',

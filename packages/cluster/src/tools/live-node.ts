@@ -5,7 +5,7 @@ import { Aeron, DriverTimeoutError, FragmentAssembler } from '@aeron/client';
 import { CLUSTER_SCHEMA, type MarkFileHeaderFields } from '@aeron/codecs/cluster';
 import type { ClusterCounterName } from '@aeron/codecs/internal';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
-import type { GuardedCounter } from '@aeron/core/internal';
+import { type GuardedCounter, isAeronError } from '@aeron/core/internal';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../protocol/message-writer.ts';
 import { findClusterCounter, readClusterCounter } from '../status/cluster-counter-details.ts';
 import { isStopped, readMark } from './mark-files.ts';
@@ -31,6 +31,9 @@ export async function withNode<Result>(
     signal,
     aeronDirectoryName: header.aeronDirectory,
     clientName: CLIENT_NAME,
+    // The default handler prints a stack. A fatal error closes the client, and the command then says what that means.
+    errorHandler: (error) =>
+      (isAeronError(error) && error.isFatal) || call.print(`warning: ${error.message}`, { warning: error.message }),
   }).catch((error: unknown) => {
     // Replace the client's error, which advises starting aeronmd. A node has its own driver, so it is the node that
     // must be started.
@@ -132,6 +135,11 @@ export async function askModule<Name extends ClusterMessageName, Answer>(
   const exchange = (waiter: ClusterToolCall, waitMs: number, message: ClusterMessageFields<Name>) => {
     isSent = false;
     return waitFor(waiter, waitMs, () => {
+      if (aeron.isClosed) {
+        throw new DriverTimeoutError(
+          `the member has ended or hangs, so the outcome is not known: path=${call.directory}`,
+        );
+      }
       if (!isSent && subscription.isConnected && writer.send(publication, name, message)) {
         isSent = true;
         onSent?.();

@@ -67,6 +67,12 @@ export function seedRecordingLog(call: ClusterToolCall): Promise<number> {
         snapshots.map((entry) => ({ ...entry, termBaseLogPosition: 0, logPosition: 0 })).reverse(),
       );
     }
+    const logPosition = snapshots?.[0]?.logPosition;
+    const effect =
+      logPosition === undefined
+        ? 'there is no snapshot, so the member will start without any state'
+        : `the member will start from its snapshot, without the log after it: logPosition=${logPosition}`;
+    call.print(effect, { logPosition: logPosition ?? null });
     return EXIT_SUCCESS;
   });
 }
@@ -172,7 +178,7 @@ export async function reconfigure(call: ClusterToolCall): Promise<number> {
 async function shutDown(call: ClusterToolCall): Promise<number> {
   if (!(await withNode(call, isLeader))) {
     call.print('waiting for the shutdown: run this command on the leader, too');
-  } else if ((await applyToggle(call, { action: 'SHUTDOWN', isAwaited: false })) !== EXIT_SUCCESS) {
+  } else if ((await applyToggle(call, { action: 'SHUTDOWN' })) !== EXIT_SUCCESS) {
     return EXIT_FAILURE;
   }
   const timeoutMs = limitMs(call, SHUTDOWN_TIMEOUT_MS);

@@ -6,10 +6,13 @@
  */
 import { EXIT_SUCCESS } from '@aeron/core/internal';
 import { MODULE_STATES, type ModuleState } from '../consensus/states.ts';
+import { readRecordingLog } from '../files/recording-log.ts';
+import { latestSnapshots } from '../files/recording-log-entry.ts';
 import { CLUSTER_TOGGLE } from '../module/base/control-toggle.ts';
 import { NODE_TOGGLE } from '../module/operating/node-control.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { type LiveNode, nodeCounter, nodeVersion, withNode } from './live-node.ts';
+import { isStopped } from './mark-files.ts';
 import { queryMembers } from './members.ts';
 import { type ClusterToolCall, fail, limitMs, waitFor } from './tool-call.ts';
 
@@ -23,8 +26,6 @@ export interface ToggleRow {
   readonly action: keyof typeof VALUES;
   /** The state in which the module takes the action. Default ACTIVE. */
   readonly during?: ModuleState;
-  /** Whether to wait until the member is ready for the next action. */
-  readonly isAwaited: boolean;
 }
 
 export function applyToggle(call: ClusterToolCall, row: ToggleRow): Promise<number> {
@@ -41,7 +42,12 @@ export function applyToggle(call: ClusterToolCall, row: ToggleRow): Promise<numb
     if (problem !== undefined) {
       return fail(call, `Member [${memberId}]: ${problem}`);
     }
-    call.print(`Member [${memberId}]: ${row.action} applied successfully`, { memberId, action: row.action });
+    // No member tells the tool when this copy ends.
+    const result =
+      row.action === 'REPLICATE_STANDBY_SNAPSHOT'
+        ? 'has begun. The commands recording-log and errors show its result.'
+        : 'applied successfully';
+    call.print(`Member [${memberId}]: ${row.action} ${result}`, { memberId, action: row.action });
     return EXIT_SUCCESS;
   });
 }
@@ -64,11 +70,7 @@ function stateProblem(node: LiveNode, { action, during = 'ACTIVE' }: ToggleRow):
 }
 
 /** @returns the reason for a failure. */
-async function toggle(
-  call: ClusterToolCall,
-  node: LiveNode,
-  { action, isAwaited }: ToggleRow,
-): Promise<string | undefined> {
+async function toggle(call: ClusterToolCall, node: LiveNode, { action }: ToggleRow): Promise<string | undefined> {
   const isForCluster = action in CLUSTER_TOGGLE;
   const counter = nodeCounter(node, isForCluster ? 'CONTROL_TOGGLE' : 'NODE_CONTROL_TOGGLE');
   if (counter === undefined) {
@@ -76,18 +78,38 @@ async function toggle(
   }
   const snapshotCounter = action === 'SNAPSHOT' ? nodeCounter(node, 'SNAPSHOT_COUNT') : undefined;
   const snapshotCount = snapshotCounter?.get();
+  const snapshotId = action === 'SHUTDOWN' ? latestSnapshotId(call) : undefined;
   // SUSPEND stays in the counter for as long as the cluster is suspended.
   const replaceable = action === 'RESUME' ? [VALUES.NEUTRAL, VALUES.SUSPEND] : [VALUES.NEUTRAL];
   if (!replaceable.some((value) => counter.compareAndSet(value, VALUES[action]))) {
     return `Failed to apply ${action}, current toggle value = ${enumNames(isForCluster ? CLUSTER_TOGGLE : NODE_TOGGLE)(counter.get() ?? -1)}`;
   }
   const timeoutMs = limitMs(call, COMPLETION_TIMEOUT_MS);
-  const hasEnded = (): boolean => !isAwaited || counter.get() === VALUES.NEUTRAL;
-  await waitFor(call, timeoutMs, () => hasEnded() || call.signal.aborted || undefined);
-  const isDone = hasEnded();
-  if (isDone && snapshotCounter !== undefined && snapshotCounter.get() === snapshotCount) {
-    return 'SNAPSHOT has failed. The command errors says why.';
+  const state = nodeCounter(node, 'CONSENSUS_MODULE_STATE');
+  const isEnding = action === 'SHUTDOWN' || action === 'ABORT';
+  const outcomeNow = (): 'done' | 'gone' | undefined => {
+    if (isStopped(call)) {
+      return 'gone';
+    }
+    const isDone =
+      action === 'SUSPEND' ? () => state?.get() === MODULE_STATES.SUSPENDED : () => counter.get() === VALUES.NEUTRAL;
+    return !isEnding && !node.aeron.isClosed && isDone() ? 'done' : undefined;
+  };
+  const outcome = await waitFor(call, timeoutMs, () => outcomeNow() ?? (call.signal.aborted ? 'aborted' : undefined));
+  if (outcome === 'done') {
+    const hasFailed = snapshotCounter !== undefined && snapshotCounter.get() === snapshotCount;
+    return hasFailed ? 'SNAPSHOT has failed. The command errors says why.' : undefined;
   }
-  const cause = call.signal.aborted ? 'Interrupted while' : `Timed out after ${timeoutMs}ms`;
-  return isDone ? undefined : `${cause} waiting for ${action} to complete. It may still happen.`;
+  if (outcome === 'gone') {
+    const isDone = action === 'ABORT' || (action === 'SHUTDOWN' && latestSnapshotId(call) !== snapshotId);
+    return isDone
+      ? undefined
+      : `The member has ended before it completed ${action}. Whether other members did is not known.`;
+  }
+  const cause = outcome === 'aborted' ? 'Interrupted while' : `Timed out after ${timeoutMs}ms`;
+  return `${cause} waiting for ${action} to complete. It may still happen.`;
+}
+
+function latestSnapshotId({ platform, directory }: ClusterToolCall): number | undefined {
+  return latestSnapshots(readRecordingLog(platform.files, directory))?.[0]?.recordingId;
 }

@@ -2,6 +2,7 @@
 /** The commands of cluster-tool that act on members, and standby snapshots, in virtual time. */
 import { AeronArchive } from '@aeron/archive/low-level';
 import { Aeron } from '@aeron/client';
+import { MODULE_STATES } from '@aeron/cluster/consensus/states';
 import { type ClusterMessageFields, MessageWriter } from '../../../../packages/cluster/src/protocol/message-writer.ts';
 import { BACKUP, type BackupStage, onStage, VAULT } from './backup-stage.ts';
 
@@ -36,6 +37,17 @@ async function sendToMember<Name extends 'StandbySnapshot' | 'HeartbeatRequest'>
 }
 
 describe('cluster-tool', () => {
+  it.each(['snapshot', 'shutdown'])('%s reports no success and no stack if its member is killed meanwhile', (command) =>
+    onStage({ nodes: 1 }, async (stage) => {
+      const leader = await stage.cluster.awaitLeader();
+      leader.pause('service');
+      const output = on(stage, leader.id, command);
+      await stage.cluster.until(() => leader.counter('CONSENSUS_MODULE_STATE')?.get() === MODULE_STATES.SNAPSHOT);
+      leader.kill();
+      expect(await output).toMatch(/^1 Member .0.: The member has ended before it completed [^\n]*$/);
+    }),
+  );
+
   it(
     'shuts the cluster down only through its leader, and does not seed a running member',
     () =>

@@ -44,10 +44,22 @@ export class NodeControl {
     if (requested <= NEUTRAL || !this.#tasks.isEmpty) {
       return;
     }
+    if (requested === VALIDATE_RECORDING_LOG) {
+      this.#tasks.add(this.#validate(), { reject: onError });
+      return;
+    }
     counters.nodeControlToggle.set(NEUTRAL);
-    if (requested === VALIDATE_RECORDING_LOG || requested === REPLICATE_STANDBY_SNAPSHOT) {
-      const action = requested === VALIDATE_RECORDING_LOG ? validateSnapshots : fetchStandbySnapshots;
-      this.#tasks.add(action(this.#dependencies, this.#archive), { reject: onError });
+    if (requested === REPLICATE_STANDBY_SNAPSHOT) {
+      this.#tasks.add(fetchStandbySnapshots(this.#dependencies, this.#archive), { reject: onError });
+    }
+  }
+
+  /** The toggle is reset only at the end, because the tool then reports that the action is done. */
+  *#validate(): Task<void> {
+    try {
+      yield* validateSnapshots(this.#dependencies, this.#archive);
+    } finally {
+      this.activate();
     }
   }
 }
