@@ -3,6 +3,7 @@
 
 import type { Properties } from '../settings/row.ts';
 import { SettingsRun } from '../settings/simulated-run.ts';
+import { DiagnosesRun } from './advice/diagnoses-run.ts';
 import { ArchiveSimulation } from './archive/archive-simulation.ts';
 import { ChangesSimulation } from './archive/changes-simulation.ts';
 import { StorageSimulation } from './archive/storage-simulation.ts';
@@ -33,6 +34,7 @@ export interface SimulatedRun {
 export const SCENARIOS: Readonly<Record<string, (seed: number) => SimulatedRun>> = {
   'cluster-nodes': (seed) => new SwarmRun(seed),
   'cluster-operator': (seed) => new OperatorRun(seed),
+  diagnoses: (seed) => new DiagnosesRun(seed),
   topics: (seed) => new TopicsRun(seed),
   gateways: (seed) => new TopicsRun(seed, { ...chooseTopicsPlan(seed), hasGateways: true, network: undefined }),
   storage: (seed) => new StorageRun(seed),

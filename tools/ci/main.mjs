@@ -36,7 +36,7 @@ const CI_STEPS = [
   // Fixed seeds give the same result on each run. New ones belong to the nightly run.
   background(
     'simulation',
-    'npm run sim -- --except cluster-nodes,cluster-operator,cluster-secure,gateways,rights,settings,storage,topics,udp-secure --seeds 4',
+    'npm run sim -- --except cluster-nodes,cluster-operator,cluster-secure,diagnoses,gateways,rights,settings,storage,topics,udp-secure --seeds 4',
   ),
   background('simulated-nodes', 'npm run sim -- --built --scenario cluster-nodes --seeds 8'),
   background('simulated-rights', 'npm run sim -- --scenario rights --first 19 --seeds 3'),
@@ -75,13 +75,14 @@ const NIGHTLY_STEPS = [
   ['sweep', 'npm run bench -- --sweep'],
   ['simulated-nodes', 'npm run sim -- --built --scenario cluster-nodes --first random --minutes 27 --workers 2'],
   ['simulated-operator', 'npm run sim -- --built --scenario cluster-operator --first random --minutes 15 --workers 2'],
+  ['simulated-diagnoses', 'npm run sim -- --scenario diagnoses --first random --minutes 10 --workers 2'],
   ['simulated-rights', 'npm run sim -- --scenario rights --first random --minutes 10 --workers 2'],
   ['simulated-topics', 'npm run sim -- --built --scenario topics --first random --minutes 20 --workers 2'],
   ['simulated-gateways', 'npm run sim -- --scenario gateways --first random --minutes 15 --workers 2'],
   ['simulated-storage', 'npm run sim -- --scenario storage --first random --minutes 20 --workers 2'],
   [
     'simulation',
-    'npm run sim -- --except cluster-nodes,cluster-operator,gateways,rights,storage,topics --first random --minutes 6 --workers 2',
+    'npm run sim -- --except cluster-nodes,cluster-operator,diagnoses,gateways,rights,storage,topics --first random --minutes 6 --workers 2',
   ],
   ['settings', 'npm run script -- tests/settings/main.ts simulated real'],
   ['settings-java', 'npm run script -- tests/settings/main.ts java'],

@@ -31,7 +31,7 @@ export interface Restart {
 
 /** For so long, a kill is worth warnings. After a planned restart, the member may only say that it catches up. */
 const RESTART_MINUTES = 0.75;
-const CATCHING_UP = /behind the committed log$/;
+const CATCHING_UP = /behind the committed log \[SERVICE_BEHIND\]$/;
 const STACK = /^\s+at /;
 const PAUSE = /^(member|service) \d has paused for /;
 /** Eight processes share the machine, so a rare pause is real. Frequent ones are a fault, or a false alarm. */
@@ -41,7 +41,7 @@ const ROUTINE = [
   /^key accepted: /,
   /^member \d (belongs to the cluster|of the topic server is running|leads|follows)/,
   /^member \d leaves its term: .*(transfers|has given up its) leadership/,
-  /^member \d has an empty directory and waits for other members/,
+  /^(not ready, because|this problem is over:) member \d has an empty directory and waits for other members/,
   /^its gateway is at /,
   /^retention deleted /,
   /^the last run had no error/,

@@ -161,10 +161,14 @@ const OTHER_TROUBLES = {
     },
   },
   RESTORED_ALONE: {
-    says: 'this member was restored, and waits',
+    says: 'too many voters run without this backup',
     steps: ['RESTORE', 'NAME_MEMBERS'],
     sizes: [3],
-    provoke: (site, machine) => site.stop().then(() => restoreOne(site, machine)),
+    async provoke(site, machine) {
+      await site.stop();
+      await restoreOne(site, machine);
+      await empty(site, site.others(machine));
+    },
   },
   ALL_MOVED: {
     says: 'If all members have new addresses',

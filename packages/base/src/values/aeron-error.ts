@@ -71,7 +71,7 @@ export const ERROR_CODES = /* @__PURE__ */ widenTexts({
   },
   CLUSTER_CLOCK: {
     category: 'WARN',
-    doc: 'The wall clock of a member is wrong. Cluster time does not follow it. Check the time service of that machine.',
+    doc: 'The wall clock of a member is wrong, or its messages arrive seconds late. Cluster time does not follow it. Check the time service of that machine.',
   },
   CLUSTER_ELECTION: {
     category: 'WARN',

@@ -39,6 +39,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   // A member that waits for others.
   WAITING_FOR_MEMBERS: 'A starting member lacks the answers that it needs to decide. Nothing is known to be lost.',
   WAITING_FOR_RESTORE: 'This member was restored, and has not yet heard a majority with the same backup.',
+  RESTORE_MISMATCH: 'This member was restored, and so many voters run without its backup that the rest is no majority.',
   MAJORITY_LOST: 'A majority of the voters has lost its data. Waiting does not help.',
   NO_INTACT_COPY: "This member is damaged. All other voters have answered, and can't repair it.",
   NO_QUORUM_HEARD: 'For 5 s, neither a leader nor the voters in `silentIds` were heard, and the rest is no majority.',
@@ -46,6 +47,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   JOIN_UNKNOWN_MEMBER: 'A new member was called by a member that `aeron.cluster.join` does not name.',
 
   // A running member.
+  MEMBER_FAILING: 'The code of this member keeps throwing errors, and the member makes no progress.',
   SETTINGS_DIFFER: 'Another member has different settings for answering clients.',
   LOG_STALLED:
     "The log of this member has not advanced for half of the leader's heartbeat timeout, although it should.",

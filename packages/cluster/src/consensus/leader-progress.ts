@@ -125,6 +125,8 @@ export function defersToOthers(member: Member): boolean {
   return nowMs - asElector.sinceMs < patienceMs && (hasRival || haveOthersQuorum(member));
 }
 
+const SILENCE_CAUSES = 'They may be down or cut off, or may follow a leader that this member does not hear';
+
 export interface Problem {
   readonly code: 'LEADER_LACKS_ENTRIES' | 'STORAGE_SPACE' | 'NO_QUORUM_HEARD' | 'LOG_STALLED';
   readonly text: string;
@@ -156,7 +158,10 @@ function missingVoters({ isPaused, nowMs, peers, timeInStateMs, voters }: Member
     return undefined;
   }
   const details = `voterIds=${voters.ids} silentIds=${silent.map(({ memberId }) => memberId)}`;
-  return { code: 'NO_QUORUM_HEARD', text: `the member hears no leader and no majority of the voters: ${details}` };
+  return {
+    code: 'NO_QUORUM_HEARD',
+    text: `the member hears no leader and no majority of the voters: ${details}. ${SILENCE_CAUSES}`,
+  };
 }
 
 function stallReason(member: Member): string {

@@ -299,6 +299,7 @@ const NEW_INCARNATION_ROWS = {
 const NO_INCARNATION_ROWS = {
   // A majority has lost its disks, so the remaining members may lack calls that the cluster has already answered. Only
   // an operator may give up those calls, with a command that begins a new incarnation. The member waits until then.
+  // It also waits while missing answers leave that open. `explainWait` tells the two cases apart.
   MAJORITY_LOST: (info) => hasLostMajority(info) && WAIT,
   OTHERS_HAVE_INCARNATION: (info) =>
     info.disks.some(({ incarnationId }) => incarnationId !== NO_INCARNATION) &&

@@ -17,6 +17,7 @@ import {
   type MarkFile,
   Schedule,
   type Task,
+  toError,
 } from '@aeron/core/internal';
 import { longestParkNs } from '../config/consensus-module-config.ts';
 import { ActiveMember, type MemberDependencies } from './active-member.ts';
@@ -72,7 +73,14 @@ export class ConsensusModuleAgent implements Agent {
   }
 
   doWork(): number {
-    return this.schedule.doWork();
+    try {
+      return this.schedule.doWork();
+    } catch (error) {
+      if (!isAeronError(error, 'TERMINATED')) {
+        this.#member?.housekeeping.onFailure(toError(error));
+      }
+      throw error;
+    }
   }
 
   onClose(): void {

@@ -69,6 +69,11 @@ export class Housekeeping {
     this.#reportStatus(nowNs);
   }
 
+  /** Notes an error that has ended a duty cycle. */
+  onFailure(error: Error): void {
+    this.#parts.status.onFailure(error, this.#dependencies.platform.clock.nanoTime());
+  }
+
   #checkServicesAndLog(nowNs: number): void {
     const { started, view, watch } = this.#parts;
     if (!['TERMINATING', 'CLOSED'].includes(view.moduleState)) {
@@ -125,7 +130,7 @@ export class Housekeeping {
     this.hasHeardClient = false;
     status.showStates();
     status.showPauses(nowNs, watch);
-    status.showProblem();
+    status.showProblem(nowNs);
     status.showSessionCount(state.sessions.size, state.sessions.relayedCount);
   }
 }

@@ -30,7 +30,7 @@ export function longDatagramsWarning(stream: DroppedStream, lostLength: number, 
   const mtuLength = USUAL_MTU_LENGTHS.find((length) => length < lostLength) ?? SHORT_DATAGRAM_LENGTH;
   const text =
     `${LONG_DATAGRAMS}: short ones arrive, but lost data is never repaired, so the stream has stopped. ` +
-    `Add the publication again with mtu=${mtuLength} in its channel, or repair the path: ` +
+    `Heavy loss can look the same, and then the stream goes on by itself. Add the publication again with mtu=${mtuLength} in its channel, or repair the path, if this warning repeats: ` +
     `streamId=${stream.streamId} sessionId=${stream.sessionId} lostLength=${lostLength} channel=${channel}`;
   return new AeronError('LONG_DATAGRAMS_DROPPED', text);
 }

@@ -14,7 +14,8 @@ const PAUSE_MS = 1000;
 /** The most distinct messages that one subject may log. The error log keeps each text for ever. */
 const TEXTS_MAX = 16;
 const WATCHED_PEERS_MAX = 64;
-const SUSPICION_MS = 3000;
+/** A peer makes 12 attempts in this time, so that a lossy network hardly drops all that are for this driver's key. */
+const SUSPICION_MS = 6000;
 
 const SUBJECTS = {
   SECURITY_PLAIN_PEER: 'a peer sends without security. Give it keys, or add security=off to the channel',
@@ -22,14 +23,15 @@ const SUBJECTS = {
     'a peer sends with security, and this channel has none. Set aeron.security.key.file and aeron.security.peers.file here, ' +
     'or add security=off to the channel on both sides',
   SECURITY_OTHER_KEY:
-    'a peer does not expect the key of this driver. Add it to the peers file there, as a member unless this is a client',
+    'the handshakes of a peer are all for other keys, so its peers file probably lacks the key of this driver. If so, add it there, as a member unless this is a client',
   SECURITY_UNKNOWN_KEY: 'the key of a peer is not in the peers file',
   SECURITY_REFUSED: 'a peer may not use the channel',
   SECURITY_MISDIRECTED:
     'a handshake was sent to another address. If the network translates addresses, ' +
     'add that address to the line of this driver in its peers file, and a translated port to aeron.security.published.ports',
   SECURITY_NO_ANSWER:
-    'a peer does not answer handshakes. It is not running, its channel is not open, it has no keys, or a peers file lacks a key. If it runs, read its error log',
+    'a peer does not answer handshakes, and the cause is not known yet. It may be down, slow or still starting, or the network may drop datagrams. ' +
+    'If it has no keys, or a peers file lacks a key, its own error log says so',
   SECURITY_NEWER_PEER: 'a peer offers a handshake of a newer release. Install that release here',
   SECURITY_SEND_FAILED: "can't send a handshake or a keepalive",
 } as const;

@@ -99,6 +99,8 @@ export class Responder {
     const isSame =
       origin.address === address && origin.port === port && sent.initiation.every((byte, i) => byte === datagram[i]);
     if (isSame) {
+      const { explanations, nowMs } = this.#table.dependencies;
+      explanations.noteInitiation(address, port, true, nowMs);
       sent.count++;
       this.#table.send(sent.response, sent.response.length, origin);
     }

@@ -372,6 +372,15 @@ describe('bad datagrams', () => {
 });
 
 describe('keys', () => {
+  it('are not blamed while the network drops the responses', () => {
+    const scene = new SecureScene();
+    const keys = ['a', 'b', 'c'].map((name) => scene.key(name));
+    const [a, b] = [scene.open('a', keys), scene.open('b', keys)];
+    scene.world.network.partitionOneWay(b.address.address, a.address.address);
+    scene.elapse(120_000, () => a.send('x', b.address), 70);
+    expect([b.errors, a.errors]).toEqual([[], [expect.stringContaining('the network may drop')]]);
+  });
+
   it('that one side lacks are explained on both sides', () => {
     const scene = new SecureScene();
     const keys = { a: scene.key('a'), b: scene.key('b') };
@@ -381,8 +390,8 @@ describe('keys', () => {
     expect(b.errors).toEqual([expect.stringMatching(/not in the peers file: key=[0-9a-f]{12} address=10.0.0.1$/)]);
     expect(a.errors).toEqual([expect.stringMatching(/does not answer handshakes.*address=10.0.0.2 port=4000/)]);
     b.setKeys(scene.key('unexpected'), keys.a);
-    tryFor(7000);
-    expect(b.errors[1]).toMatch(/does not expect the key of this driver/);
+    tryFor(13_000);
+    expect(b.errors[1]).toMatch(/probably lacks the key of this driver/);
     expect([b.received, sentBy(scene, b.address)]).toEqual([[], []]);
   });
 

@@ -277,7 +277,10 @@ export class Operator {
   /** @returns false if the message offers nothing that serves the goal. */
   async #follow(machine: Machine, text: string): Promise<boolean> {
     // The cluster's refusal of a new member names the command of that remedy with its address.
-    const message = text.replace(/On a member, first run: cluster-tool \S+ add-member .*/, REMEDIES.JOIN);
+    const message = text
+      .replace(/On a member, first run: cluster-tool \S+ add-member .*/, REMEDIES.JOIN)
+      // The guide offers this remedy for addresses that are wrong.
+      .replace(/look up WAITING_FOR_RESTORE/, REMEDIES.NAME_MEMBERS);
     if (!Object.values(REMEDIES).some((remedy) => message.includes(remedy))) {
       return false;
     }

@@ -6,6 +6,7 @@ import { SimulationFailure, simulate } from '@aeron/cluster/testing';
 import { MemoryPool } from '@aeron/core/testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
 import type { Properties } from '../../../settings/row.ts';
+import { expectNoVerdict, verdictsOn } from '../../advice/judge.ts';
 import { Attacker } from '../../attacker.ts';
 import { HOSTILE_PROPERTIES } from '../../hostile/hostile-scene.ts';
 import type { SimulatedRun } from '../../scenarios.ts';
@@ -71,6 +72,7 @@ export class SwarmRun implements SimulatedRun {
     }).catch((error) => {
       throw error instanceof SimulationFailure ? error.cause : error;
     });
+    expectNoVerdict(verdictsOn(this.trace, 'grave'));
     const { load, actions } = script;
     if (attacker !== undefined) {
       attacker.check();

@@ -15,6 +15,9 @@ import type { LogWatch } from '../log/log-watch.ts';
  */
 const NEARLY_FULL = 0.9;
 const RELAXED = 0.8;
+/** Errors count as one series until none has come for `FAILURE_GAP_NS`. A series is reported after `FAILING_NS`. */
+const FAILURE_GAP_NS = 15e9;
+const FAILING_NS = 1e9;
 
 export class StatusDisplay {
   readonly #dependencies: LogDependencies;
@@ -26,6 +29,7 @@ export class StatusDisplay {
   #shownAtNs: number | undefined;
   #catchupPosition: number | undefined;
   #hasWarnedOfSessions = false;
+  #failures: { readonly message: string; readonly firstNs: number; readonly lastNs: number } | undefined;
 
   constructor(dependencies: LogDependencies, view: ConsensusView) {
     this.#dependencies = dependencies;
@@ -69,9 +73,29 @@ export class StatusDisplay {
     this.#laggingSinceNs = nowNs;
   }
 
-  showProblem(): void {
-    const { problem } = this.#view;
-    if (problem === undefined) {
+  /** Notes an error that has ended a duty cycle. */
+  onFailure(error: Error, nowNs: number): void {
+    const { message = error.message, firstNs = nowNs } = this.#failures ?? {};
+    this.#failures = { message, firstNs, lastNs: nowNs };
+    // The error may keep the regular call from being reached.
+    this.showProblem(nowNs);
+  }
+
+  showProblem(nowNs: number): void {
+    if (this.#failures !== undefined && nowNs - this.#failures.lastNs > FAILURE_GAP_NS) {
+      this.#failures = undefined;
+    }
+    const { electionState, problem } = this.#view;
+    const failures = this.#failures;
+    // A member that fails to handle messages hears nobody, and must not blame the others for that.
+    if (
+      failures !== undefined &&
+      failures.lastNs - failures.firstNs >= FAILING_NS &&
+      (problem !== undefined || electionState !== 'CLOSED')
+    ) {
+      const text = `the member itself keeps failing; its error log has the stack: ${failures.message}`;
+      this.#dependencies.readiness.report('consensus', 'MEMBER_FAILING', text);
+    } else if (problem === undefined) {
       this.#dependencies.readiness.clear('consensus');
     } else {
       this.#dependencies.readiness.report('consensus', problem.code, problem.text);

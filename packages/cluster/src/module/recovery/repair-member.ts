@@ -95,6 +95,9 @@ export function* repairMember(
     if (incarnationId !== undefined && !disks.some(({ isBootstrapping }) => isBootstrapping)) {
       const plan = planRejoin(settings, { ...probeResult, disks }, own);
       const mayDiscard = plan !== undefined && mayDiscardEarly(settings, { ...probeResult, disks }, own, plan);
+      if (plan !== undefined) {
+        member.endWait();
+      }
       if (
         plan &&
         (yield* installSnapshot(disk, { repairCause, plan, disks, incarnationId, files, room, mayDiscard }))

@@ -47,6 +47,7 @@ export class StartingMember {
   #ownReport: OwnReport = {};
   /** The latest term in which a leader was heard. */
   #leadershipTermId = NULL_VALUE;
+  #leaderHeardNs = Number.NEGATIVE_INFINITY;
   /** The row of `planStart` that made the last decision. */
   #row: StartRow | undefined;
 
@@ -81,6 +82,12 @@ export class StartingMember {
   /** Call it before the active member takes over. */
   close(): void {
     this.#configurations.close();
+    this.endWait();
+  }
+
+  /** Call it when the answers suffice. A copy that fails afterwards reports its own cause. */
+  endWait(): void {
+    this.#waitReporter.clear();
   }
 
   /**
@@ -113,8 +120,9 @@ export class StartingMember {
       }
       // If the member waits for disk space, `RepairRoom` has reported that already.
       const waitsForSpace = counters.diskLevel.get() !== DISK_OK && disks.length > 0;
-      if (askedNs - startNs >= PATIENCE * config.electionTimeoutNs && !waitsForSpace) {
-        this.#waitReporter.report(repairCause, disks, this.#row);
+      if (askedNs >= startNs && !waitsForSpace) {
+        const hasLeader = askedNs - this.#leaderHeardNs < PATIENCE * config.electionTimeoutNs;
+        this.#waitReporter.onProbe({ disks, hasLeader, repairCause, row: this.#row });
       }
       yield* until('ASK_MEMBERS', () => platform.clock.nanoTime() >= askedNs + config.electionTimeoutNs || undefined);
       askedNs = platform.clock.nanoTime();
@@ -161,6 +169,7 @@ export class StartingMember {
       rules: (message) => {
         if (message.type === 'CommitPosition' || message.type === 'NewLeadershipTerm') {
           this.#leadershipTermId = Math.max(this.#leadershipTermId, message.leadershipTermId);
+          this.#leaderHeardNs = this.#disk.platform.clock.nanoTime();
         }
         this.#peers.recoveryProbe.onMessage(message);
       },

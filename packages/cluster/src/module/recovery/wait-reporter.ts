@@ -2,75 +2,84 @@
 /** Tells the operator why a starting member still waits for the others, and what would end the wait. */
 
 import { AeronError } from '@aeron/core/internal';
-import type { DiskReport } from '../../consensus/messages.ts';
+import { addressOf } from '../../config/cluster-members.ts';
+import { explainWait, type Wait, type WaitInfo } from '../../consensus/explain-wait.ts';
 import type { RepairCause } from '../../consensus/plan-recovery.ts';
-import { incarnationText, NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
-import { awaitsIncarnation, type StartRow } from '../../consensus/plan-start.ts';
+import { awaitsIncarnation } from '../../consensus/plan-start.ts';
 import { REMEDIES, remedyText } from '../../consensus/refusals.ts';
 import { fileRemedy, isFileDamage } from '../../files/service-file-list.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
-import { REPAIR_SUBJECT } from './start-dependencies.ts';
+
+const SUBJECT = 'wait';
+/**
+ * A reason is reported when this many probes in a row have given its code. The answers to a single probe come from
+ * different moments, so together they may describe a state that never existed.
+ */
+const PROBE_COUNT = 3;
 
 export class WaitReporter {
   readonly #dependencies: ModuleDependencies;
-  #lastState = '';
+  #code: Wait['code'] | undefined;
+  #probeCount = 0;
+  #reportedText = '';
 
   constructor(dependencies: ModuleDependencies) {
     this.#dependencies = dependencies;
   }
 
-  /**
-   * Reports the reason for the wait, unless it is the same as last time.
-   *
-   * @param disks the answers to the last recovery probe.
-   * @param row the row of `planStart` that made the last decision.
-   */
-  report(repairCause: RepairCause | undefined, disks: readonly DiskReport[], row: StartRow | undefined): void {
-    const { config, memberFiles, notice, onError, readiness, membership } = this.#dependencies;
-    const silentIds = membership.voters.otherIds.filter((id) => !disks.some(({ memberId }) => memberId === id));
-    const ids = new Set(disks.map(({ incarnationId }) => incarnationId).filter((id) => id !== NO_INCARNATION));
-    const text =
-      ids.size > 1
-        ? `waits because the others belong to different clusters: incarnationIds=${[...ids].map(incarnationText)}`
-        : `waits for other members: memberIds=${silentIds}`;
-    const { origin } = memberFiles.record;
-    const restoredIds = disks.flatMap(({ memberId, sourceId }) =>
-      sourceId === (origin?.sourceId ?? 0) ? [] : memberId,
-    );
-    const state = `${text} ${restoredIds} ${row}`;
-    if (state === this.#lastState) {
+  /** Call it after each recovery probe that has not ended the wait. */
+  onProbe(info: Pick<WaitInfo, 'disks' | 'hasLeader' | 'repairCause' | 'row'>): void {
+    const { memberFiles, membership, onError, readiness } = this.#dependencies;
+    const { memberId, voters } = membership;
+    const sourceId = awaitsIncarnation(memberFiles.record) ? memberFiles.record.origin?.sourceId : undefined;
+    const { code, text } = explainWait({ ...info, memberId, sourceId, voters });
+    this.#probeCount = code === this.#code ? this.#probeCount + 1 : 1;
+    this.#code = code;
+    if (this.#probeCount < PROBE_COUNT || text === this.#reportedText) {
       return;
     }
-    this.#lastState = state;
-    if (row === 'MAJORITY_LOST') {
-      const lostIds = [
-        membership.memberId,
-        ...disks.flatMap((disk) => (disk.incarnationId === NO_INCARNATION || disk.hasLostData ? disk.memberId : [])),
-      ];
-      const problem = `a majority of the voters has empty directories or an unfinished repair, so the others may lack answered calls: lostIds=${lostIds}`;
-      onError(
-        new AeronError('MAJORITY_LOST', `${problem}. ${REMEDIES.FORCE}. ${REMEDIES.RESTORE}`, { category: 'ERROR' }),
-      );
-    } else if (awaitsIncarnation(memberFiles.record)) {
-      const details = `voterIds=${membership.voters.ids} silentIds=${silentIds} withoutThisBackupIds=${restoredIds}`;
-      const problem = `this member was restored, and waits until a majority of the voters runs with the same backup: ${details}`;
-      onError(new AeronError('WAITING_FOR_RESTORE', `${problem}. ${REMEDIES.RESTORE}. ${REMEDIES.NAME_MEMBERS}`));
-    } else if (repairCause?.kind === 'EMPTY' && ids.size === 0 && restoredIds.length > 0) {
-      notice(
-        `member ${config.clusterMemberId} has an empty directory and waits until the restored members are a majority: memberIds=${restoredIds}`,
-      );
-    } else if (repairCause === undefined || repairCause.kind === 'EMPTY') {
-      notice(`member ${config.clusterMemberId} has ${repairCause ? 'an empty' : 'an imported'} directory and ${text}`);
-    } else if (silentIds.length > 0 || ids.size > 1) {
-      readiness.report(REPAIR_SUBJECT, 'WAITING_FOR_MEMBERS', `its repair ${text}: ${repairCause.reason}`);
-    } else {
-      const problem = `no member is known to have an intact copy: ${repairCause.reason}`;
-      readiness.report(REPAIR_SUBJECT, 'NO_INTACT_COPY', problem);
-      const advice = repairCause.isForeign
-        ? REMEDIES.OWN_ARCHIVE
-        : `${remedyText('SALVAGE', config.clusterDirectoryName)}. ${REMEDIES.RESTORE}`;
-      const fileAdvice = isFileDamage(repairCause.reason) ? `${fileRemedy(config.clusterDirectoryName)}. ` : '';
-      onError(new AeronError('NO_INTACT_COPY', `${problem}. ${fileAdvice}${advice}`, { category: 'ERROR' }));
+    this.#reportedText = text;
+    readiness.report(SUBJECT, code, text);
+    const advice = this.#adviceFor(code, info.repairCause);
+    if (advice.length > 0) {
+      const category = code === 'WAITING_FOR_RESTORE' ? 'WARN' : 'ERROR';
+      onError(new AeronError(code, [text, ...advice].join('. '), { category }));
+    }
+  }
+
+  /** Call it when the member no longer waits for answers. */
+  clear(): void {
+    this.#code = undefined;
+    this.#reportedText = '';
+    this.#dependencies.readiness.clear(SUBJECT);
+  }
+
+  /** The steps that give up nothing come first. */
+  #adviceFor(code: Wait['code'], repairCause: RepairCause | undefined): string[] {
+    const { config, membership } = this.#dependencies;
+    switch (code) {
+      case 'WAITING_FOR_RESTORE':
+        return [
+          `They may still be starting. It goes on by itself when a majority runs, and expects the others at ${membership.others.map(addressOf).join(' ')}`,
+          'If these addresses are wrong, look up WAITING_FOR_RESTORE in the troubleshooting guide',
+        ];
+      case 'RESTORE_MISMATCH':
+        return [REMEDIES.RESTORE, REMEDIES.NAME_MEMBERS];
+      case 'MAJORITY_LOST':
+        return [
+          'If their volumes are only not mounted, start them with those, which loses nothing. Each other way can lose data',
+          REMEDIES.FORCE,
+          REMEDIES.RESTORE,
+        ];
+      case 'NO_INTACT_COPY':
+        return [
+          ...(isFileDamage(repairCause?.reason ?? '') ? [fileRemedy(config.clusterDirectoryName)] : []),
+          ...(repairCause?.isForeign
+            ? [REMEDIES.OWN_ARCHIVE]
+            : [remedyText('SALVAGE', config.clusterDirectoryName), REMEDIES.RESTORE]),
+        ];
+      default:
+        return [];
     }
   }
 }

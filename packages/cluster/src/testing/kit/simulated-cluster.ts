@@ -20,7 +20,7 @@ import { PolledAgent } from './polled-agent.ts';
 import { FAULTS, type FaultName, type FaultOptions, runFaults } from './random-faults.ts';
 import { type NodeSetup, SimulatedNode } from './simulated-node.ts';
 import { type ModuleFactory, type ServiceFactory, SIMULATION_PROPERTIES } from './simulation-options.ts';
-import type { Timeline } from './timeline.ts';
+import { reportText, type Timeline } from './timeline.ts';
 
 /** The options of `simulate`. */
 export interface SimulationOptions<Service extends ClusteredService = ClusteredService> {
@@ -226,7 +226,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     const common = {
       platform: this.world.platform(CLIENT_HOST, { minTimerMs: () => this.#timeline.tickMs }),
       properties: this.#setup.properties,
-      errorHandler: (error: Error) => notice(error.message),
+      errorHandler: (error: Error) => this.note(`${CLIENT_HOST} ${reportText(error)}`),
     };
     const activityCount = (): number => common.platform.process.host.receivedCount + this.#timeline.resumeCount;
     this.#clientDriver ??= MediaDriver.launch({

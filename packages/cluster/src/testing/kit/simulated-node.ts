@@ -12,7 +12,7 @@ import type { ClusteredService } from '../../service/clustered-service.ts';
 import type { AppliedEntries } from './applied-entries.ts';
 import { type MemberCode, NodeProcess } from './node-process.ts';
 import type { ModuleFactory, ServiceFactory } from './simulation-options.ts';
-import type { Timeline } from './timeline.ts';
+import { reportText, type Timeline } from './timeline.ts';
 
 /** Whether only the process ends, or the machine loses power. */
 export type CrashKind = 'kill' | 'power';
@@ -138,7 +138,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
       cpuShare: () => this.#cpuShare,
       onError: (error) => {
         this.errors.push(error);
-        this.#note(`reports: ${error.message}`);
+        this.#note(reportText(error));
         if (isAeronError(error, 'CLUSTER_SERVICE') && !this.#setup.allowsServiceErrors) {
           const text = `member ${this.id}: ${error.message} (allowsServiceErrors goes on, as a real cluster does)`;
           this.#setup.timeline.fail(new AeronError('CLUSTER_SERVICE', text, { cause: error }));

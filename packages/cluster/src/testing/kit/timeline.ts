@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Drives virtual time: runs the duty cycles of all agents, advances the clocks, and resumes scripts that wait. */
-import { NS_PER_MS } from '@aeron/core/internal';
+import { isAeronError, NS_PER_MS } from '@aeron/core/internal';
 import { type MemoryPool, SimulatedWorld } from '@aeron/core/testing';
 import type { PolledAgent } from './polled-agent.ts';
 
@@ -10,6 +10,11 @@ const MAX_STEP_MS = 16;
 const STIRRED_STEPS = 24;
 /** The real `setImmediate`, saved before a test can install fake timers. */
 const nextTurn = setImmediate;
+
+/** An error as the trace shows it, after the name of its host. */
+export function reportText(error: Error): string {
+  return `reports: ${error.message}${isAeronError(error) ? ` [${error.code}]` : ''}`;
+}
 
 export class Timeline {
   readonly world: SimulatedWorld;

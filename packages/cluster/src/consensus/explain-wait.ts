@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Says why a starting member still waits. Lost data is stated only if the answers of the other members prove it. A
+ * member that is silent, or is still starting itself, proves nothing. See ADR 264.
+ */
+import type { Voters } from './configuration.ts';
+import type { DiskReport } from './messages.ts';
+import type { RepairCause } from './plan-recovery.ts';
+import { incarnationText, NO_INCARNATION } from './plan-rejoin.ts';
+import type { StartRow } from './plan-start.ts';
+
+export interface WaitInfo {
+  readonly memberId: number;
+  readonly voters: Voters;
+  /** The answers to the last recovery probe. */
+  readonly disks: readonly DiskReport[];
+  /** The row of `planStart` that made the last decision. */
+  readonly row: StartRow | undefined;
+  readonly repairCause: RepairCause | undefined;
+  /** Identifies the backup, if the member was restored and has not begun its incarnation yet. */
+  readonly sourceId: number | undefined;
+  /** Whether a leader was heard during the last probes. A leader has all committed entries. */
+  readonly hasLeader: boolean;
+}
+
+export interface Wait {
+  readonly code:
+    | 'WAITING_FOR_MEMBERS'
+    | 'WAITING_FOR_RESTORE'
+    | 'CLUSTER_PEER_REFUSED'
+    | 'MAJORITY_LOST'
+    | 'RESTORE_MISMATCH'
+    | 'NO_INTACT_COPY';
+  readonly text: string;
+}
+
+export function explainWait(info: WaitInfo): Wait {
+  const { disks, hasLeader, memberId, repairCause, row, sourceId, voters } = info;
+  const silentIds = voters.otherIds.filter((id) => !disks.some((disk) => disk.memberId === id));
+  const incarnationIds = new Set(disks.map((disk) => disk.incarnationId).filter((id) => id !== NO_INCARNATION));
+  if (sourceId !== undefined) {
+    return explainRestore(info, silentIds);
+  }
+  if (row === 'MAJORITY_LOST' && (silentIds.length === 0 || isLossProven(info))) {
+    const lostIds = [memberId, ...idsOf(disks, (disk) => disk.incarnationId === NO_INCARNATION || disk.hasLostData)];
+    const details = `lostIds=${lostIds}${silentIds.length > 0 ? ` silentIds=${silentIds}` : ''}`;
+    const text = `a majority of the voters has empty directories or an unfinished repair, so the others may lack answered calls: ${details}`;
+    return { code: 'MAJORITY_LOST', text };
+  }
+  if (incarnationIds.size > 1) {
+    const text = `the others belong to different clusters: incarnationIds=${[...incarnationIds].map(incarnationText).sort()}`;
+    return { code: 'CLUSTER_PEER_REFUSED', text };
+  }
+  const startingIds = idsOf(disks, (disk) => disk.isRejoining);
+  const awaited = `other members: memberIds=${[silentIds, startingIds, voters.otherIds].find((ids) => ids.length > 0)}`;
+  if (repairCause === undefined || repairCause.kind === 'EMPTY') {
+    const restored = `a majority of restored members: restoredIds=${idsOf(disks, (disk) => disk.sourceId !== 0)}`;
+    const subject = `member ${memberId} has ${repairCause ? 'an empty' : 'an imported'} directory`;
+    return {
+      code: 'WAITING_FOR_MEMBERS',
+      text: `${subject} and waits for ${row === 'OTHERS_RESTORED' ? restored : awaited}`,
+    };
+  }
+  // A member that has its data offers it only after its start.
+  const mayOfferLater = disks.some(
+    (disk) => disk.isBootstrapping || (disk.isRejoining && !disk.hasLostData && disk.incarnationId !== NO_INCARNATION),
+  );
+  return silentIds.length > 0 || mayOfferLater || hasLeader
+    ? { code: 'WAITING_FOR_MEMBERS', text: `its repair waits for ${awaited}: ${repairCause.reason}` }
+    : { code: 'NO_INTACT_COPY', text: `no member is known to have an intact copy: ${repairCause.reason}` };
+}
+
+/**
+ * Whether a majority has lost its disks, whatever the silent members would say. A majority of empty disks is no proof,
+ * because that is also how a new cluster begins. But once a term has begun, a majority had stored the incarnation id.
+ */
+function isLossProven({ disks, voters }: WaitInfo): boolean {
+  const emptyCount = 1 + idsOf(disks, (disk) => disk.incarnationId === NO_INCARNATION).length;
+  return emptyCount >= voters.quorum && disks.some((disk) => disk.candidateTermId >= 0);
+}
+
+function explainRestore({ disks, sourceId, voters }: WaitInfo, silentIds: readonly number[]): Wait {
+  const otherIds = idsOf(disks, (disk) => disk.sourceId !== sourceId);
+  const others = otherIds.length > 0 ? ` withoutThisBackupIds=${otherIds}` : '';
+  if (voters.ids.length - otherIds.length < voters.quorum) {
+    return {
+      code: 'RESTORE_MISMATCH',
+      text: `this member was restored, but too many voters run without this backup:${others}`,
+    };
+  }
+  const details = `memberIds=${silentIds.length > 0 ? silentIds : voters.otherIds}${others}`;
+  return { code: 'WAITING_FOR_RESTORE', text: `this member was restored, and waits for other members: ${details}` };
+}
+
+/** The ids are sorted, so that a text does not depend on the order of the answers. */
+function idsOf(disks: readonly DiskReport[], condition: (disk: DiskReport) => boolean): number[] {
+  return disks
+    .filter(condition)
+    .map(({ memberId }) => memberId)
+    .sort((a, b) => a - b);
+}
