@@ -233,6 +233,15 @@ describe('tokens', () => {
     expect([await honest.ping(), sessions.size]).toEqual([{ type: 'ping' }, 1]);
   });
 
+  it('of a new key with the same name outlast the old key, as the recipe for replacing a key says', async () => {
+    const next = newKey('shop');
+    const { open } = await start({ peersFile: write('replaced', shop.line + next.line) });
+    const [old, renewed] = [await open(shop.token), await open(next.token)];
+    write('replaced', next.line);
+    expect(await old.next()).toEqual(refused('UNAUTHENTICATED'));
+    expect([renewed.first, await renewed.ping()]).toMatchObject([{ caller: 'shop' }, { type: 'ping' }]);
+  });
+
   it('are checked with fetched keys, and are not called invalid while there are none', async () => {
     const { keys, sign } = await newProvider();
     const server = createServer(({ url }, response) => response.end(url === '/keys' ? keys : ''));

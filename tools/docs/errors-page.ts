@@ -17,6 +17,7 @@ import {
   RegistrationError,
 } from '../../packages/client/src/waiting/client-errors.ts';
 import { ERROR_CODE_ROWS } from '../../packages/codecs/src/command/error-code.ts';
+import { FINDING_CODES } from '../../packages/driver/src/observe/finding-codes.ts';
 import { GENERATED, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# Errors
@@ -69,6 +70,8 @@ export function errorsPage(): string {
     markdownTable(['code', 'category', 'meaning', 'class'], codes.map(codeRow)),
     WARNINGS,
     conditionsTable(WARNING_CODES),
+    '## Findings\n\n`aeron-stat --explain` and [`aeron-view`](../guides/view.md) report these.',
+    conditionsTable(FINDING_CODES),
     DRIVER_ERRORS,
     reasonsTable(ERROR_CODE_ROWS),
     ARCHIVE_ERRORS,

@@ -220,7 +220,7 @@ it('a member without a majority names the silent voters, also to a tool that wou
     lost.map((node) => node.kill());
     expect(await tool(cluster, survivor, 'remove-member', '1')).toEqual([
       1,
-      expect.stringMatching(`${problem}.*force-new-cluster`),
+      expect.stringMatching(`${problem}.*Start the members`),
     ]);
     expect(lines.filter((line) => line.includes('no majority'))).toEqual([expect.stringContaining(problem)]);
   });

@@ -4,6 +4,7 @@
  * The state of a driver at one moment, with the archives and cluster members that use it. Plain data, which survives
  * JSON.
  */
+import type { FindingCode } from './finding-codes.ts';
 
 export interface Reading {
   readonly value: number;
@@ -196,7 +197,7 @@ export const RECENT_MS = 30_000;
 
 export interface Diagnosis {
   /** A stable identifier of the problem, for programs to match on. */
-  readonly code: string;
+  readonly code: FindingCode;
   readonly severity: Severity;
   readonly text: string;
   readonly advice: string;

@@ -12,6 +12,7 @@ import {
   RECENT_MS,
   SEVERITIES,
 } from './driver-state.ts';
+import type { FindingCode } from './finding-codes.ts';
 import { backlogOf, bottleneckOf, type Flow, type FlowReader, flowsOf } from './flows.ts';
 import { bytesText, clientText, countText, driverText, durationText, memberText } from './wording.ts';
 
@@ -47,7 +48,7 @@ const HEADLINE_LENGTH = 300;
 const ERROR_CLASSES = /^([\w.]+(Error|Exception|Event)( \[\w+\])?: )+/;
 
 /** System counters that should not grow. The name of the counter is the code of the finding. */
-const SYMPTOMS: Readonly<Record<string, { readonly text: (count: number) => string; readonly advice: string }>> = {
+const SYMPTOMS: Partial<Record<FindingCode, { readonly text: (count: number) => string; readonly advice: string }>> = {
   SHORT_SENDS: {
     text: (count) => `Sockets have refused ${countText(count, 'datagram')}.`,
     advice:
@@ -101,7 +102,7 @@ function* diagnoseRunning({ counters, agents, errors, freeBytes }: DriverState):
   for (const [code, { text, advice }] of Object.entries(SYMPTOMS)) {
     const count = counters[code]?.recent ?? 0;
     if (count > 0) {
-      yield { code, severity: 'warning', text: text(count), advice };
+      yield { code: code as FindingCode, severity: 'warning', text: text(count), advice };
     }
   }
   for (const { name, slowCycles, maxCycleNs } of agents.filter((agent) => agent.slowCycles.recent > 0)) {

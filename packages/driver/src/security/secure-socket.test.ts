@@ -374,10 +374,14 @@ describe('bad datagrams', () => {
 describe('keys', () => {
   it('are not blamed while the network drops the responses', () => {
     const scene = new SecureScene();
-    const keys = ['a', 'b', 'c'].map((name) => scene.key(name));
-    const [a, b] = [scene.open('a', keys), scene.open('b', keys)];
+    const [keyA, keyB, keyC] = [scene.key('a'), scene.key('b'), scene.key('c')];
+    const [a, b] = [scene.open('a', [keyA, keyB, keyC]), scene.open('b', [keyB, keyA])];
     scene.world.network.partitionOneWay(b.address.address, a.address.address);
-    scene.elapse(120_000, () => a.send('x', b.address), 70);
+    // With uneven delays, all initiations that arrive within some seconds can be repetitions.
+    for (let i = 0; i < 600; i++) {
+      scene.world.network.setDefaultLink({ delayNs: scene.world.random.nextInt(400) * 1e6 });
+      scene.elapse(490, () => a.send('x', b.address), 70);
+    }
     expect([b.errors, a.errors]).toEqual([[], [expect.stringContaining('the network may drop')]]);
   });
 

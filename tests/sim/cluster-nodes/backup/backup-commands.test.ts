@@ -113,7 +113,7 @@ describe('cluster-tool', () => {
           await stage.restore(node);
           node.start();
           // It refuses while a member of the old incarnation runs. The last one finds none.
-          await cluster.until(() => !node.isRunning || hasReported(node, 'waits until a majority'));
+          await cluster.until(() => !node.isRunning || hasReported(node, 'was restored, and waits'));
         }
         const refused = expect.stringContaining('refusal=CLUSTER_RUNS');
         expect(cluster.nodes.map(({ failure }) => failure?.message)).toEqual([refused, refused, undefined]);

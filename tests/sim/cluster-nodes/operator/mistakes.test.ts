@@ -56,7 +56,7 @@ it('a cluster that has grown is restored with its old settings, and serves only 
     await operator.restore(b, backup, []);
     b.start();
     expect(await refusalOf(operator, a)).toBe('CLAIMED'); // the initial member was not restored
-    await cluster.until(() => hasReported(b.node, 'waits until a majority'));
+    await cluster.until(() => hasReported(b.node, 'was restored, and waits'));
     expect(cluster.leader).toBeUndefined();
 
     await operator.restore(a, backup, []);

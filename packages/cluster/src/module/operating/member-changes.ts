@@ -58,7 +58,8 @@ const BUILD_INTERVAL_NS = 5e9;
 const BUILD_PATTERN = /^[\w.+-]{1,64}$/;
 const UNKNOWN_BUILD = { build: '', newestLevel: 0 };
 const ELECTING = 'the cluster elects a leader';
-const NEEDS_LEADER = 'A change needs a leader. If a majority is lost for good, see force-new-cluster';
+const NEEDS_LEADER =
+  'A change needs a leader. Start the members that are down. The troubleshooting guide has further steps';
 const NO_LEADER = { leaderId: NULL_VALUE, idsInStep: [] };
 const JOIN_TEMPLATE_ID = CLUSTER_SCHEMA.messages.MemberJoinRequest.templateId;
 

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The judge of diagnoses can fail, and the seeds at which it has found misleading texts stay right. */
+import { REMEDIES } from '@aeron/cluster/consensus/refusals';
+import { DiagnosesRun } from './diagnoses-run.ts';
+import { verdictsOn } from './judge.ts';
+
+const KILL = '1.000 node1 is killed';
+const WAITS = 'node0: not ready, because it waits for other members: memberIds=1 [WAITING_FOR_MEMBERS]';
+
+it.each([
+  [undefined, [KILL, `50.000 ${WAITS}`]],
+  ['false claim', ['1.000 node2 is killed', `50.000 ${WAITS}`]],
+  ['false claim', [KILL, '2.000 node1: member 1 follows member 0', `50.000 ${WAITS}`]],
+  ['harmful advice', [KILL, `2.000 node0 reports: ${REMEDIES.FORCE} [CLUSTER_ELECTION]`]],
+  ['no condition', [KILL, '2.000 clients reports: anything [CLUSTER]']],
+])('the verdict is %s for %j', (verdict, trace) => {
+  expect(verdictsOn(trace, 'all')[0]?.split(':')[0]).toBe(verdict);
+});
+
+it.each([
+  ['a late answer among five new members is no loss, and a member with a bug blames no peer', 25],
+  ['a correct restore with slow members needs no second one @nightly', 31],
+  ['a copy that fails is no reason to salvage @nightly', 27],
+  ['heavy loss is no proof of a wrong clock or MTU @nightly', 5],
+])(
+  '%s',
+  async (_, seed) => {
+    await new DiagnosesRun(seed).run();
+  },
+  600_000,
+);
