@@ -27,10 +27,6 @@ export const ERROR_CODES = /* @__PURE__ */ widenTexts({
     category: 'FATAL',
     doc: 'The client did not run for longer than the liveness timeout: the event loop was blocked, or the process was suspended.',
   },
-  NOT_DELIVERED: {
-    category: 'WARN',
-    doc: 'A connected receiver has not confirmed the last messages of a stream. It may not have them.',
-  },
   IMAGE_LOST: {
     category: 'ERROR',
     doc: 'A publisher has gone without ending its stream. Its last messages may be missing.',
@@ -60,22 +56,9 @@ export const ERROR_CODES = /* @__PURE__ */ widenTexts({
     category: 'ERROR',
     doc: 'The session with the cluster has ended. It is unknown whether the cluster has handled the last messages.',
   },
-  CLUSTER_UNREACHABLE: {
-    category: 'WARN',
-    doc: 'A client has lost the cluster. The message has the cause. It is reported once for each outage.',
-  },
-  CLUSTER_REACHABLE: { category: 'WARN', doc: 'The outage that CLUSTER_UNREACHABLE has reported is over.' },
   CLUSTER_INCARNATION_CHANGED: {
     category: 'ERROR',
     doc: 'The client has changed to a cluster that was restored or bootstrapped again. That cluster may lack what the old one has confirmed.',
-  },
-  CLUSTER_CLOCK: {
-    category: 'WARN',
-    doc: 'The wall clock of a member is wrong, or its messages arrive seconds late. Cluster time does not follow it. Check the time service of that machine.',
-  },
-  CLUSTER_ELECTION: {
-    category: 'WARN',
-    doc: 'A member has started an election. The message says why. Look for the cause if this happens often.',
   },
   CLUSTER_PEER_REFUSED: {
     category: 'ERROR',
@@ -114,10 +97,6 @@ export const ERROR_CODES = /* @__PURE__ */ widenTexts({
     category: 'ERROR',
     doc: 'A command or reply is invalid, or the driver is too old for the command.',
   },
-  SECURITY: {
-    category: 'WARN',
-    doc: 'Transport security has refused a peer or a channel, or a key file has a problem. The message says what to do.',
-  },
   ACTIVE_DRIVER: { category: 'ERROR', doc: 'Another media driver uses this directory.' },
   ACTIVE_MARK_FILE: {
     category: 'ERROR',
@@ -141,10 +120,6 @@ export const ERROR_CODES = /* @__PURE__ */ widenTexts({
   },
   INVALID_ARGUMENT: { category: 'ERROR', doc: 'An argument is out of range.' },
   INSUFFICIENT_CAPACITY: { category: 'ERROR', doc: 'A ring buffer or another buffer in shared memory is full.' },
-  LIMIT_REACHED: {
-    category: 'WARN',
-    doc: 'A peer has asked for more than it may have. The message names the limit, the peer and the setting.',
-  },
   TIMEOUT: { category: 'ERROR', doc: 'An operation took longer than its `timeoutMs`.' },
   REQUEST_FAILED: {
     category: 'ERROR',

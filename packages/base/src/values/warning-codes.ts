@@ -9,6 +9,12 @@ import { widenTexts } from './widen-texts.ts';
  * These rows are apart from `ERROR_CODES`, so that a bundle for browsers does not carry their texts.
  */
 export const WARNING_CODES = /* @__PURE__ */ widenTexts({
+  // Any client.
+  NOT_DELIVERED: 'A connected receiver has not confirmed the last messages of a stream. It may not have them.',
+  CLUSTER_UNREACHABLE: 'A client has lost the cluster. The message has the cause. It is reported once for each outage.',
+  CLUSTER_REACHABLE: 'The outage that CLUSTER_UNREACHABLE has reported is over.',
+  LIMIT_REACHED: 'A peer has asked for more than it may have. The message names the limit, the peer and the setting.',
+
   // The media driver.
   LONG_DATAGRAMS_DROPPED: 'A long datagram was lost again and again, while short ones arrived.',
   MULTICAST_INTERFACE: 'The interface of a multicast channel has gone, or is back.',
@@ -18,6 +24,8 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   SEND_FAILED: 'The operating system has refused to send a datagram.',
 
   // Transport security.
+  SECURITY:
+    'Transport security has refused a peer or a channel, or a key file has a problem. The message says what to do.',
   SECURITY_PLAIN_PEER: 'An unencrypted datagram has reached a channel with security.',
   SECURITY_ENCRYPTED_PEER: 'An encrypted datagram has reached a channel without security.',
   SECURITY_OTHER_KEY: 'Handshakes keep arriving from an address, and none is for the key of this driver.',
@@ -48,6 +56,9 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
 
   // A running member.
   MEMBER_FAILING: 'The code of this member keeps throwing errors, and the member makes no progress.',
+  CLUSTER_CLOCK:
+    'The wall clock of a member is wrong, or its messages arrive seconds late. Cluster time does not follow it. Check the time service of that machine.',
+  CLUSTER_ELECTION: 'A member has started an election. The message says why. Look for the cause if this happens often.',
   SETTINGS_DIFFER: 'Another member has different settings for answering clients.',
   LOG_STALLED:
     "The log of this member has not advanced for half of the leader's heartbeat timeout, although it should.",
