@@ -2,14 +2,19 @@
 /** The episodes with backups. The end of the run restores each point that they have made. */
 import { VAULT } from '../backup/backup-stage.ts';
 import { skewed } from '../swarm/faults.ts';
+import { setUpTopics } from './full-disks.ts';
 import type { Operator } from './operator.ts';
 import { RESERVE_LENGTH, UNIT_LENGTH } from './plan.ts';
 import type { Site } from './site.ts';
-import { VALUE_LENGTH } from './topics-model.ts';
+import { TopicsModel, VALUE_LENGTH } from './topics-model.ts';
 
 /** Retention purges all log that there was before. */
 const PURGING_LENGTH = 5 * UNIT_LENGTH;
 const SLOW_DELAY_MS = 150;
+const HOUR_MS = 3_600_000;
+const CLOCK_ERRORS_MS = [-9000 * HOUR_MS, -HOUR_MS, 0, 30_000, HOUR_MS, 9000 * HOUR_MS];
+/** Nothing is published this near to the time of a restore, because cluster time may lag behind a true clock. */
+const QUIET_MS = 2000;
 
 export async function backUpRarely(site: Site, operator: Operator): Promise<void> {
   await operator.backUp();
@@ -66,18 +71,60 @@ export async function followWithBackup(site: Site, operator: Operator): Promise<
 
 /** The backup runs once more before anybody notices. */
 export async function deleteByMistake(site: Site, operator: Operator): Promise<void> {
+  const { random } = site.cluster;
   const { name } = await site.create(`precious-${site.writeCount}`);
   await site.publish(name, 20 * VALUE_LENGTH);
   await operator.backUp();
+  await site.publish('churn', random.pick([0, PURGING_LENGTH]));
   await site.publish(name, 3 * VALUE_LENGTH);
   await site.cluster.awaitLeader();
   const logPosition = site.commitPosition ?? 0;
   const model = site.model.at(logPosition);
-  await operator.deleteTopic(name);
-  await site.publish('churn', site.cluster.random.pick([VALUE_LENGTH, UNIT_LENGTH, PURGING_LENGTH]));
+  await site.cluster.advance(2);
+  const printed = await operator.deleteTopic(name);
+  await site.publish('churn', random.pick([VALUE_LENGTH, UNIT_LENGTH, PURGING_LENGTH]));
+  await operator.backUpToRescue({ logPosition, model, to: String(random.pick([logPosition, ...printed])) });
+}
+
+/** The clock of the backup's machine is wrong in another way at each run. One member of three may be wrong too. */
+export async function backUpWithWrongClocks(site: Site, operator: Operator): Promise<void> {
+  const { cluster } = site;
+  const { nodes, random, world } = cluster;
+  const hosts = [world.host(VAULT), ...(nodes.length > 1 && random.chance(0.5) ? [random.pick(nodes).host] : [])];
+  const withWrongClocks = async (run: () => Promise<void>): Promise<void> => {
+    const errorMs = random.pick(CLOCK_ERRORS_MS);
+    hosts.forEach((host) => void host.setClockBy(errorMs));
+    await run();
+    hosts.forEach((host) => void host.setClockBy(-errorMs));
+  };
+  await withWrongClocks(() => operator.backUp({ keepWithinMs: '14d' }));
+  await site.publish('orders', 3 * VALUE_LENGTH);
+  await cluster.awaitLeader();
+  const logPosition = site.commitPosition ?? 0;
+  const model = site.model.at(logPosition);
+  await cluster.advance(QUIET_MS);
+  const to = new Date(world.host('clients').epochMs()).toISOString();
+  await cluster.advance(QUIET_MS);
+  await site.publish('churn', random.pick([VALUE_LENGTH, UNIT_LENGTH]));
+  await withWrongClocks(() => operator.backUpToRescue({ logPosition, model, to }, { keepWithinMs: '14d' }));
+}
+
+/** All members come back with empty disks, and the scheduled backups go on before anybody notices. */
+export async function backUpEmptiedServer(site: Site, operator: Operator): Promise<void> {
+  const { cluster } = site;
+  const rules = cluster.random.pick([{ keepLast: 1 }, { keepLast: 2 }, { keepWithinMs: 0 }]);
   await operator.backUp();
-  const last = operator.points.at(-1);
-  if (last !== undefined && last.snapshotPosition <= logPosition) {
-    operator.points.splice(-1, 0, { ...last, logPosition, model, isEarly: true });
+  site.stop();
+  cluster.permitLoss();
+  cluster.nodes.forEach((node) => void node.wipeDisk());
+  site.model = new TopicsModel();
+  site.incarnation++;
+  site.start();
+  await operator.awaitService();
+  await setUpTopics(site);
+  for (let count = cluster.random.nextInt(3); count > 0; count--) {
+    await operator.tryBackUp(undefined, rules);
   }
+  await operator.backUp(rules);
+  await operator.backUp(rules);
 }

@@ -126,7 +126,7 @@ async function emptyDisks(site: Site, operator: Operator, ballast: string): Prom
   await operator.awaitService();
 }
 
-export async function acknowledgeOrders(site: Site): Promise<void> {
+async function acknowledgeOrders(site: Site): Promise<void> {
   const topic = await site.open('orders');
   const abort = new AbortController();
   const working = topic.work('clerk', { signal: abort.signal, deadline: '2s' }, () => undefined);
@@ -134,4 +134,14 @@ export async function acknowledgeOrders(site: Site): Promise<void> {
   await Promise.race([working, site.cluster.poll(isDone, LIVENESS_LIMIT_MS)]);
   abort.abort();
   await working;
+}
+
+/** Gives an empty server the topics that all episodes use. */
+export async function setUpTopics(site: Site): Promise<void> {
+  await site.reconnect();
+  // Otherwise their quota would stop the dead letters before the disk does.
+  await site.client.setLimit('deadLetterDiskBytes', '1g');
+  await site.create('orders');
+  await site.create('churn', '1m');
+  await acknowledgeOrders(site);
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** All that the operator does. It uses only documented commands, and knows only what they and the members print. */
 import { dirname } from 'node:path/posix';
-import type { ClusterToolOptions } from '@aeron/cluster';
+import { ClusterTool, type ClusterToolOptions } from '@aeron/cluster';
 import type { SimulatedNode } from '@aeron/cluster/testing';
 import { resolveSettings } from '@aeron/core/internal';
 import { COMMANDS } from '@aeron/topics/tool/commands';
@@ -18,6 +18,7 @@ const MOUNTED_BACKUP = '/dev/shm/backup';
 /** After a power cut, a tool takes a member for running until its mark file is this old. */
 const MARK_LIFE_MS = 11_000;
 const TOOL_LIMIT_MS = 180_000;
+const ACCEPT_ADVICE = /--accept-incarnation (\S+)/;
 const TOOL_PROPERTIES = { ...PROPERTIES, 'aeron.archive.low.storage.space.threshold': String(UNIT_LENGTH) };
 
 /** A backup that was called complete. */
@@ -25,8 +26,9 @@ export interface Point {
   readonly id: number;
   readonly snapshotPosition: number;
   readonly logPosition: number;
-  /** Whether the restore stops before the end of the point's log. */
-  readonly isEarly?: true;
+  readonly incarnation: number;
+  /** The value of `--to`, for a restore that stops before the end of the point's log. */
+  readonly to?: string;
   readonly model: TopicsModel;
   /** A disk on which the member ran well at that time. */
   readonly diskBytes: number;
@@ -40,58 +42,74 @@ export class Operator {
     this.#site = site;
   }
 
-  async deleteTopic(name: string): Promise<void> {
+  /** @returns the values that the command has printed for `restore --to`. */
+  async deleteTopic(name: string): Promise<unknown[]> {
     const { model } = this.#site;
-    await this.#topicsTool('delete', name);
+    const rows = await this.#topicsTool<{ existedAt: string; logPosition: number }>('delete', name);
     model.topics.delete(name);
     model.deletedTopics.add(name);
+    return rows.flatMap(({ existedAt, logPosition }) => [existedAt, logPosition]);
   }
 
-  /** Only a crash excuses a failure, and then the command is run again. */
-  async backUp(): Promise<void> {
-    for (;;) {
+  /** Only a crash excuses a failure, and then the command is run again. A new incarnation is accepted. */
+  async backUp(rules: ClusterToolOptions = {}): Promise<void> {
+    for (let acceptedIncarnation: string | undefined; ; ) {
       await this.awaitService();
       const { crashCount } = this.#site;
-      const { isDone, text } = await this.tryBackUp();
+      const { isDone, text } = await this.tryBackUp(undefined, { ...rules, ...(acceptedIncarnation && { acceptedIncarnation }) });
       if (isDone) {
         return;
       }
-      if (crashCount === this.#site.crashCount) {
+      if (this.#isReplaced && acceptedIncarnation === undefined && ACCEPT_ADVICE.test(text)) {
+        acceptedIncarnation = ACCEPT_ADVICE.exec(text)?.[1];
+      } else if (crashCount === this.#site.crashCount) {
         throw new Error(`no way back to service: the backup of a healthy server fails: ${text}`);
       }
     }
   }
 
-  async tryBackUp(killAfterMs = TOOL_LIMIT_MS): Promise<ToolResult> {
+  /** Backs up after a mistake. If all members could still replay an earlier moment, the new point must restore it. */
+  async backUpToRescue(moment: Required<Pick<Point, 'logPosition' | 'model' | 'to'>>, rules?: ClusterToolOptions) {
+    const { cluster } = this.#site;
+    await this.backUp(rules);
+    const last = this.points.at(-1) as Point;
+    const canReplay = ({ host }: SimulatedNode): boolean =>
+      new ClusterTool(CLUSTER_DIRECTORY, { platform: cluster.world.platform(host.name) })
+        .recordingLog()
+        .some(({ type, isValid, logPosition }) => type === 'SNAPSHOT' && isValid && logPosition <= moment.logPosition);
+    if (last.snapshotPosition <= moment.logPosition || cluster.nodes.every(canReplay)) {
+      this.points.splice(-1, 0, { ...last, ...moment });
+    }
+  }
+
+  async tryBackUp(killAfterMs = TOOL_LIMIT_MS, options: ClusterToolOptions = {}): Promise<ToolResult> {
     const site = this.#site;
     const usedLength = (): number => Math.max(...site.cluster.nodes.map((node) => volumeOf(node).used));
     const [answeredPosition = 0, usedBefore] = [site.commitPosition, usedLength()];
-    const result = await this.#clusterTool(VAULT, [BACKUP, 'backup', this.#endpoints], {}, killAfterMs);
+    const result = await this.#clusterTool(VAULT, [BACKUP, 'backup', this.#endpoints], options, killAfterMs);
     const line = /backup is complete.*/.exec(result.text)?.[0] ?? '';
     const logPosition = figureOf('logPosition', line);
     if (result.isDone && logPosition < answeredPosition) {
       throw new Error(`a point lacks answered entries: answeredPosition=${answeredPosition}: ${result.text}`);
     }
+    if (logPosition >= 0 && this.#isReplaced && options.acceptedIncarnation === undefined) {
+      throw new Error(`a backup takes another cluster unasked: ${result.text}`);
+    }
     if (logPosition >= 0) {
       const diskBytes = Math.max(usedBefore, usedLength()) + 2 * RESERVE_LENGTH;
       const [id, snapshotPosition] = [figureOf('point', line), figureOf('snapshotPosition', line)];
-      this.points.push({ id, snapshotPosition, logPosition, model: site.model.at(logPosition), diskBytes });
+      const { incarnation } = site;
+      this.points.push({ id, incarnation, snapshotPosition, logPosition, model: site.model.at(logPosition), diskBytes });
+      await this.#forgetPruned(options.keepWithinMs === 0 ? 1 : Number(options.keepLast ?? Number.POSITIVE_INFINITY));
     }
     return result;
   }
 
   /** The command may be killed. Each point that is still listed must restore. */
   async prune(keepLast: number, killAfterMs?: number): Promise<void> {
-    const listIds = async (): Promise<number[]> => {
-      const { text } = await this.#clusterTool(VAULT, [BACKUP, 'list-points']);
-      return Array.from(text.matchAll(/^point=(\d+)/gm), ([, id]) => Number(id)).sort((a, b) => a - b);
-    };
-    const before = await listIds();
     await this.#clusterTool(VAULT, [BACKUP, 'prune-points'], { keepLast }, killAfterMs);
     this.#site.cluster.world.host(VAULT).losePower();
-    const after = await listIds();
-    const prunedIds = before.slice(0, -keepLast).filter((id) => !after.includes(id));
-    this.points = this.points.filter(({ id }) => !prunedIds.includes(id));
+    await this.#forgetPruned(keepLast);
   }
 
   /** Repairs a topic from the backup, if there is one, and gives up what stays damaged. @returns how many messages. */
@@ -122,7 +140,9 @@ export class Operator {
   async restore(point: Point, nodes: readonly SimulatedNode[]): Promise<void> {
     const site = this.#site;
     const addresses = nodes.length < site.cluster.nodes.length ? nodes.map(({ address }) => address) : [];
-    const options = { pointId: point.id, ...(point.isEarly && { to: String(point.logPosition) }) };
+    const { id: pointId, to } = point;
+    const isAmbiguous = this.points.some(({ incarnation }) => incarnation !== point.incarnation);
+    const options = to === undefined || isAmbiguous ? { pointId, to } : { to };
     site.stop();
     site.cluster.permitLoss();
     for (const node of nodes) {
@@ -135,6 +155,7 @@ export class Operator {
       }
     }
     site.model = point.model.at(point.logPosition);
+    site.incarnation++;
     site.start(nodes);
   }
 
@@ -167,6 +188,7 @@ export class Operator {
     if (isDone) {
       const keptPosition = figureOf('logPosition', /^kept: .*/m.exec(text)?.[0] ?? '');
       site.model = text.includes('given up: nothing') ? site.model : site.model.at(keptPosition);
+      site.incarnation++;
       site.start();
     } else if (point !== undefined && text.includes('To go back to a backup')) {
       await this.restore(point, site.cluster.nodes);
@@ -199,6 +221,24 @@ export class Operator {
       await this.#site.cluster.advance(2000);
       return this.#acceptLoss(name);
     }
+  }
+
+  /** Whether the newest point is from another cluster than the one that runs. */
+  get #isReplaced(): boolean {
+    return (this.points.at(-1)?.incarnation ?? this.#site.incarnation) !== this.#site.incarnation;
+  }
+
+  /** @throws Error if a point is gone that was the last of its cluster, or among the newest `keepLast`. */
+  async #forgetPruned(keepLast: number): Promise<void> {
+    const { text } = await this.#clusterTool(VAULT, [BACKUP, 'list-points']);
+    const ids = Array.from(text.matchAll(/^point=(\d+)/gm), ([, id]) => Number(id));
+    for (const { id, incarnation } of this.points.filter((point) => !ids.includes(point.id))) {
+      const isLast = !this.points.some((other) => other.incarnation === incarnation && other.id > id);
+      if (isLast || ids.filter((other) => other > id).length < keepLast) {
+        throw new Error(`pruning has deleted a point that must stay: point=${id} left=${ids}`);
+      }
+    }
+    this.points = this.points.filter(({ id }) => ids.includes(id));
   }
 
   get #endpoints(): string {

@@ -17,6 +17,8 @@ const EPISODE_NAMES = [
   'interrupted-backup',
   'following-backup',
   'mistaken-deletion',
+  'wrong-clocks',
+  'emptied-server',
   'damage-on-one',
   'damage-in-other-places',
   'damage-on-all',
@@ -63,6 +65,6 @@ export function chooseStoragePlan(seed: number, features: readonly string[]): St
     episodes,
     hasCrashes: draw('crashes', 'no-crashes', 0.4),
     // Their checker allows no loss but that of a restore.
-    hasPrograms: draw('programs', 'no-programs', 0.15) && !episodes.includes('damaged-recording'),
+    hasPrograms: draw('programs', 'no-programs', 0.15) && !episodes.includes('damaged-recording') && !episodes.includes('emptied-server'),
   };
 }

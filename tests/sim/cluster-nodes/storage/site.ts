@@ -56,6 +56,8 @@ export class Site {
   client!: Client;
   writeCount = 0;
   crashCount = 0;
+  /** Rises whenever the cluster is replaced by one with other data. */
+  incarnation = 0;
   readonly #topics = new Map<string, Topic>();
   readonly #connect: () => Promise<Client>;
 

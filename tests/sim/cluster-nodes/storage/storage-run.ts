@@ -14,10 +14,10 @@ import { requireCorrect } from '../../../support/topics/checker.ts';
 import { TopicWorkload } from '../../../support/topics/workload.ts';
 import type { SimulatedRun } from '../../scenarios.ts';
 import type { RunSummary } from '../../simulation.ts';
-import { backUpRarely, backUpSlowly, deleteByMistake, followWithBackup, interruptBackups } from './backups.ts';
+import { backUpEmptiedServer, backUpWithWrongClocks, backUpRarely, backUpSlowly, deleteByMistake, followWithBackup, interruptBackups } from './backups.ts';
 import { damageAll, damageOne, damageOtherPlaces, damageRecording } from './damage.ts';
 import {
-  acknowledgeOrders,
+  setUpTopics,
   addForeignFile,
   fillByDeadLetters,
   fillByPublishing,
@@ -40,6 +40,8 @@ const EPISODES: Readonly<Record<EpisodeName, (site: Site, operator: Operator) =>
   'interrupted-backup': interruptBackups,
   'following-backup': followWithBackup,
   'mistaken-deletion': deleteByMistake,
+  'wrong-clocks': backUpWithWrongClocks,
+  'emptied-server': backUpEmptiedServer,
   'damage-on-one': damageOne,
   'damage-in-other-places': damageOtherPlaces,
   'damage-on-all': damageAll,
@@ -120,12 +122,7 @@ async function runPlan(site: Site, plan: StoragePlan, connect: () => Promise<Cli
   for (const node of cluster.nodes) {
     site.supervisor.excuse(node);
   }
-  await site.reconnect();
-  // Otherwise their quota would stop the dead letters before the disk does.
-  await site.client.setLimit('deadLetterDiskBytes', '1g');
-  await site.create('orders');
-  await site.create('churn', '1m');
-  await acknowledgeOrders(site);
+  await setUpTopics(site);
   const runEpisodes = async (): Promise<void> => {
     for (const name of plan.episodes) {
       await runEpisode(site, operator, name, plan.hasCrashes);
