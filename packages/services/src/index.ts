@@ -101,6 +101,7 @@ export type {
   CallerInfo,
   ConsumerInfo,
   ConsumerPlace,
+  Deletion,
   Grant,
   Removed,
   TopicAccess,

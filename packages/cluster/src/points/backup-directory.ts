@@ -26,6 +26,7 @@ import {
   type CopiedFiles,
   decodeManifest,
   encodeManifest,
+  olderOf,
   type PointFile,
   partsOf,
   partsWithin,
@@ -163,7 +164,7 @@ export class BackupDirectory {
     this.parts.writing(() => this.#files.syncDirectory(`${this.path}/points`));
     const needed = new Set<string>();
     for (const point of this.points) {
-      for (const { name } of partsOf(this.extended(point))) {
+      for (const { name } of [this.extended(point), ...olderOf(point)].flatMap(partsOf)) {
         needed.add(name);
       }
     }

@@ -2,7 +2,7 @@
 /** The rules for choosing the point that a restore uses, and the points that a prune deletes. */
 import { AeronError } from '@aeron/core/internal';
 import type { BackupDirectory } from './backup-directory.ts';
-import { partsWithin, type RestorePoint, timeText } from './manifest.ts';
+import { olderOf, partsWithin, type RestorePoint, timeText } from './manifest.ts';
 
 /** What to restore. If no field is set, the newest point is restored. */
 export interface RestoreTarget {
@@ -15,6 +15,8 @@ export interface RestoreTarget {
 export interface KeepRules {
   readonly keepLast: number | undefined;
   readonly keepWithinMs: number | undefined;
+  /** An earlier incarnation, all of whose points are to go. */
+  readonly droppedIncarnation: string | undefined;
 }
 
 /**
@@ -47,15 +49,17 @@ export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs
   const rangeOf = ({ log, ...point }: RestorePoint): readonly [number, number] =>
     position === undefined ? [point.startTimeMs, point.timeMs] : [log.startPosition, log.stopPosition];
   // The oldest point whose own log covers the target is preferred, so that later backup runs do not change the choice.
-  // Points whose log was extended up to the next point come second.
-  const candidates = [...points, ...points.map((point) => backup.extended(point))];
+  // Points whose log was extended up to the next point come second, and the older log of a point comes last.
+  const candidates = [...points, ...points.map((point) => backup.extended(point)), ...points.flatMap(olderOf)];
   const covering = candidates.filter((point) => rangeOf(point)[0] <= wanted && wanted <= rangeOf(point)[1]);
   const textOf = position === undefined ? timeText : String;
-  const [found] = covering;
+  // Several entries can have the same time. Only a log that reaches beyond that time is sure to have them all.
+  const furthest = covering.toSorted((a, b) => b.log.stopPosition - a.log.stopPosition)[0];
+  const found = covering.find((point) => timeMs === undefined || timeMs < point.timeMs) ?? furthest;
   if (found === undefined) {
     const nearest = [
-      candidates.findLast((point) => rangeOf(point)[1] < wanted),
-      candidates.find((point) => rangeOf(point)[0] > wanted),
+      candidates.toSorted((a, b) => rangeOf(a)[1] - rangeOf(b)[1]).findLast((point) => rangeOf(point)[1] < wanted),
+      candidates.toSorted((a, b) => rangeOf(a)[0] - rangeOf(b)[0]).find((point) => rangeOf(point)[0] > wanted),
     ].flatMap((point) =>
       point
         ? `point ${point.id} covers ${rangeOf(point)
@@ -64,7 +68,8 @@ export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs
         : [],
     );
     const problem = `the log in the backup does not cover --to=${textOf(wanted)}`;
-    const advice = 'list-points shows all ranges. Choose a place in one of them, or a point with --point';
+    const advice =
+      'A range ends with its last entry, and list-points shows all ranges. Choose a place in one of them, or a point with --point';
     throw new AeronError('INVALID_ARGUMENT', `${problem}. Nearest to it, ${nearest.join(', and ')}. ${advice}`);
   }
   const other = covering.find(({ incarnation }) => incarnation !== found.incarnation);
@@ -73,6 +78,37 @@ export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs
     throw new AeronError('INVALID_ARGUMENT', `${problem}. Add --point ${found.id} or --point ${other.id}`);
   }
   return position === undefined ? found : endingAt(found, position);
+}
+
+/**
+ * Refuses a restore to a time if the backup has entries from before that time which the restore would leave out.
+ *
+ * @param restored the point, ending with the position and the time of the last entry that is to be restored.
+ */
+export function checkNothingIsLeftOut(
+  points: readonly RestorePoint[],
+  restored: RestorePoint,
+  { pointId, timeMs }: RestoreTarget,
+): void {
+  if (timeMs === undefined) {
+    return;
+  }
+  const { stopPosition } = restored.log;
+  const to = `--to=${timeText(timeMs)}`;
+  for (const point of points.flatMap((each) => [each, ...olderOf(each)])) {
+    if (point.incarnation === restored.incarnation) {
+      const step = point.stepsBack?.find((each) => each.position > stopPosition && each.timeMs <= timeMs);
+      if (step !== undefined) {
+        const problem = `the cluster's time went back, so the log passes ${to} more than once`;
+        const details = `firstPassPosition=${stopPosition} stepBackPosition=${step.position}`;
+        throw new AeronError('INVALID_ARGUMENT', `${problem}: ${details}. Give --to a position`);
+      }
+    } else if (pointId === undefined && restored.timeMs < point.timeMs && point.timeMs <= timeMs) {
+      const problem = `point ${point.id} of another incarnation has later entries before ${to} than point ${restored.id}`;
+      const advice = `Use --point ${point.id} in place of --to, or add --point ${restored.id} to leave those entries out`;
+      throw new AeronError('INVALID_ARGUMENT', `${problem}. ${advice}`);
+    }
+  }
 }
 
 export function endingAt(point: RestorePoint, stopPosition: number): RestorePoint {
@@ -99,18 +135,40 @@ function pointWithId(backup: BackupDirectory, id: number): RestorePoint {
     : new AeronError('INVALID_ARGUMENT', `the backup has no such point: point=${id}. ${advice}`);
 }
 
-/** Returns the ids of the points that no rule keeps. The newest point is always kept. */
+/**
+ * Returns the ids of the points that no rule keeps. The rules apply only to the incarnation of the newest point, and
+ * that point always stays. Ages count back from its time, so the clock of this machine plays no part.
+ *
+ * @throws AeronError INVALID_ARGUMENT if the dropped incarnation is not an earlier one.
+ */
 export function expiredIds(
   { points, damagedIds }: Pick<BackupDirectory, 'points' | 'damagedIds'>,
-  { keepLast, keepWithinMs }: KeepRules,
-  nowMs: number,
+  { keepLast, keepWithinMs, droppedIncarnation }: KeepRules,
 ): number[] {
-  if (points.length === 0 || (keepLast === undefined && keepWithinMs === undefined)) {
-    return [];
+  const earlier = earlierIncarnations(points);
+  if (droppedIncarnation !== undefined && !earlier.includes(droppedIncarnation)) {
+    const details = `--drop-incarnation=${droppedIncarnation} earlierIncarnations=[${earlier}]`;
+    throw new AeronError('INVALID_ARGUMENT', `only the points of an earlier incarnation can be dropped: ${details}`);
   }
-  const expired = points
+  const droppedIds = points.filter(({ incarnation }) => incarnation === droppedIncarnation).map(({ id }) => id);
+  const newest = points.at(-1);
+  if (newest === undefined || (keepLast === undefined && keepWithinMs === undefined)) {
+    return droppedIds;
+  }
+  const own = points.filter(({ incarnation }) => incarnation === newest.incarnation);
+  // The last point before the period stays too. It has the state with which the period began, and after a quiet month
+  // it may have been taken only yesterday.
+  const isOld = (point = newest): boolean => keepWithinMs === undefined || point.timeMs <= newest.timeMs - keepWithinMs;
+  const expired = own
     .slice(0, -(keepLast ?? 1))
-    .filter(({ timeMs }) => keepWithinMs === undefined || timeMs < nowMs - keepWithinMs)
+    .filter((point, index) => isOld(point) && isOld(own[index + 1]))
     .map(({ id }) => id);
-  return [...damagedIds.filter((id) => id < (expired.at(-1) ?? 0)), ...expired];
+  return [...damagedIds.filter((id) => id < (expired.at(-1) ?? 0)), ...droppedIds, ...expired];
+}
+
+/** The incarnations in a backup, apart from that of its newest point. */
+export function earlierIncarnations(points: readonly RestorePoint[]): string[] {
+  return [...new Set(points.map(({ incarnation }) => incarnation))].filter(
+    (each) => each !== points.at(-1)?.incarnation,
+  );
 }

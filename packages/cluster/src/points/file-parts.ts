@@ -37,7 +37,7 @@ export function* copyFiles(
   const known = new Map(
     [...(point?.files ?? []), ...(backup.unfinished?.files ?? [])].map((file) => [keyOf(file), file]),
   );
-  const wanted = lists.flatMap((list, serviceId) => list.map((file) => ({ ...file, serviceId })));
+  const wanted = filesOf(lists);
   const knownFiles = (): PointFile[] => wanted.flatMap((file) => known.get(keyOf(file)) ?? []);
   const writer = new FileWriter(backup.parts);
   let saveAtNs = platform.clock.nanoTime() + SAVE_INTERVAL_NS;
@@ -55,6 +55,35 @@ export function* copyFiles(
   } finally {
     backup.unfinished = { incarnation, files: knownFiles() };
   }
+}
+
+/**
+ * Copies the files of an older snapshot. Most of them are among the known files, whole or with their beginning.
+ *
+ * @throws as `copyFiles`.
+ */
+export function* copyOlderFiles(
+  dependencies: Dependencies,
+  knownFiles: readonly PointFile[],
+  lists: FileLists,
+  pool: SourcePool,
+): Task<PointFile[]> {
+  const known = new Map<string, PointFile[]>();
+  for (const file of knownFiles.toSorted((a, b) => b.length - a.length)) {
+    known.set(keyOf(file), [...(known.get(keyOf(file)) ?? []), file]);
+  }
+  const writer = new FileWriter(dependencies.backup.parts);
+  const files: PointFile[] = [];
+  for (const file of filesOf(lists)) {
+    const copies = known.get(keyOf(file)) ?? [];
+    const best = copies.find((copy) => mayBeginWith(file, copy)) ?? copies[0];
+    files.push({ ...file, parts: yield* copyFile({ ...dependencies, pool, writer }, file, best) });
+  }
+  return files;
+}
+
+function filesOf(lists: FileLists): Omit<PointFile, 'parts'>[] {
+  return lists.flatMap((list, serviceId) => list.map((file) => ({ ...file, serviceId })));
 }
 
 function* copyFile(

@@ -63,13 +63,13 @@ export function* importMirror(mirror: Mirror, target: RestoreTarget): Task<void>
     }
     const reader = new PointReader(backup.parts, snapshots);
     yield* reader.readLog(log);
-    const { startTimeMs, timeMs, fileLists } = reader;
+    const { startTimeMs, timeMs, fileLists, stepsBack } = reader;
     if (position === 0 || startTimeMs <= (target.timeMs ?? startTimeMs)) {
       const pool = new SourcePool(clock, [directorySource(files, directory)]);
       const copied = { incarnation: INCARNATION, files: yield* copyFiles(mirror, INCARNATION, fileLists, pool) };
       const configuration = readNewestCopy(files, directory)?.backedUpConfiguration;
       yield* backup.parts.flush();
-      backup.add({ id: 1, ...copied, startTimeMs, timeMs, configuration, snapshots, log, replaced: [] });
+      backup.add({ id: 1, ...copied, startTimeMs, timeMs, configuration, snapshots, log, stepsBack, replaced: [] });
       return;
     }
     limit = position - 1;

@@ -72,22 +72,38 @@ export interface PointFile extends ListedFile {
 
 /** The files that a run has copied. An interrupted run leaves this list for the next run. */
 export interface CopiedFiles {
-  /** Identifies both the cluster and its incarnation. */
+  /** Identifies the cluster and its incarnation. If that has lost committed log, a suffix such as `.1` follows. */
   readonly incarnation: string;
   readonly files: readonly PointFile[];
 }
 
-export interface RestorePoint extends CopiedFiles {
-  readonly id: number;
+/** The end position and the time of an entry at which the cluster's time went back. */
+export interface StepBack {
+  readonly position: number;
+  readonly timeMs: number;
+}
+
+/** A set of snapshots with its files, and log that follows it. A restore can end anywhere in that log. */
+export interface SnapshotsAndLog {
   /** The cluster's time at the start of the log, in ms since 1970. */
   readonly startTimeMs: number;
-  /** The point contains every command that was answered before this time. */
-  readonly timeMs: number;
-  /** The members of the cluster. Undefined for a point from a mirror of Java Aeron, which does not know the members. */
-  readonly configuration: MemberConfiguration | undefined;
   /** The snapshots, with the consensus module's first. There are none if the log begins at 0. */
   readonly snapshots: readonly PointSnapshot[];
+  readonly files: readonly PointFile[];
   readonly log: PointRecording;
+  readonly stepsBack?: readonly StepBack[] | undefined;
+}
+
+export interface RestorePoint extends CopiedFiles, SnapshotsAndLog {
+  readonly id: number;
+  /** The cluster's time of the last entry. The point contains every command that was answered before this time. */
+  readonly timeMs: number;
+  /** Where the member's last leadership term began. Undefined for a point from a mirror. */
+  readonly termBaseLogPosition?: number | undefined;
+  /** The members of the cluster. Undefined for a point from a mirror of Java Aeron, which does not know the members. */
+  readonly configuration: MemberConfiguration | undefined;
+  /** The member's oldest snapshots, and its log from there up to `snapshots`. Only a restore with `--to` needs them. */
+  readonly older?: SnapshotsAndLog | undefined;
   /**
    * The log between an earlier point and this point. It only extends the earlier point; a restore of this point does
    * not need it.
@@ -126,12 +142,8 @@ const RECORDING_NAMES: StoredNames<PointRecording> = {
   parts: ['parts', PART_NAMES],
 };
 
-const MANIFEST = storedForm<CopiedFiles & Partial<RestorePoint>>({
-  id: 'id',
-  incarnation: 'incarnation',
+const SNAPSHOTS_AND_LOG_NAMES: StoredNames<SnapshotsAndLog> = {
   startTimeMs: 'startTimeMs',
-  timeMs: 'timeMs',
-  configuration: ['configuration', CONFIGURATION_NAMES],
   snapshots: [
     'snapshots',
     {
@@ -144,6 +156,7 @@ const MANIFEST = storedForm<CopiedFiles & Partial<RestorePoint>>({
     },
   ],
   log: ['log', RECORDING_NAMES],
+  stepsBack: ['stepsBack', { position: 'position', timeMs: 'timeMs' }],
   files: [
     'files',
     {
@@ -155,6 +168,16 @@ const MANIFEST = storedForm<CopiedFiles & Partial<RestorePoint>>({
       parts: ['parts', PART_NAMES],
     },
   ],
+};
+
+const MANIFEST = storedForm<CopiedFiles & Partial<RestorePoint>>({
+  id: 'id',
+  incarnation: 'incarnation',
+  timeMs: 'timeMs',
+  configuration: ['configuration', CONFIGURATION_NAMES],
+  termBaseLogPosition: 'termBaseLogPosition',
+  ...SNAPSHOTS_AND_LOG_NAMES,
+  older: ['older', SNAPSHOTS_AND_LOG_NAMES],
   bridge: ['bridge', { afterId: 'afterId', parts: ['parts', PART_NAMES] }],
   replaced: ['replaced', { id: 'id', logPosition: 'logPosition' }],
 });
@@ -181,12 +204,19 @@ export function decodeManifest<Content extends CopiedFiles>(bytes: Uint8Array, p
 }
 
 /** Checks that no name in a manifest leads out of its directory, and that the parts leave no gaps. */
-function isPlausible({ files, snapshots = [], log, bridge }: CopiedFiles & Partial<RestorePoint>): boolean {
+function isPlausible({
+  files,
+  snapshots = [],
+  log,
+  bridge,
+  older,
+}: Pick<CopiedFiles, 'files'> & Partial<RestorePoint>): boolean {
   const isRow = (parts: readonly Part[]): boolean =>
     parts.every((part, i) => PART_NAME.test(part.name) && (i === 0 || part.position === parts[i - 1]?.endPosition));
   const covers = (parts: readonly Part[], from: number, to: number): boolean =>
     isRow(parts) && (parts[0]?.position ?? from) <= from && (parts.at(-1)?.endPosition ?? from) >= to;
   return (
+    (older === undefined || isPlausible(older)) &&
     isRow(bridge?.parts ?? []) &&
     [...snapshots, ...(log ? [log] : [])].every((each) => covers(each.parts, each.startPosition, each.stopPosition)) &&
     files.every(
@@ -196,8 +226,13 @@ function isPlausible({ files, snapshots = [], log, bridge }: CopiedFiles & Parti
 }
 
 /** The parts that a restore of the point reads. */
-export function partsOf({ snapshots, log, files }: RestorePoint): Part[] {
+export function partsOf({ snapshots, log, files }: SnapshotsAndLog): Part[] {
   return [...snapshots, log, ...files].flatMap(({ parts }) => parts);
+}
+
+/** The older log of a point, in the form of a point that can be restored. The list is empty if there is none. */
+export function olderOf({ older, ...point }: RestorePoint): RestorePoint[] {
+  return older === undefined ? [] : [{ ...point, ...older, timeMs: point.startTimeMs }];
 }
 
 export function partsWithin(parts: readonly Part[], from: number, to: number): Part[] {

@@ -10,7 +10,7 @@ import { type FileLists, type ListedFile, parseFileList } from '../files/service
 import { enumNames } from '../protocol/enum-names.ts';
 import { ownerAt, readStoredSnapshot } from '../recordings/snapshot-format.ts';
 import { nowMsOf } from '../service/cluster-time.ts';
-import type { PointRecording, PointSnapshot } from './manifest.ts';
+import type { PointRecording, PointSnapshot, StepBack } from './manifest.ts';
 import type { PartStore } from './part-store.ts';
 import { framesOf, storedRecordingOf } from './recording-parts.ts';
 
@@ -30,6 +30,9 @@ export class SnapshotAndLogReader {
   logPosition = 0;
   timeMs = 0;
   startTimeMs = 0;
+  /** The entries with an earlier time than their predecessor. A Java leader writes them if its clock is behind. */
+  readonly stepsBack: StepBack[] = [];
+  #hasEntry = false;
   #timeUnit: number = ClusterTimeUnit.MILLIS;
 
   /** @throws AeronError SNAPSHOT_UNUSABLE; FILE_ACCESS. */
@@ -70,9 +73,15 @@ export class SnapshotAndLogReader {
       if (timeMs > untilMs) {
         return;
       }
+      if (!this.#hasEntry) {
+        // A follower that lags gives its snapshot a later time than the leader gave the entries after it.
+        this.startTimeMs = Math.min(this.startTimeMs || timeMs, timeMs);
+      } else if (timeMs < this.timeMs) {
+        this.stepsBack.push({ position, timeMs });
+      }
       this.logPosition = position;
       this.timeMs = timeMs;
-      this.startTimeMs ||= timeMs;
+      this.#hasEntry = true;
       if (position >= pausePosition) {
         pausePosition = position + STEP_LENGTH;
         yield DISK_STEP;

@@ -2,7 +2,7 @@
 /**
  * Takes points from one member, until something fails. See ADR 257.
  *
- *     query ─▶ snapshots ─▶ log ─▶ files ─▶ check ─▶ manifest
+ *     query ─▶ snapshots ─▶ log ─▶ files ─▶ older snapshots and log ─▶ check ─▶ manifest
  *
  * The log is copied before the files, because the member purges it sooner. A backup in follow mode keeps receiving the
  * log afterwards.
@@ -11,22 +11,22 @@ import type { RecordingDescriptor } from '@aeron/archive';
 import { messagesOf } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { AeronError, ignoring, isAeronError, type Task, within } from '@aeron/core/internal';
-import type { BackupPlan } from '../backup/backup-options.ts';
-import {
-  askMember,
-  type BackupSource,
-  connectToSource,
-  findSource,
-  type QueryDependencies,
-} from '../backup/find-source.ts';
+import { askMember, type BackupSource, connectToSource, findSource } from '../backup/find-source.ts';
 import { incarnationText, NO_INCARNATION } from '../consensus/plan-rejoin.ts';
-import { describeRecording, recordedPosition } from '../recordings/archive-calls.ts';
+import { recordedPosition } from '../recordings/archive-calls.ts';
 import { readRecording } from '../recordings/read-recording.ts';
-import type { BackupDirectory } from './backup-directory.ts';
 import { copyFiles } from './file-parts.ts';
 import { lengthOf, type PointFile, type PointSnapshot, partsOf, partsWithin, type RestorePoint } from './manifest.ts';
+import {
+  type CopyDependencies,
+  describeKept,
+  hasSnapshots,
+  MemberCopies,
+  placeOf,
+  snapshotPositionOf,
+} from './member-copies.ts';
 import { MemberSources } from './member-sources.ts';
-import type { Progress } from './progress.ts';
+import { nextIncarnation } from './point-incarnation.ts';
 import { PointReader } from './read-point.ts';
 import { framesOf, RecordingWriter } from './recording-parts.ts';
 import { ReplayCopy } from './replay-copy.ts';
@@ -44,12 +44,10 @@ const MAX_REPLACED_COUNT = 2000;
  */
 const MAX_FAILED_BRIDGE_COUNT = 2;
 
-export interface TakerDependencies extends BackupPlan, QueryDependencies {
-  readonly backup: BackupDirectory;
-  readonly progress: Progress;
+export interface TakerDependencies extends CopyDependencies {
   /** Whether the backup keeps receiving the log after the first point (follow mode). */
   readonly follows: boolean;
-  readonly readsLocalFiles: boolean;
+  readonly acceptedIncarnation: string | undefined;
 }
 
 /** What one attempt of a run leaves for the next. */
@@ -61,6 +59,8 @@ export interface RunMemory {
    * member's snapshot.
    */
   failedBridgeCount: number;
+  /** Whether any attempt has failed since that point. A point then matters more than its older log. */
+  hasFailed: boolean;
 }
 
 /** A set of snapshots with its files. */
@@ -68,12 +68,15 @@ interface Base {
   readonly snapshots: readonly PointSnapshot[];
   readonly files: readonly PointFile[];
   readonly reader: PointReader;
+  readonly older?: RestorePoint['older'];
 }
 
 export class PointTaker {
   readonly #dependencies: TakerDependencies;
   readonly #memory: RunMemory;
-  readonly #copies = new Set<ReplayCopy>();
+  #copies!: MemberCopies;
+  /** The incarnation that the points get. */
+  #incarnation = '';
   #source!: BackupSource;
   #archive!: ArchiveSession;
   #stream!: RecordingDescriptor;
@@ -83,8 +86,8 @@ export class PointTaker {
   #fileSources: MemberSources | undefined;
   /** The newest point, if the log that is being copied continues it. */
   #previous: RestorePoint | undefined;
-  /** The log position that the next point must reach, and the time at which the member had that position. */
-  #goal = { position: 0, timeMs: 0 };
+  /** The log position that the next point must reach. */
+  #goalPosition = 0;
 
   constructor(dependencies: TakerDependencies, memory: RunMemory) {
     this.#dependencies = dependencies;
@@ -96,8 +99,8 @@ export class PointTaker {
     const { backup, progress } = this.#dependencies;
     this.#archive?.poll();
     this.#fileSources?.poll();
-    for (const copy of backup.parts.poll() ? this.#copies : []) {
-      progress.advance(copy.poll());
+    if (backup.parts.poll() && this.#log !== undefined) {
+      progress.advance(this.#log.poll());
     }
   }
 
@@ -105,9 +108,7 @@ export class PointTaker {
     if (this.#base === undefined && this.#log !== undefined && this.#log.position < this.#snapshotPosition) {
       this.#memory.failedBridgeCount++;
     }
-    for (const copy of this.#copies) {
-      copy.close();
-    }
+    this.#log?.close();
     this.#archive?.close();
   }
 
@@ -118,13 +119,17 @@ export class PointTaker {
     const dependencies = this.#dependencies;
     this.#source = yield* findSource(dependencies, endpoints);
     this.#archive = yield* connectToSource(dependencies, this.#source.member);
-    this.#stream = yield* this.#describe(this.#source.response.logRecordingId);
+    this.#stream = yield* describeKept(this.#archive, this.#source.response.logRecordingId);
+    const { memberId, leaderMemberId, lastTermBaseLogPosition: termBaseLogPosition } = this.#source.response;
+    const member = { incarnation: this.#memberIncarnation, isLeader: memberId === leaderMemberId, termBaseLogPosition };
+    this.#incarnation = nextIncarnation(dependencies.backup.points, member, dependencies.acceptedIncarnation);
+    this.#copies = new MemberCopies(dependencies, this.#archive, this.#incarnation);
     yield* this.#setGoal();
     this.#previous = yield* this.#continuedPoint();
     dependencies.progress.begin('backing up');
-    const snapshots = yield* this.#copySnapshots();
+    const snapshots = yield* this.#copies.snapshots(this.#source);
     yield* this.#startLog();
-    this.#base = yield* this.#copyBase(snapshots);
+    this.#base = yield* this.#withOlder(yield* this.#copyBase(snapshots));
     const point = yield* this.#complete(this.#base, true);
     dependencies.progress.end();
     return point;
@@ -138,18 +143,18 @@ export class PointTaker {
   *takeNext(asks: boolean): Task<RestorePoint> {
     if (asks) {
       const { endpoint, response: before } = this.#source;
-      const incarnation = this.#incarnation;
+      const incarnation = this.#memberIncarnation;
       this.#source = yield* askMember(this.#dependencies, endpoint);
       const { memberId, logRecordingId } = this.#source.response;
       if (
         memberId !== before.memberId ||
         logRecordingId !== before.logRecordingId ||
-        incarnation !== this.#incarnation
+        incarnation !== this.#memberIncarnation
       ) {
         throw new AeronError('CLUSTER', `the endpoint now belongs to another member or log: endpoint=${endpoint}`);
       }
       if (this.#snapshotPosition > (this.#base?.snapshots[0]?.logPosition ?? 0)) {
-        this.#base = yield* this.#copyBase(yield* this.#copySnapshots());
+        this.#base = yield* this.#withOlder(yield* this.#copyBase(yield* this.#copies.snapshots(this.#source)));
       }
     }
     const silent = `the member does not answer. It is down, cut off or stalled: endpoint=${this.endpoint}`;
@@ -163,14 +168,14 @@ export class PointTaker {
   }
 
   get #snapshotPosition(): number {
-    return this.#source.response.snapshots[0]?.logPosition ?? 0;
+    return snapshotPositionOf(this.#source);
   }
 
   /**
    * Identifies the incarnation of the cluster. A cluster with Java members has no incarnation id, so the initial term
    * id of its log is used instead.
    */
-  get #incarnation(): string {
+  get #memberIncarnation(): string {
     const { incarnationId = NO_INCARNATION } = this.#source.origin ?? {};
     return incarnationId === NO_INCARNATION
       ? `log-${this.#stream.initialTermId >>> 0}`
@@ -178,17 +183,8 @@ export class PointTaker {
   }
 
   *#setGoal(): Task<void> {
-    const timeMs = Math.floor(this.#dependencies.platform.clock.epochMs());
     const position = yield* recordedPosition(this.#archive, this.#stream.recordingId);
-    this.#goal = { position: Math.max(position, this.#snapshotPosition), timeMs };
-  }
-
-  *#describe(recordingId: number): Task<RecordingDescriptor> {
-    const descriptor = yield* describeRecording(this.#archive, recordingId);
-    if (descriptor === undefined) {
-      throw new AeronError('LOG_GAP', `the member has purged a recording meanwhile: recordingId=${recordingId}`);
-    }
-    return descriptor;
+    this.#goalPosition = Math.max(position, this.#snapshotPosition);
   }
 
   /**
@@ -203,11 +199,11 @@ export class PointTaker {
       return undefined;
     }
     const { log } = point;
-    if (log.stopPosition > this.#goal.position && response.memberId !== response.leaderMemberId) {
-      const details = `backupPosition=${log.stopPosition} sourcePosition=${this.#goal.position}`;
+    if (log.stopPosition > this.#goalPosition && response.memberId !== response.leaderMemberId) {
+      const details = `backupPosition=${log.stopPosition} sourcePosition=${this.#goalPosition}`;
       throw new AeronError('CLUSTER', `the member has a shorter log than the backup: ${details}`);
     }
-    const isKept = log.stopPosition >= this.#stream.startPosition && log.stopPosition <= this.#goal.position;
+    const isKept = log.stopPosition >= this.#stream.startPosition && log.stopPosition <= this.#goalPosition;
     const isBridgeGivenUp =
       log.stopPosition < this.#snapshotPosition && this.#memory.failedBridgeCount >= MAX_FAILED_BRIDGE_COUNT;
     if (!isKept || isBridgeGivenUp || (yield* backup.parts.findDamaged(log.parts)).length > 0) {
@@ -226,7 +222,7 @@ export class PointTaker {
         position < log.stopPosition ? [position, last] : [startPosition, buffer.subarray(offset, length)];
     }
     let isEqual = false;
-    const range = { ...this.#placeOf(this.#stream), startPosition, stopPosition: log.stopPosition };
+    const range = { ...placeOf(config, this.#stream), startPosition, stopPosition: log.stopPosition };
     const comparing = readRecording(this.#archive, range, (buffer, offset, length) => {
       isEqual = Buffer.compare(last, buffer.subarray(offset, length)) === 0;
       return true;
@@ -241,7 +237,7 @@ export class PointTaker {
   }
 
   *#startLog(): Task<void> {
-    const { backup, follows, progress } = this.#dependencies;
+    const { backup, config, follows, progress } = this.#dependencies;
     const position = this.#previous?.log.stopPosition ?? this.#snapshotPosition;
     if (position < this.#stream.startPosition) {
       throw new AeronError('LOG_GAP', `the member has purged the log after its snapshot: logPosition=${position}`);
@@ -255,23 +251,12 @@ export class PointTaker {
       .parts ?? []) {
       this.#writer.cuts.add(endPosition);
     }
-    progress.expect(this.#goal.position - position);
-    const length = follows ? undefined : this.#goal.position - position;
+    progress.expect(this.#goalPosition - position);
+    const length = follows ? undefined : this.#goalPosition - position;
     // The member sends nothing beyond its commit position.
     const params = { position, length, boundingLimitCounterId: this.#source.response.commitPositionCounterId };
-    this.#log = this.#copyInto(this.#writer);
-    yield* this.#log.open({ ...this.#placeOf(this.#stream), params });
-  }
-
-  #copyInto(writer: RecordingWriter): ReplayCopy {
-    const copy = new ReplayCopy(this.#archive, (buffer, offset) => writer.add(buffer, offset));
-    this.#copies.add(copy);
-    return copy;
-  }
-
-  #placeOf({ recordingId }: RecordingDescriptor) {
-    const { config } = this.#dependencies;
-    return { recordingId, replayChannel: config.catchupChannel, replayStreamId: config.logStreamId };
+    this.#log = new ReplayCopy(this.#archive, (buffer, offset) => this.#writer.add(buffer, offset));
+    yield* this.#log.open({ ...placeOf(config, this.#stream), params });
   }
 
   *#copyBase(snapshots: readonly PointSnapshot[]): Task<Base> {
@@ -303,38 +288,19 @@ export class PointTaker {
     }
   }
 
-  *#copySnapshots(): Task<readonly PointSnapshot[]> {
-    const { backup, config, progress } = this.#dependencies;
-    const known = backup.points.findLast(
-      (point) => point.incarnation === this.#incarnation && hasSnapshots(point, this.#source),
-    );
-    if (known && (yield* backup.parts.findDamaged(known.snapshots.flatMap(({ parts }) => parts))).length === 0) {
-      return known.snapshots;
-    }
-    const snapshots: PointSnapshot[] = [];
-    for (const { recordingId, ...info } of this.#source.response.snapshots.toSorted(
-      (a, b) => a.serviceId - b.serviceId,
-    )) {
-      const stream = yield* this.#describe(recordingId);
-      const { startPosition: position } = stream;
-      const stopPosition = yield* recordedPosition(this.#archive, recordingId);
-      const writer = new RecordingWriter(backup.parts, position);
-      const copy = this.#copyInto(writer);
-      progress.expect(stopPosition - position);
-      yield* copy.open({ ...this.#placeOf(stream), params: { position, length: stopPosition - position } });
-      yield* copy.reach(stopPosition, config.replicationProgressTimeoutNs, 'the copy of a snapshot has stalled:');
-      this.#copies.delete(copy);
-      snapshots.push({ ...info, timestamp: Number(info.timestamp), ...writer.recording(stream, position) });
-    }
-    return snapshots;
+  *#withOlder(base: Base): Task<Base> {
+    this.#writer.cut();
+    yield* this.#dependencies.backup.parts.flush();
+    const logParts = [...(this.#previous?.older?.log.parts ?? []), ...this.#writer.parts];
+    return { ...base, older: yield* this.#copies.older(this.#source, { ...base, logParts }, !this.#memory.hasFailed) };
   }
 
   #reachGoal(): Task<void> {
     const stalled = 'the log does not arrive, or the member has no majority that commits it:';
-    return this.#log.reach(this.#goal.position, this.#dependencies.config.progressTimeoutNs, stalled);
+    return this.#log.reach(this.#goalPosition, this.#dependencies.config.progressTimeoutNs, stalled);
   }
 
-  *#complete({ snapshots, files, reader }: Base, checksAll: boolean): Task<RestorePoint> {
+  *#complete({ snapshots, files, reader, older }: Base, checksAll: boolean): Task<RestorePoint> {
     const { backup } = this.#dependencies;
     const { configuration, response } = this.#source;
     yield* this.#reachGoal();
@@ -350,7 +316,7 @@ export class PointTaker {
       const details = `logPosition=${log.stopPosition} expected=${reader.logPosition}`;
       throw new AeronError('CLUSTER', `the log does not fit the snapshot: ${details}`);
     }
-    const times = { startTimeMs: reader.startTimeMs, timeMs: Math.max(reader.timeMs, this.#goal.timeMs) };
+    const times = { startTimeMs: reader.startTimeMs, timeMs: reader.timeMs, stepsBack: [...reader.stepsBack] };
     const point = {
       id: backup.nextId,
       incarnation: this.#incarnation,
@@ -359,13 +325,15 @@ export class PointTaker {
       snapshots,
       log,
       files,
+      older,
+      termBaseLogPosition: response.lastTermBaseLogPosition,
       replaced: [],
     };
     if (checksAll && (yield* backup.parts.findDamaged(partsOf(point))).length > 0) {
       throw new AeronError('FILE_ACCESS', 'a part of the point must be copied again');
     }
     this.#previous = this.#store(point, checksAll);
-    Object.assign(this.#memory, { pointId: this.#previous.id, failedBridgeCount: 0 });
+    Object.assign(this.#memory, { pointId: this.#previous.id, failedBridgeCount: 0, hasFailed: false });
     this.#writer.parts = partsWithin(this.#writer.parts, log.startPosition, Number.POSITIVE_INFINITY);
     return this.#previous;
   }
@@ -373,7 +341,7 @@ export class PointTaker {
   /**
    * Stores the point, or replaces this run's previous point with it.
    *
-   * @param isDue whether to store the point even if only its time has advanced.
+   * @param isDue whether to store the point even if its log has not grown.
    */
   #store(point: RestorePoint, isDue: boolean): RestorePoint {
     const { backup } = this.#dependencies;
@@ -390,14 +358,4 @@ export class PointTaker {
     }
     return backup.points.at(-1) as RestorePoint;
   }
-}
-
-function hasSnapshots({ snapshots }: RestorePoint, { response }: BackupSource): boolean {
-  const [own, other] = [snapshots[0], response.snapshots.find(({ serviceId }) => serviceId < 0)];
-  return (
-    own !== undefined &&
-    own.logPosition === other?.logPosition &&
-    own.leadershipTermId === other.leadershipTermId &&
-    own.timestamp === Number(other.timestamp)
-  );
 }

@@ -151,7 +151,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
     group: 'Back up and restore',
     usage: '<consensus-endpoints>',
     doc: 'Adds a restore point to the directory. It copies only what is new.',
-    options: ['catchupEndpoint', 'follow', 'isQuick', 'keepLast', 'keepWithinMs'],
+    options: ['catchupEndpoint', 'follow', 'isQuick', 'keepLast', 'keepWithinMs', 'acceptedIncarnation'],
     takesPoints: true,
     run: takeBackup,
   },
@@ -164,7 +164,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   'prune-points': {
     group: 'Back up and restore',
     doc: 'Deletes old restore points. The newest always stays.',
-    options: ['keepLast', 'keepWithinMs', 'isDryRun'],
+    options: ['keepLast', 'keepWithinMs', 'droppedIncarnation', 'isDryRun'],
     takesPoints: true,
     run: prunePoints,
   },

@@ -4,7 +4,7 @@ import { delay } from '@aeron/client/internal';
 import { ConfigurationError, EXIT_SUCCESS, type Task } from '@aeron/core/internal';
 import { DISK_STEP } from '../files/file-block-reader.ts';
 import { BackupDirectory, isMirror } from '../points/backup-directory.ts';
-import { choosePoint, expiredIds, type RestoreTarget } from '../points/choose-points.ts';
+import { choosePoint, earlierIncarnations, expiredIds, type RestoreTarget } from '../points/choose-points.ts';
 import { importMirror } from '../points/import-mirror.ts';
 import { lengthOf, partsOf, positionsText, timeText } from '../points/manifest.ts';
 import { Progress } from '../points/progress.ts';
@@ -25,10 +25,11 @@ export function listPoints(call: ClusterToolCall): number {
   for (const point of backup.points) {
     const { id, incarnation, log, snapshots } = point;
     const reach = backup.extended(point);
-    const [time, fromTime, toTime] = [point.timeMs, point.startTimeMs, reach.timeMs].map(timeText);
+    const start = point.older ?? point;
+    const [time, fromTime, toTime] = [point.timeMs, start.startTimeMs, reach.timeMs].map(timeText);
     const isDamaged = !partsOf(point).every((part) => backup.parts.looksIntact(part));
     const restoredBytes = restoredBytesOf(point);
-    const [fromPosition, logPosition, toPosition] = [log.startPosition, log.stopPosition, reach.log.stopPosition];
+    const [fromPosition, logPosition, toPosition] = [start.log.startPosition, log.stopPosition, reach.log.stopPosition];
     const head = `point=${id} time=${time} ${positionsText(point)} restoredBytes=${restoredBytes} incarnation=${incarnation}`;
     const covers = `  covers ${fromTime} to ${toTime}, positions ${fromPosition} to ${toPosition}`;
     const info = {
@@ -39,7 +40,7 @@ export function listPoints(call: ClusterToolCall): number {
       restoredBytes,
       incarnation,
     };
-    const ranges = { fromTimeMs: point.startTimeMs, toTimeMs: reach.timeMs, fromPosition, toPosition };
+    const ranges = { fromTimeMs: start.startTimeMs, toTimeMs: reach.timeMs, fromPosition, toPosition };
     call.print(`${head}${isDamaged ? ' DAMAGED' : ''}\n${covers}`, { ...info, ...ranges, isDamaged });
   }
   for (const id of backup.damagedIds) {
@@ -49,13 +50,13 @@ export function listPoints(call: ClusterToolCall): number {
 }
 
 export async function prunePoints(call: ClusterToolCall): Promise<number> {
-  const { platform, print, settings } = call;
-  if (settings.keepLast === undefined && settings.keepWithinMs === undefined) {
+  const { print, settings } = call;
+  if ((settings.keepLast ?? settings.keepWithinMs ?? settings.droppedIncarnation) === undefined) {
     throw new ConfigurationError('say which points to keep, such as --keep-last 7 or --keep-within 14d');
   }
   const backup = existingBackup(call);
   try {
-    const ids = expiredIds(settings.isDryRun ? backup : backup.lockToWrite(), settings, platform.clock.epochMs());
+    const ids = expiredIds(settings.isDryRun ? backup : backup.lockToWrite(), settings);
     if (settings.isDryRun) {
       print(`would delete points: count=${ids.length} ids=[${ids}]`);
       return EXIT_SUCCESS;
@@ -81,15 +82,21 @@ export async function prunePoints(call: ClusterToolCall): Promise<number> {
 
 /** Deletes the points that the settings don't keep, and the parts that nothing needs. */
 export function* prune(
-  { platform, print, settings }: ClusterToolCall,
+  { print, settings }: ClusterToolCall,
   backup: BackupDirectory,
   isInUse?: (name: string) => boolean,
 ): Task<void> {
-  const ids = expiredIds(backup, settings, platform.clock.epochMs());
+  const ids = expiredIds(backup, settings);
   backup.remove(ids);
   const freed = yield* backup.sweep(isInUse);
   if (ids.length > 0) {
     print(`deleted points: count=${ids.length} ids=[${ids}] freedBytes=${typeof freed === 'number' ? freed : 0}`);
+  }
+  const earlier = earlierIncarnations(backup.points);
+  if (earlier.length > 0 && (settings.keepLast ?? settings.keepWithinMs) !== undefined) {
+    print(
+      `the points of earlier incarnations stay until prune-points --drop-incarnation deletes them: incarnations=[${earlier}]`,
+    );
   }
   if (typeof freed === 'string') {
     print(`unused parts stay, because ${freed}`);

@@ -109,7 +109,11 @@ function sourceGroups({ directory, platform: { clock, files } }: ClusterToolCall
   }
   const incarnationId =
     readCopies(files, directory).find((record) => record !== undefined)?.incarnationId ?? NO_INCARNATION;
-  const own = sources.filter(({ incarnation }) => incarnation === incarnationText(incarnationId));
+  // If the incarnation has once lost committed log, only the points since then have its present bytes.
+  const newest = sources.find(
+    ({ incarnation }) => incarnation?.split('.')[0] === incarnationText(incarnationId),
+  )?.incarnation;
+  const own = sources.filter(({ incarnation }) => newest !== undefined && incarnation === newest);
   return [
     ...(own.length > 0 ? [{ pool: new SourcePool(clock, own), needsProof: false }] : []),
     ...(own.length < sources.length ? [{ pool: new SourcePool(clock, sources), needsProof: true }] : []),

@@ -9,7 +9,13 @@ import { REFUSALS, REMEDIES } from '../consensus/refusals.ts';
 import { MemberFiles } from '../files/member-files.ts';
 import { readNewestCopy } from '../files/member-record.ts';
 import type { BackupDirectory } from '../points/backup-directory.ts';
-import { choosePoint, endingAt, parseTarget, type RestoreTarget } from '../points/choose-points.ts';
+import {
+  checkNothingIsLeftOut,
+  choosePoint,
+  endingAt,
+  parseTarget,
+  type RestoreTarget,
+} from '../points/choose-points.ts';
 import { positionsText, type RestorePoint, timeText } from '../points/manifest.ts';
 import { DamagedPartError } from '../points/part-store.ts';
 import { PointReader } from '../points/read-point.ts';
@@ -77,7 +83,9 @@ export async function openPoint(
   if (reader.terms.length === 0) {
     throw new AeronError('INVALID_ARGUMENT', `the log has no entry up to there: --to=${wanted.position}`);
   }
-  return { backup, reader, point: endingAt(chosen, reader.logPosition) };
+  const point = { ...endingAt(chosen, reader.logPosition), timeMs: reader.timeMs };
+  checkNothingIsLeftOut(backup.points, point, wanted);
+  return { backup, reader, point };
 }
 
 async function writeMember(

@@ -11,6 +11,7 @@ import { snapshotSets } from '../files/recording-log-entry.ts';
 import { serviceFilesDirectory } from '../files/service-file-list.ts';
 import { BackupDirectory, fileReader, type ReadFile } from '../points/backup-directory.ts';
 import { choosePoint } from '../points/choose-points.ts';
+import { olderOf } from '../points/manifest.ts';
 import { storedRecordingOf } from '../points/recording-parts.ts';
 import { readStoredSnapshot, type StoredSnapshot } from '../recordings/snapshot-format.ts';
 import { refuseArchiveDirectory } from './point-commands.ts';
@@ -145,6 +146,7 @@ function logOfPoints(backup: BackupDirectory, pointId: number | undefined) {
       chain.unshift(backup.extended(point));
     }
   }
+  chain.unshift(...olderOf(chain[0] ?? last));
   const points = chain.filter(({ log }, index) => log.startPosition !== chain[index + 1]?.log.startPosition);
   const starts = points.map(
     ({ files, log, snapshots: [, service] }): ReplayStart => ({

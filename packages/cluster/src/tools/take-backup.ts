@@ -20,6 +20,7 @@ import { withToolDriver } from '../launcher/tool-driver.ts';
 import { BackupDirectory } from '../points/backup-directory.ts';
 import { positionsText, type RestorePoint } from '../points/manifest.ts';
 import { BackupDiskError } from '../points/part-store.ts';
+import { OtherIncarnationError } from '../points/point-incarnation.ts';
 import { PointTaker, type RunMemory, type TakerDependencies } from '../points/take-point.ts';
 import { restoredBytesOf } from '../points/write-point.ts';
 import { ownDriverOptions } from './own-archive.ts';
@@ -61,6 +62,8 @@ export async function takeBackup(call: ClusterToolCall, [endpoints = '']: readon
       return new BackupRun(call, {
         ...plan,
         ...choices,
+        acceptedIncarnation: settings.acceptedIncarnation,
+        print,
         aeron,
         subscription,
         backup,
@@ -92,7 +95,7 @@ class BackupRun {
   readonly #dependencies: TakerDependencies;
   /** The failures since the last point. */
   #outage: { readonly sinceNs: number; attempts: number } | undefined;
-  readonly #memory: RunMemory = { pointId: undefined, failedBridgeCount: 0 };
+  readonly #memory: RunMemory = { pointId: undefined, failedBridgeCount: 0, hasFailed: false };
   #hasPoint = false;
   /**
    * The endpoint of the member that the last attempt used. The next attempt asks this member last, because it may be
@@ -119,9 +122,10 @@ class BackupRun {
         if (this.#hasPoint && !follows && !call.signal.aborted) {
           return fail(call, `the point is complete, but the pruning has failed: ${toError(error).message}`);
         }
-        if (error instanceof BackupDiskError) {
+        if (error instanceof BackupDiskError || error instanceof OtherIncarnationError) {
           return fail(call, `backup is incomplete: ${error.message}. The earlier points are unharmed`);
         }
+        this.#memory.hasFailed = true;
         await runPointTask(unstoppable(call), backup.parts.flush());
         backup.storeUnfinished(backup.unfinished);
         if (call.signal.aborted) {
@@ -160,15 +164,10 @@ class BackupRun {
     const order = [...endpoints.slice(first), ...endpoints.slice(0, first)].sort(
       (a, b) => Number(a === this.#lastEndpoint) - Number(b === this.#lastEndpoint),
     );
-    const before = backup.points.at(-1);
     const taker = new PointTaker(this.#dependencies, this.#memory);
     try {
       const point = await this.#run(taker, taker.takeFirst(order));
       [this.#hasPoint, this.#outage] = [true, undefined];
-      if (before !== undefined && before.incarnation !== point.incarnation) {
-        const details = `incarnation=${point.incarnation} earlierIncarnation=${before.incarnation}`;
-        call.print(`the earlier points are from another cluster, or from before a restore: ${details}`);
-      }
       if (follows) {
         return await this.#follow(taker, point);
       }

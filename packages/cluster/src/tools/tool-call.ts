@@ -139,7 +139,11 @@ export const clusterToolSettings = settingsTable({
   to: text({ doc: 'End at this log position. A restore also takes a time, such as 2030-01-31T14:05:00Z.' }),
   pointId: integer({ min: 1, doc: 'The restore point, as list-points names it. Unset: the newest.' }),
   keepLast: integer({ min: 1, doc: 'Keep this many of the newest restore points, and delete the others.' }),
-  keepWithinMs: durationInMs({ doc: 'Keep the restore points of this last time, such as 14d, and delete the others.' }),
+  keepWithinMs: durationInMs({
+    doc: 'Keep the restore points for this time before the newest, such as 14d, and delete the others.',
+  }),
+  acceptedIncarnation: text({ doc: 'Back up this incarnation, although the last restore point is from another.' }),
+  droppedIncarnation: text({ doc: 'Delete all restore points of this earlier incarnation.' }),
   isQuick: boolean({
     default: false,
     doc: 'Check only the lengths of the files that the backup has already, and not their bytes.',
@@ -181,5 +185,7 @@ export const TOOL_OPTIONS = {
   pointId: '--point <id>',
   keepLast: '--keep-last <count>',
   keepWithinMs: '--keep-within <duration>',
+  acceptedIncarnation: '--accept-incarnation <id>',
+  droppedIncarnation: '--drop-incarnation <id>',
   isQuick: '--quick',
 } as const;

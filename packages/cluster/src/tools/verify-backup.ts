@@ -8,7 +8,7 @@ import { ServiceAcks } from '../module/base/service-acks.ts';
 import { ServiceLink } from '../module/base/service-link.ts';
 import type { BackupDirectory } from '../points/backup-directory.ts';
 import { choosePoint } from '../points/choose-points.ts';
-import { lengthOf, partsOf, positionsText, type RestorePoint } from '../points/manifest.ts';
+import { lengthOf, olderOf, partsOf, positionsText, type RestorePoint } from '../points/manifest.ts';
 import { checkRoom, LOG_RECORDING_ID, writePoint } from '../points/write-point.ts';
 import { ClusteredServiceContainer } from '../service/service-container.ts';
 import { clusterCounter, recoveryCounter } from '../status/cluster-counter-details.ts';
@@ -45,7 +45,8 @@ async function readParts(call: ClusterToolCall, backup: BackupDirectory): Promis
   const { pointId } = call.settings;
   const points = pointId === undefined ? backup.points : [choosePoint(backup, { pointId })];
   const unreadableIds = pointId === undefined ? backup.damagedIds : [];
-  const reach = (point: RestorePoint) => partsOf(pointId === undefined ? backup.extended(point) : point);
+  const reach = (point: RestorePoint) =>
+    [pointId === undefined ? backup.extended(point) : point, ...olderOf(point)].flatMap(partsOf);
   const parts = [...new Map(points.flatMap(reach).map((part) => [part.name, part])).values()];
   const progress = progressOf(call);
   progress.begin('verifying', lengthOf(parts));
@@ -68,7 +69,7 @@ async function readParts(call: ClusterToolCall, backup: BackupDirectory): Promis
     idsOf(true).length > 0
       ? 'Run backup again. It makes an intact point, and repairs the parts that it shares. Other damage stays until its point is pruned'
       : damaged.size > 0
-        ? 'The damaged log lies between two points, so only a restore with --to can need it'
+        ? 'The damage lies before the snapshot of a point, so only a restore with --to can need those bytes'
         : 'The other points do not need that manifest';
   throw new AeronError('FILE_ACCESS', `${details}. ${advice}`);
 }

@@ -3,7 +3,14 @@
 import type { Bytes, Duration, Size } from '@aeron/base/internal';
 import type { InputOf, OutputOf, Schema } from '../definition/shape.ts';
 import type { CallOptions } from '../session/calls.ts';
-import type { ConsumerInfo, ConsumerPlace, TopicAccess, TopicEncoding, TopicInfo } from '../wire/topic-values.ts';
+import type {
+  ConsumerInfo,
+  ConsumerPlace,
+  Deletion,
+  TopicAccess,
+  TopicEncoding,
+  TopicInfo,
+} from '../wire/topic-values.ts';
 import type { Delivered, FailedDelivery } from './delivery.ts';
 import type { Contents, MessageInfo, MessageOptions, Stored } from './messages.ts';
 import type { Published } from './producer.ts';
@@ -219,7 +226,7 @@ export interface ManagedTopic {
   /** Changes the settings that are given. A lower limit deletes messages at once. */
   configure(settings: TopicSettingsOptions, options?: CallOptions): Promise<TopicInfo>;
   /** Deletes the topic with its messages, its consumers and its dead letters. */
-  delete(options?: CallOptions): Promise<void>;
+  delete(options?: CallOptions): Promise<Deletion>;
 }
 
 /** The contents of a dead letter. One that does not fit the schema has `invalid` in place of its value. */

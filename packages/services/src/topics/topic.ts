@@ -10,6 +10,7 @@ import { CallError } from '../wire/call-error.ts';
 import {
   type ConsumerInfo,
   type ConsumerPlace,
+  type Deletion,
   deadLetterTopicOf,
   EVENTS_TOPIC,
   MAX_FILTER_COUNT,
@@ -208,7 +209,7 @@ class TopicHandle {
     return this.#link.command('aeron.configure', { topic: this.name, settings: settingsOf(settings) }, options);
   }
 
-  delete(options?: CallOptions): Promise<void> {
+  delete(options?: CallOptions): Promise<Deletion> {
     return this.#link.command('aeron.delete', { topic: this.name }, options);
   }
 

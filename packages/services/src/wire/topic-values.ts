@@ -297,3 +297,11 @@ export function parseCheckpoint(text: unknown): Place | undefined {
     ? undefined
     : { offset: Number(offset), fingerprint: Number.parseInt(fingerprint, 16) };
 }
+
+/** The last moment at which a deleted topic existed. `restore --to` takes either value. */
+export interface Deletion {
+  /** The last full millisecond before the deletion, in the cluster's time. */
+  readonly existedAtMs: number;
+  /** A restore to this log position has every entry before the deletion. */
+  readonly logPosition: number;
+}

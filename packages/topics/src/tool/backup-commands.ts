@@ -36,17 +36,27 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
       'isQuick',
       'keepLast',
       'keepWithinMs',
+      'acceptedIncarnation',
     ],
     run({ settings, ...call }, path) {
       const { peers = [DEFAULT_ADDRESS], securityKeyFile, securityPeersFile, timeoutMs } = settings;
-      const { catchupEndpoint, follow, isQuick, keepLast, keepWithinMs } = settings;
+      const { catchupEndpoint, follow, isQuick, keepLast, keepWithinMs, acceptedIncarnation } = settings;
       const properties = {
         'aeron.cluster.backup.response.timeout': `${timeoutMs}ms`,
         ...call.properties,
         ...(securityKeyFile !== undefined && { 'aeron.security.key.file': securityKeyFile }),
         ...(securityPeersFile !== undefined && { 'aeron.security.peers.file': securityPeersFile }),
       };
-      const options = { ...call, properties, catchupEndpoint, follow, isQuick, keepLast, keepWithinMs };
+      const options = {
+        ...call,
+        properties,
+        catchupEndpoint,
+        follow,
+        isQuick,
+        keepLast,
+        keepWithinMs,
+        acceptedIncarnation,
+      };
       return new ClusterTool(path, options).run(
         'backup',
         peers.map((peer) => memberAt(0, peer).consensusEndpoint).join(),
@@ -63,10 +73,12 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
     group: GROUP,
     usage: '<backup-dir>',
     doc: 'Deletes old restore points. The newest always stays.',
-    options: ['keepLast', 'keepWithinMs', 'isDryRun'],
+    options: ['keepLast', 'keepWithinMs', 'droppedIncarnation', 'isDryRun'],
     run({ settings, ...call }, path) {
-      const { keepLast, keepWithinMs, isDryRun } = settings;
-      return new ClusterTool(path, { ...call, keepLast, keepWithinMs, isDryRun }).run('prune-points');
+      const { keepLast, keepWithinMs, droppedIncarnation, isDryRun } = settings;
+      return new ClusterTool(path, { ...call, keepLast, keepWithinMs, droppedIncarnation, isDryRun }).run(
+        'prune-points',
+      );
     },
   },
   'verify-backup': {

@@ -106,11 +106,11 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     doc: 'Deletes a topic, with its messages, its consumers and its dead letters.',
     async run(call, name) {
       const topic = await open(call, name);
-      // If the deletion was a mistake, the operator can pass this time to `restore --to`.
-      const existedAt = new Date().toISOString();
-      await topic.delete({ signal: call.signal });
-      await show(call, [{ topic: name, isDeleted: true, existedAt }], () => [
-        `deleted the topic ${name}: existedAt=${existedAt}`,
+      // If the deletion was a mistake, the operator can pass either value to `restore --to`.
+      const { existedAtMs, logPosition } = await topic.delete({ signal: call.signal });
+      const existedAt = new Date(existedAtMs).toISOString();
+      await show(call, [{ topic: name, isDeleted: true, existedAt, logPosition }], () => [
+        `deleted the topic ${name}: existedAt=${existedAt} logPosition=${logPosition}`,
       ]);
     },
   },

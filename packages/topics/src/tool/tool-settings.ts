@@ -6,6 +6,7 @@ import { boolean, durationInMs, list, type SettingsConfig, settingsTable, text }
 import { GATEWAY_OPTIONS, gatewaySettings } from './gateway-settings.ts';
 
 const { catchupEndpoint, follow, isDryRun, isQuick, keepLast, keepWithinMs, pointId } = clusterToolSettings.rows;
+const { acceptedIncarnation, droppedIncarnation } = clusterToolSettings.rows;
 
 const callers = (action: string) =>
   text({
@@ -77,6 +78,8 @@ export const toolSettings = settingsTable({
   isQuick,
   keepLast,
   keepWithinMs,
+  acceptedIncarnation,
+  droppedIncarnation,
   isDryRun,
   pointId,
   to: text({ doc: 'Restores up to this time, such as 2030-01-31T14:05:00Z, or up to this log position.' }),
@@ -120,6 +123,8 @@ export const TOOL_OPTIONS: Readonly<Record<OptionName, string>> = {
   isQuick: '--quick',
   keepLast: '--keep-last <count>',
   keepWithinMs: '--keep-within <duration>',
+  acceptedIncarnation: '--accept-incarnation <id>',
+  droppedIncarnation: '--drop-incarnation <id>',
   isDryRun: '--dry-run',
   pointId: '--point <id>',
   to: '--to <time|position>',

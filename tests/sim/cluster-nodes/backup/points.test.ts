@@ -21,6 +21,7 @@ it('a run goes on after a purge, copies only what is new, and each point restore
     await site.append('a', 500);
     await site.delete('a1');
     await site.cluster.snapshot();
+    await site.cluster.until(() => !site.has(site.leader, 'a1'));
     await site.append('a', 27);
     const reads = site.watch(site.leader, 'read');
     const last = await vault.backUp();
@@ -53,7 +54,7 @@ it('a restore ends at a time or a position, also between the snapshots of two po
     for (const to of targets) {
       await vault.expectRestore({ to }, lengths);
     }
-    for (const to of ['32', '99999999', '1999-01-01T00:00Z', '2999-01-01T00:00Z']) {
+    for (const to of ['99999999', '1999-01-01T00:00Z', '2999-01-01T00:00Z']) {
       expect(await vault.run(RESTORE, { to })).toMatch(
         /^INVALID_ARGUMENT .*does not cover.*point \d covers.*list-points/,
       );
@@ -73,7 +74,7 @@ it('a directory takes points of a new incarnation, whose files have the same nam
     await vault.expectRestore({ pointId: 1 }, first.lengths);
     const restored = new FileSite(site.cluster, await site.cluster.connect(), []);
     restored.lengths.set('a', 100);
-    expect((await vault.backUp()).text).toContain('from before a restore');
+    await vault.accept('another cluster than last time');
     await restored.append('a', 150);
     await restored.append('a', 150);
     await site.cluster.snapshot();

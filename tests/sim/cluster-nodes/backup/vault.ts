@@ -40,6 +40,15 @@ export class Vault {
     return { text, pointId: figure('point'), addedBytes: figure('addedBytes'), lengths: new Map(this.site.lengths) };
   }
 
+  /** Expects that a backup is refused for this reason, and follows its advice. */
+  async accept(reason: string, options?: ClusterToolOptions) {
+    const { points } = this;
+    const text = await this.run('backup', options);
+    expect(text).toMatch(new RegExp(`^1 backup is incomplete: .*${reason}`));
+    expect(this.points).toEqual(points);
+    return this.backUp({ ...options, acceptedIncarnation: /--accept-incarnation (\S+)/.exec(text)?.[1] });
+  }
+
   flip(name: string | undefined): void {
     const bytes = this.files.read(`${BACKUP}/${name}`);
     this.files.write(`${BACKUP}/${name}`, bytes.with(40, (bytes[40] ?? 0) ^ 4));

@@ -56,7 +56,10 @@ export class Operator {
     for (let acceptedIncarnation: string | undefined; ; ) {
       await this.awaitService();
       const { crashCount } = this.#site;
-      const { isDone, text } = await this.tryBackUp(undefined, { ...rules, ...(acceptedIncarnation && { acceptedIncarnation }) });
+      const { isDone, text } = await this.tryBackUp(undefined, {
+        ...rules,
+        ...(acceptedIncarnation && { acceptedIncarnation }),
+      });
       if (isDone) {
         return;
       }
@@ -99,7 +102,14 @@ export class Operator {
       const diskBytes = Math.max(usedBefore, usedLength()) + 2 * RESERVE_LENGTH;
       const [id, snapshotPosition] = [figureOf('point', line), figureOf('snapshotPosition', line)];
       const { incarnation } = site;
-      this.points.push({ id, incarnation, snapshotPosition, logPosition, model: site.model.at(logPosition), diskBytes });
+      this.points.push({
+        id,
+        incarnation,
+        snapshotPosition,
+        logPosition,
+        model: site.model.at(logPosition),
+        diskBytes,
+      });
       await this.#forgetPruned(options.keepWithinMs === 0 ? 1 : Number(options.keepLast ?? Number.POSITIVE_INFINITY));
     }
     return result;

@@ -65,6 +65,9 @@ export function chooseStoragePlan(seed: number, features: readonly string[]): St
     episodes,
     hasCrashes: draw('crashes', 'no-crashes', 0.4),
     // Their checker allows no loss but that of a restore.
-    hasPrograms: draw('programs', 'no-programs', 0.15) && !episodes.includes('damaged-recording') && !episodes.includes('emptied-server'),
+    hasPrograms:
+      draw('programs', 'no-programs', 0.15) &&
+      !episodes.includes('damaged-recording') &&
+      !episodes.includes('emptied-server'),
   };
 }

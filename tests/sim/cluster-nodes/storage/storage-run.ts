@@ -14,15 +14,23 @@ import { requireCorrect } from '../../../support/topics/checker.ts';
 import { TopicWorkload } from '../../../support/topics/workload.ts';
 import type { SimulatedRun } from '../../scenarios.ts';
 import type { RunSummary } from '../../simulation.ts';
-import { backUpEmptiedServer, backUpWithWrongClocks, backUpRarely, backUpSlowly, deleteByMistake, followWithBackup, interruptBackups } from './backups.ts';
+import {
+  backUpEmptiedServer,
+  backUpRarely,
+  backUpSlowly,
+  backUpWithWrongClocks,
+  deleteByMistake,
+  followWithBackup,
+  interruptBackups,
+} from './backups.ts';
 import { damageAll, damageOne, damageOtherPlaces, damageRecording } from './damage.ts';
 import {
-  setUpTopics,
   addForeignFile,
   fillByDeadLetters,
   fillByPublishing,
   fillByTimers,
   fillSmallMember,
+  setUpTopics,
 } from './full-disks.ts';
 import { Operator } from './operator.ts';
 import { chooseStoragePlan, type EpisodeName, type StoragePlan, UNIT_LENGTH } from './plan.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Layout tables of what a backup or standby and the members of a cluster send each other. */
-import { ascii, chosen64, group, i32, i64, message, type Rows, varBytes } from '../../sbe-rows.ts';
+import { ascii, boolean32, chosen64, group, i32, i64, message, type Rows, varBytes } from '../../sbe-rows.ts';
 import { cluster, LEADERSHIP_TERM_ID, TIMESTAMP, VERSION } from './common.layout.ts';
 
 const CORRELATION_ID = chosen64.about('Chosen by who asks. The response carries it.');
@@ -103,6 +103,7 @@ export const backupOrigin = message(
     correlationId: CORRELATION_ID.at(0),
     incarnationId: i64.at(8).about('Identifies the cluster since it was bootstrapped or restored. 0: it has none.'),
     diskId: i64.at(16).about('Tells the directory of the member from one with the same path on another machine.'),
+    isSeeded: boolean32.at(24).about('Whether the log began with a snapshot of an earlier log, and not with no state.'),
     directory: varBytes.about('The path of the directory that has the files of the services, in UTF-8.'),
   },
   { doc: 'Precedes a BackupResponse. Java Aeron does not have this message, and skips it.' },

@@ -10,6 +10,7 @@ import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import { NS_PER_MS, toError } from '@aeron/core/internal';
 import { formatClusterMembers } from '../../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/versions.ts';
+import { isSeed } from '../../consensus/plan-recovery.ts';
 import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
 import { snapshotsForQuery } from '../../files/recording-log-entry.ts';
 import { configurationMessage } from '../../protocol/configuration-message.ts';
@@ -174,6 +175,7 @@ export class BackupRequests {
         correlationId,
         incarnationId: memberFiles.record.incarnationId ?? NO_INCARNATION,
         diskId: memberFiles.record.diskId,
+        isSeeded: recordingLog.entries.some(isSeed),
         directory: Buffer.from(config.servicesDirectoryName),
       }) &&
       stream.send('BackupResponse', {

@@ -14,7 +14,7 @@ import {
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1257;
-const BLOCK_LENGTH = 24;
+const BLOCK_LENGTH = 28;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
@@ -26,6 +26,7 @@ export interface BackupOriginFields {
   readonly correlationId: number | bigint;
   readonly incarnationId: number;
   readonly diskId: number;
+  readonly isSeeded: boolean;
   readonly directory: Uint8Array;
 }
 
@@ -97,6 +98,15 @@ export class BackupOriginFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 16, value);
   }
 
+  /** Whether the log began with a snapshot of an earlier log, and not with no state. */
+  get isSeeded(): boolean {
+    return this.buffer.getInt32(this.offset + 24) === 1;
+  }
+
+  set isSeeded(value: boolean) {
+    this.buffer.putInt32(this.offset + 24, value ? 1 : 0);
+  }
+
   /** Where the bytes of `directory` start in the buffer. */
   get directoryOffset(): number {
     return this.offset + this.actingBlockLength + 4;
@@ -117,7 +127,7 @@ export class BackupOriginFlyweight implements SbeFlyweight {
 
   /** Bytes of a message with its header, for variable-length fields of these lengths. */
   static computeLength(directoryLength: number): number {
-    return 36 + directoryLength;
+    return 40 + directoryLength;
   }
 
   get encodedLength(): number {
@@ -127,7 +137,7 @@ export class BackupOriginFlyweight implements SbeFlyweight {
 
   validate(length: number): string | undefined {
     const limit = this.messageStart + length;
-    const required = 24;
+    const required = 28;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
       return tooShort(length);
@@ -145,6 +155,7 @@ export class BackupOriginFlyweight implements SbeFlyweight {
       correlationId: this.correlationId,
       incarnationId: this.incarnationId,
       diskId: this.diskId,
+      isSeeded: this.isSeeded,
       directory: this.directory.slice(),
     };
   }
@@ -154,6 +165,7 @@ export class BackupOriginFlyweight implements SbeFlyweight {
     this.correlationId = values.correlationId;
     this.incarnationId = values.incarnationId;
     this.diskId = values.diskId;
+    this.isSeeded = values.isSeeded;
     this.directory = values.directory;
     return this;
   }

@@ -65,10 +65,18 @@ export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | '
     return changeSettings(call, topic, declaredChangesOf(topic, settings, call.moment.nowMs), 'program');
   },
 
-  'aeron.delete'({ topics, moment: { nowMs } }, { topic: name }) {
+  'aeron.delete'({ topics, moment: { nowMs, logPosition } }, { topic: name }) {
     const topic = topics.get(name);
     const isInUse = topic.kind === 'deadLetters' && topic.root.consumers.get(topic.consumerName)?.kind === 'shared';
-    return () => (isInUse ? topics.deleteBefore(topic, topic.log.nextOffset, nowMs) : topics.delete(topic, nowMs));
+    return () => {
+      if (isInUse) {
+        topics.deleteBefore(topic, topic.log.nextOffset, nowMs);
+      } else {
+        topics.delete(topic, nowMs);
+      }
+      // This entry ends at `logPosition`, and a restore takes only whole entries.
+      return { existedAtMs: nowMs - 1, logPosition: logPosition - 1 };
+    };
   },
 
   'aeron.publish'(call, { topic: name, records: bytes }) {

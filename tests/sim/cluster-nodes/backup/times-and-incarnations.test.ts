@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Restoring and pruning use one clock and one cluster, and a point reaches as far back as its member. See ADR 257. */
+import { ClusterClock } from '@aeron/cluster/state/cluster-clock';
+import { type FileSite, PURGING, writeAndPurge } from '../file-site.ts';
+import { inVault } from './vault.ts';
+
+const RESTORE = 'restore /new/cluster /new/archive';
+const DAY_MS = 86_400_000;
+
+/** A time at which nothing is written, and the files at that time. */
+async function momentOf({ cluster, leader, lengths }: FileSite) {
+  await cluster.advance(50);
+  const to = new Date(leader.host.epochMs()).toISOString();
+  await cluster.advance(50);
+  return { to, lengths: new Map(lengths) };
+}
+
+afterEach(() => jest.restoreAllMocks());
+
+it("the clock of the backup's machine decides neither what is restored nor what is pruned", () =>
+  inVault({}, async (vault, site) => {
+    vault.host.setClockBy(DAY_MS);
+    await site.append('a', 100);
+    await vault.backUp();
+    await site.append('a', 200);
+    const { to, lengths } = await momentOf(site);
+    await site.delete('a');
+    expect(await vault.run(RESTORE, { to })).toContain('does not cover');
+    await vault.backUp();
+    vault.host.setClockBy(365 * DAY_MS);
+    await vault.backUp({ keepWithinMs: '14d' });
+    expect(vault.points).toHaveLength(3);
+    await vault.expectRestore({ to }, lengths);
+  }));
+
+it('the last point before a mistake stays, even if the cluster was idle for longer than --keep-within', () =>
+  inVault({}, async (vault, site) => {
+    await site.append('a', 100);
+    await vault.backUp();
+    await site.cluster.advance(2000);
+    await vault.backUp();
+    await site.delete('a');
+    await vault.backUp({ keepWithinMs: '1s' });
+    expect(vault.points.map(({ id }) => id)).toEqual([2, 3]);
+  }));
+
+it('an emptied server is backed up only once it is accepted, and the old points stay until they are dropped', () =>
+  inVault({}, async (vault, { cluster, leader }) => {
+    await vault.backUp();
+    cluster.permitLoss();
+    leader.wipeDisk();
+    await cluster.recover();
+    await vault.accept('another cluster than last time', { keepLast: 1, acceptedIncarnation: 'another' });
+    expect((await vault.backUp({ keepLast: 1 })).text).toMatch(/ids=\[2\].*earlier incarnations stay/s);
+    const [old, young] = vault.points.map(({ incarnation }) => ({ droppedIncarnation: incarnation }));
+    expect(await vault.run('prune-points', young)).toContain('only the points of an earlier incarnation');
+    expect(await vault.run('prune-points', old)).toMatch(/^0 .*ids=\[1\]/s);
+  }));
+
+it('a server whose disk is put back to an older state counts as another incarnation @nightly', () =>
+  inVault({}, async (vault, site) => {
+    const { cluster, leader } = site;
+    const { files } = cluster.world.platform(leader.host.name);
+    await site.append('a', 100);
+    const image = leader.host.disk.filesBelow('/data').map((path) => [path, files.read(path).slice()] as const);
+    await site.append('a', 200);
+    const { pointId, lengths } = await vault.backUp();
+    cluster.permitLoss();
+    leader.kill();
+    image.forEach(([path, bytes]) => void cluster.world.platform(leader.host.name).files.write(path, bytes));
+    await cluster.recover();
+    await vault.accept('lacks log that the backup has', { keepLast: 1 });
+    await vault.backUp({ keepLast: 1 });
+    await vault.expectRestore({ pointId }, lengths);
+  }));
+
+it('a restored cluster does not answer for a time at which its predecessor had more @nightly', () =>
+  inVault({}, async (vault, site) => {
+    await site.append('a', 100);
+    const { pointId, lengths } = await vault.backUp();
+    await site.append('a', 200);
+    await vault.backUp();
+    const { to } = await momentOf(site);
+    await vault.expectRestore({ pointId }, lengths);
+    await vault.accept('another cluster');
+    expect(await vault.run(RESTORE, { to })).toContain('Use --point 2 in place of --to');
+    await vault.expectRestore({ to, pointId: 3 }, lengths);
+  }));
+
+it('a restore refuses a time that the log passes twice, as under a Java leader whose clock is set back', () =>
+  inVault({}, async (vault, site) => {
+    const { to } = await momentOf(site);
+    await site.append('a', 100);
+    jest.spyOn(ClusterClock.prototype, 'time').mockReturnValue(Date.parse(to) - 10);
+    await site.append('a', 100);
+    jest.restoreAllMocks();
+    await site.append('a', 100);
+    await vault.backUp();
+    expect(await vault.run(RESTORE, { to })).toMatch(/time went back.*Give --to a position/);
+  }));
+
+const KEEPING_TWO = { ...PURGING, properties: { ...PURGING.properties, 'aeron.cluster.retention.snapshots': '2' } };
+
+it.each([
+  ['the start of the log', false],
+  ['the oldest snapshot', true],
+])('a single point reaches back to %s, past a snapshot after the mistake', (_, purges) =>
+  inVault(purges ? KEEPING_TWO : {}, async (vault, site) => {
+    if (purges) {
+      await site.fillLog();
+      await site.cluster.snapshot();
+      await writeAndPurge(site);
+    }
+    await site.append('a', 100);
+    const { to, lengths } = await momentOf(site);
+    await site.delete('a');
+    await site.cluster.snapshot();
+    await site.cluster.advance(1000);
+    await vault.backUp();
+    expect((await vault.backUp({ keepLast: 1 })).addedBytes).toBe(0);
+    const older = vault.points[0]?.older;
+    expect(older?.snapshots).toHaveLength(purges ? 2 : 0);
+    vault.flip(older?.log.parts[0]?.name);
+    expect(await vault.run('verify-backup')).toMatch(/^1 .*only a restore with --to/s);
+    await vault.backUp({ keepLast: 1 });
+    await vault.expectRestore({ to }, lengths);
+  }),
+);
