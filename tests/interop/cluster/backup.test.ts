@@ -141,7 +141,25 @@ it(
     await points.run('backup', endpoints);
     await points.run('backup', endpoints);
     expect(lines.join()).toMatch(/backup is complete.* point=2 /);
+    await points.run('list-points');
+    expect(lines.slice(-2).join()).toMatch(/snapshotPosition=[1-9].*positions 0 to/s);
     await restore(stage, `${directory}-points`, 'java');
+  },
+  LIMIT_MS,
+);
+
+it(
+  'our backup tells two Java clusters apart, although they have no id and the second has the longer log @nightly',
+  async () => {
+    await using first = await ToolStage.start('java', {});
+    const { directory, endpoints } = await prepare(first);
+    expect(await clusterTool([directory, 'backup', endpoints])).toMatch(/^0 /);
+    await using second = await ToolStage.start('java', {});
+    const backUp = [directory, 'backup', (await prepare(second)).endpoints, '--keep-last', '1'];
+    await ask(second, 'two');
+    expect(await clusterTool(backUp)).toMatch(/^1 .*lacks log .*--accept-incarnation log-0\.1 /s);
+    expect(await clusterTool([...backUp, '--accept-incarnation', 'log-0.1'])).toMatch(/^0 /);
+    expect(await clusterTool(backUp)).toMatch(/^0 .*ids=\[2\]/s);
   },
   LIMIT_MS,
 );

@@ -16,7 +16,15 @@ import { incarnationText, NO_INCARNATION } from '../consensus/plan-rejoin.ts';
 import { recordedPosition } from '../recordings/archive-calls.ts';
 import { readRecording } from '../recordings/read-recording.ts';
 import { copyFiles } from './file-parts.ts';
-import { lengthOf, type PointFile, type PointSnapshot, partsOf, partsWithin, type RestorePoint } from './manifest.ts';
+import {
+  lengthOf,
+  type PointFile,
+  type PointRecording,
+  type PointSnapshot,
+  partsOf,
+  partsWithin,
+  type RestorePoint,
+} from './manifest.ts';
 import {
   type CopyDependencies,
   describeKept,
@@ -26,7 +34,7 @@ import {
   snapshotPositionOf,
 } from './member-copies.ts';
 import { MemberSources } from './member-sources.ts';
-import { nextIncarnation } from './point-incarnation.ts';
+import { lastPointOf, nextIncarnation } from './point-incarnation.ts';
 import { PointReader } from './read-point.ts';
 import { framesOf, RecordingWriter } from './recording-parts.ts';
 import { ReplayCopy } from './replay-copy.ts';
@@ -120,11 +128,12 @@ export class PointTaker {
     this.#source = yield* findSource(dependencies, endpoints);
     this.#archive = yield* connectToSource(dependencies, this.#source.member);
     this.#stream = yield* describeKept(this.#archive, this.#source.response.logRecordingId);
-    const { memberId, leaderMemberId, lastTermBaseLogPosition: termBaseLogPosition } = this.#source.response;
-    const member = { incarnation: this.#memberIncarnation, isLeader: memberId === leaderMemberId, termBaseLogPosition };
-    this.#incarnation = nextIncarnation(dependencies.backup.points, member, dependencies.acceptedIncarnation);
-    this.#copies = new MemberCopies(dependencies, this.#archive, this.#incarnation);
     yield* this.#setGoal();
+    const { points } = dependencies.backup;
+    const known = lastPointOf(points, this.#memberIncarnation);
+    const hasOtherLog = known !== undefined && (yield* this.#lacksLogOf(known));
+    this.#incarnation = nextIncarnation(points, this.#memberIncarnation, hasOtherLog, dependencies.acceptedIncarnation);
+    this.#copies = new MemberCopies(dependencies, this.#archive, this.#incarnation);
     this.#previous = yield* this.#continuedPoint();
     dependencies.progress.begin('backing up');
     const snapshots = yield* this.#copies.snapshots(this.#source);
@@ -154,7 +163,7 @@ export class PointTaker {
         throw new AeronError('CLUSTER', `the endpoint now belongs to another member or log: endpoint=${endpoint}`);
       }
       if (this.#snapshotPosition > (this.#base?.snapshots[0]?.logPosition ?? 0)) {
-        this.#base = yield* this.#withOlder(yield* this.#copyBase(yield* this.#copies.snapshots(this.#source)));
+        this.#base = yield* this.#copyBase(yield* this.#copies.snapshots(this.#source));
       }
     }
     const silent = `the member does not answer. It is down, cut off or stalled: endpoint=${this.endpoint}`;
@@ -192,7 +201,7 @@ export class PointTaker {
    * the last entry is compared, which includes its term and time.
    */
   *#continuedPoint(): Task<RestorePoint | undefined> {
-    const { backup, config } = this.#dependencies;
+    const { backup } = this.#dependencies;
     const { endpoint, response } = this.#source;
     const point = backup.points.findLast(({ incarnation }) => incarnation === this.#incarnation);
     if (point === undefined || point.log.startPosition > this.#snapshotPosition) {
@@ -209,17 +218,44 @@ export class PointTaker {
     if (!isKept || isBridgeGivenUp || (yield* backup.parts.findDamaged(log.parts)).length > 0) {
       return undefined;
     }
-    const lastPart = log.parts.at(-1);
-    if (lastPart === undefined) {
+    if (log.parts.length === 0) {
       return hasSnapshots(point, yield* askMember(this.#dependencies, endpoint, log.startPosition)) ? point : undefined;
     }
+    return (yield* this.#hasLastEntryOf(log)) ? point : undefined;
+  }
+
+  /** Whether the member is known to lack committed log that the point has. */
+  *#lacksLogOf({ log, older, termBaseLogPosition }: RestorePoint): Task<boolean> {
+    const { origin, response } = this.#source;
+    const { memberId, leaderMemberId, lastTermBaseLogPosition: termBase } = response;
+    // Each later leader begins its term behind all committed log.
+    const hasTermInside = termBase !== (termBaseLogPosition ?? termBase) && termBase < log.stopPosition;
+    if (hasTermInside || this.#goalPosition < log.stopPosition) {
+      return memberId === leaderMemberId;
+    }
+    // Clusters with Java members have no id, so only their logs tell them apart.
+    const compared = log.parts.length > 0 ? log : older?.log;
+    return (
+      (origin?.incarnationId ?? NO_INCARNATION) === NO_INCARNATION &&
+      compared !== undefined &&
+      (yield* this.#dependencies.backup.parts.findDamaged(compared.parts.slice(-1))).length === 0 &&
+      (yield* this.#hasLastEntryOf(compared)) === false
+    );
+  }
+
+  /** @returns undefined if the member has purged that part of its log. */
+  *#hasLastEntryOf(log: PointRecording): Task<boolean | undefined> {
+    const { backup, config } = this.#dependencies;
     let [startPosition, last]: [number, Uint8Array] = [
-      Math.max(log.startPosition, lastPart.position),
+      Math.max(log.startPosition, log.parts.at(-1)?.position ?? 0),
       new Uint8Array(),
     ];
     for (const { buffer, offset, length, position } of messagesOf(framesOf(backup.parts, log, startPosition))) {
       [startPosition, last] =
         position < log.stopPosition ? [position, last] : [startPosition, buffer.subarray(offset, length)];
+    }
+    if (startPosition < this.#stream.startPosition) {
+      return undefined;
     }
     let isEqual = false;
     const range = { ...placeOf(config, this.#stream), startPosition, stopPosition: log.stopPosition };
@@ -233,7 +269,7 @@ export class PointTaker {
       'ARCHIVE',
       within(clock, config.progressTimeoutNs, 'the comparison of the logs has stalled:', comparing),
     );
-    return isEqual ? point : undefined;
+    return isEqual;
   }
 
   *#startLog(): Task<void> {
@@ -289,9 +325,15 @@ export class PointTaker {
   }
 
   *#withOlder(base: Base): Task<Base> {
+    const previous = this.#previous;
+    // The points of a following run join without a gap, so only its first needs the older log. If the members never
+    // purge, each further manifest would otherwise list all the small parts that the run has ever written.
+    if (previous !== undefined && previous.id === this.#memory.pointId) {
+      return { ...base, older: previous.log.startPosition === this.#snapshotPosition ? previous.older : undefined };
+    }
     this.#writer.cut();
     yield* this.#dependencies.backup.parts.flush();
-    const logParts = [...(this.#previous?.older?.log.parts ?? []), ...this.#writer.parts];
+    const logParts = [...(previous?.older?.log.parts ?? []), ...this.#writer.parts];
     return { ...base, older: yield* this.#copies.older(this.#source, { ...base, logParts }, !this.#memory.hasFailed) };
   }
 

@@ -97,7 +97,7 @@ it(
         expect(await vault.run('verify-backup')).toMatch(/^0 /);
         expect(await vault.run('prune-points', { keepLast: 1 })).toMatch(/^0 /);
         expect(vault.points.map(({ id }) => id)).toEqual([2]);
-        expect(vault.host.disk.filesBelow(BACKUP).filter((path) => path.endsWith('.part'))).toHaveLength(5);
+        expect(vault.host.disk.filesBelow(BACKUP).filter((path) => path.endsWith('.part'))).toHaveLength(7);
       });
     }),
   LIMIT_MS,
