@@ -47,7 +47,10 @@ export const CLUSTER_VALUES: Rows = {
   'aeron.cluster.member.endpoints': PLANNED,
   'aeron.cluster.join': PLANNED,
   // Only a fourth node gets it, which joins the others.
-  'aeron.cluster.standby': simulated([true], { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' }),
+  'aeron.cluster.standby': simulated([true], {
+    'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL',
+    'aeron.cluster.rejoin.enabled': 'true',
+  }),
   'aeron.cluster.ingress.channel': scripted([
     'aeron:udp?term-length=128k|mtu=2k',
     'aeron:udp?alias=in|rcv-wnd=16k|nak-delay=1ms',

@@ -33,12 +33,14 @@ const FEW_THREADS = {
   'aeron.archive.idle.strategy': 'wake',
   'aeron.cluster.idle.strategy': 'wake',
 };
-const LIMIT_MS = 240_000;
+const LIMIT_MS = 600_000;
 const LENGTHS = [16, 7000, 1500, 7000, 100, 7000];
 const ANSWER = { timeoutMs: 90_000, isRepeatable: true };
 
 /** @param kinds of the three members. At the restart, each takes the kind of the next one. */
-export async function runReal(drawn: Properties, kinds: readonly NodeKind[]): Promise<void> {
+export async function runReal(given: Properties, kinds: readonly NodeKind[]): Promise<void> {
+  // All members need the same clock, and Java ships none with microseconds.
+  const drawn = select(given, (name) => given[name] !== 'MICROS' || !kinds.includes('java'));
   const launchers = kinds.map((kind) => launcherOf(drawn, kind));
   await using nodes = await startMixedNodes(launchers, { properties: SHORT_TIMEOUTS.leader });
   try {

@@ -116,7 +116,7 @@ export class SettingsRun {
       Object.assign(standby.properties, this.#propertiesOf(standby.host.name));
       standby.start();
     }
-    if (!('aeron.cluster.rejoin.enabled' in drawn)) {
+    if (drawn['aeron.cluster.rejoin.enabled'] !== 'false') {
       cluster.random.pick(voters.filter(({ role }) => role === 'FOLLOWER')).wipeDisk();
     }
     await cluster.recover();
