@@ -109,6 +109,15 @@ export function checkNothingIsLeftOut(
       throw new AeronError('INVALID_ARGUMENT', `${problem}. ${advice}`);
     }
   }
+  // The range of a restored log includes the time in which its predecessor still ran, but has no entries for it.
+  const predecessor = points.find(
+    (point) => point.id < restored.id && point.incarnation !== restored.incarnation && point.timeMs > timeMs,
+  );
+  if (pointId === undefined && predecessor !== undefined) {
+    const problem = `point ${predecessor.id} shows that an earlier incarnation still ran at ${to}, but the backup lacks its log for that time`;
+    const advice = `Choose a time that list-points shows for it, or add --point ${restored.id} for the state of ${timeText(restored.timeMs)}`;
+    throw new AeronError('INVALID_ARGUMENT', `${problem}. ${advice}`);
+  }
 }
 
 export function endingAt(point: RestorePoint, stopPosition: number): RestorePoint {
@@ -163,7 +172,11 @@ export function expiredIds(
     .slice(0, -(keepLast ?? 1))
     .filter((point, index) => isOld(point) && isOld(own[index + 1]))
     .map(({ id }) => id);
-  return [...damagedIds.filter((id) => id < (expired.at(-1) ?? 0)), ...droppedIds, ...expired];
+  // A damaged manifest does not tell its incarnation. It goes only if a neighbour shows that it is of the newest one.
+  const isOwn = (id: number): boolean =>
+    own.some(({ bridge }) => bridge?.afterId === id) ||
+    points.findLast((point) => point.id < id)?.incarnation === newest.incarnation;
+  return [...damagedIds.filter((id) => id < (expired.at(-1) ?? 0) && isOwn(id)), ...droppedIds, ...expired];
 }
 
 /** The incarnations in a backup, apart from that of its newest point. */

@@ -14,7 +14,7 @@ import { AeronError, ignoring, isAeronError, type Task, within } from '@aeron/co
 import { askMember, type BackupSource, connectToSource, findSource } from '../backup/find-source.ts';
 import { incarnationText, NO_INCARNATION } from '../consensus/plan-rejoin.ts';
 import { recordedPosition } from '../recordings/archive-calls.ts';
-import { readRecording } from '../recordings/read-recording.ts';
+import { type OnMessage, readRecording } from '../recordings/read-recording.ts';
 import { copyFiles } from './file-parts.ts';
 import {
   lengthOf,
@@ -226,26 +226,36 @@ export class PointTaker {
 
   /** Whether the member is known to lack committed log that the point has. */
   *#lacksLogOf({ log, older, termBaseLogPosition }: RestorePoint): Task<boolean> {
-    const { origin, response } = this.#source;
-    const { memberId, leaderMemberId, lastTermBaseLogPosition: termBase } = response;
+    const { memberId, leaderMemberId, lastTermBaseLogPosition: termBase } = this.#source.response;
     // Each later leader begins its term behind all committed log.
     const hasTermInside = termBase !== (termBaseLogPosition ?? termBase) && termBase < log.stopPosition;
     if (hasTermInside || this.#goalPosition < log.stopPosition) {
       return memberId === leaderMemberId;
     }
-    // Clusters with Java members have no id, so only their logs tell them apart.
+    // A log that was put back may have grown again, and clusters with Java members have no id. Only entries show that.
     const compared = log.parts.length > 0 ? log : older?.log;
     return (
-      (origin?.incarnationId ?? NO_INCARNATION) === NO_INCARNATION &&
       compared !== undefined &&
       (yield* this.#dependencies.backup.parts.findDamaged(compared.parts.slice(-1))).length === 0 &&
-      (yield* this.#hasLastEntryOf(compared)) === false
+      (yield* this.#hasLastEntryOf(compared)) === false &&
+      (yield* this.#isReadableAt(compared.stopPosition))
+    );
+  }
+
+  /** Tells a different log from a damaged one. It starts with a term buffer, where every log has a frame. */
+  #isReadableAt(endPosition: number): Task<boolean> {
+    const { startPosition, termBufferLength } = this.#stream;
+    const termStartPosition = Math.floor((endPosition - 1) / termBufferLength) * termBufferLength;
+    return this.#findsEntry(
+      Math.max(startPosition, termStartPosition),
+      this.#goalPosition,
+      (_buffer, _offset, _length, position) => position >= endPosition,
     );
   }
 
   /** @returns undefined if the member has purged that part of its log. */
   *#hasLastEntryOf(log: PointRecording): Task<boolean | undefined> {
-    const { backup, config } = this.#dependencies;
+    const { backup } = this.#dependencies;
     let [startPosition, last]: [number, Uint8Array] = [
       Math.max(log.startPosition, log.parts.at(-1)?.position ?? 0),
       new Uint8Array(),
@@ -257,19 +267,28 @@ export class PointTaker {
     if (startPosition < this.#stream.startPosition) {
       return undefined;
     }
-    let isEqual = false;
-    const range = { ...placeOf(config, this.#stream), startPosition, stopPosition: log.stopPosition };
-    const comparing = readRecording(this.#archive, range, (buffer, offset, length) => {
-      isEqual = Buffer.compare(last, buffer.subarray(offset, length)) === 0;
-      return true;
+    return yield* this.#findsEntry(
+      startPosition,
+      log.stopPosition,
+      (buffer, offset, length) => Buffer.compare(last, buffer.subarray(offset, length)) === 0,
+    );
+  }
+
+  /** Whether the member delivers a matching entry from this range of its log. */
+  *#findsEntry(startPosition: number, stopPosition: number, matches: OnMessage): Task<boolean> {
+    const { config, platform } = this.#dependencies;
+    let isFound = false;
+    const range = { ...placeOf(config, this.#stream), startPosition, stopPosition };
+    const comparing = readRecording(this.#archive, range, (...entry) => {
+      isFound = matches(...entry);
+      return isFound;
     });
-    const { clock } = this.#dependencies.platform;
-    // An archive error means that the logs differ: the archive refuses a position at which its log has no frame.
+    // The archive refuses a position at which its log has no frame, and ends a replay at a damaged frame.
     yield* ignoring(
       'ARCHIVE',
-      within(clock, config.progressTimeoutNs, 'the comparison of the logs has stalled:', comparing),
+      within(platform.clock, config.progressTimeoutNs, 'the comparison of the logs has stalled:', comparing),
     );
-    return isEqual;
+    return isFound;
   }
 
   *#startLog(): Task<void> {

@@ -74,6 +74,77 @@ it('a server whose disk is put back to an older state counts as another incarnat
     await vault.expectRestore({ pointId }, lengths);
   }));
 
+it.each([
+  ['begins its term at the same position', false],
+  ['has had a further election @nightly', true],
+])('a disk that was put back is noticed after its log has grown again, if it %s', (_, restarts) =>
+  inVault({}, async (vault, site) => {
+    const { cluster, leader } = site;
+    const files = () => cluster.world.platform(leader.host.name).files;
+    await site.append('a', 100);
+    leader.kill();
+    const image = leader.host.disk.filesBelow('/data').map((path) => [path, files().read(path).slice()] as const);
+    await cluster.recover();
+    await site.delete('a');
+    await site.append('b', 200);
+    const { pointId, lengths } = await vault.backUp();
+    cluster.permitLoss();
+    leader.kill();
+    image.forEach(([path, bytes]) => void files().write(path, bytes));
+    await cluster.recover();
+    await site.call(`delete none ${'x'.repeat(1000)}`);
+    if (restarts) {
+      leader.kill();
+      await cluster.recover();
+    }
+    await vault.accept('lacks log that the backup has', { keepLast: 1 });
+    await vault.expectRestore({ pointId }, lengths);
+  }),
+);
+
+it('damage to the last entry that a point has copied does not count as another incarnation @nightly', () =>
+  inVault({}, async (vault, site) => {
+    const { cluster, leader } = site;
+    await site.append('a', 100);
+    await vault.backUp();
+    await site.append('a', 100);
+    await cluster.snapshot();
+    const { files } = cluster.world.platform(leader.host.name);
+    const bytes = files.read('/data/archive/0-0.rec');
+    const index = Buffer.from(bytes).indexOf('append a');
+    files.write('/data/archive/0-0.rec', bytes.with(index, 0));
+    expect((await vault.backUp()).text).toContain('leaves out the log');
+  }));
+
+it('pruning keeps a point with a damaged manifest, if it may be the last one of an earlier incarnation', () =>
+  inVault({}, async (vault, site) => {
+    await site.append('a', 100);
+    const { pointId, lengths } = await vault.backUp();
+    site.cluster.permitLoss();
+    site.leader.wipeDisk();
+    await site.cluster.recover();
+    await vault.accept('another cluster');
+    vault.flip('points/00000001.point');
+    expect((await vault.backUp({ keepLast: 1 })).text).toMatch(/ids=\[2\].*Replace that file/s);
+    vault.flip('points/00000001.point');
+    await vault.expectRestore({ pointId }, lengths);
+  }));
+
+it('a restored cluster does not answer for a time in a gap between the points of its predecessor @nightly', () =>
+  inVault(PURGING, async (vault, site) => {
+    await site.append('a', 100);
+    const { pointId, lengths } = await vault.backUp();
+    await site.append('a', 200);
+    const { to } = await momentOf(site);
+    await writeAndPurge(site);
+    await vault.backUp();
+    expect(await vault.run(RESTORE, { to })).toContain('does not cover');
+    await vault.expectRestore({ pointId }, lengths);
+    await vault.accept('another cluster');
+    expect(await vault.run(RESTORE, { to })).toMatch(/point 2 shows that an earlier incarnation.*add --point 3/);
+    await vault.expectRestore({ to, pointId: 3 }, lengths);
+  }));
+
 it('a restored cluster does not answer for a time at which its predecessor had more @nightly', () =>
   inVault({}, async (vault, site) => {
     await site.append('a', 100);
