@@ -169,6 +169,32 @@ describe('a changed number of services', () => {
       expect(await count(await cluster.connect())).toBe(41);
     }));
 
+  it('has a way on if only one member has purged its log @nightly', () =>
+    simulate(options, async (cluster) => {
+      const { nodes } = cluster;
+      const purging = nodes[0] as (typeof nodes)[number];
+      for (const node of nodes.slice(1)) {
+        node.properties['aeron.cluster.retention.snapshots'] = '9';
+      }
+      restartWith(nodes, 1);
+      const client = await cluster.connect();
+      for (let i = 0; i < 40; i++) {
+        await client.request('x'.repeat(8000), () => true);
+      }
+      await cluster.snapshot();
+      await cluster.until(() => !purging.disk.files().some((path) => path.endsWith('/0-0.rec')));
+      restartWith(nodes, 2);
+      expect(await count(await cluster.connect())).toBe(41);
+      await cluster.snapshot();
+      restartWith([purging], 2);
+      await cluster.until(() => !purging.isRunning);
+      const advice = purging.failure?.message;
+      purging.wipeDisk();
+      purging.start();
+      await cluster.until(() => purging.isReady && purging.services[1]?.count === 41);
+      expect(advice).toContain('with empty directories');
+    }));
+
   it('works while the log is whole, and the service can be removed again @nightly', () =>
     simulate(options, async (cluster) => {
       restartWith(cluster.nodes, 1);

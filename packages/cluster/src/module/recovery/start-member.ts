@@ -238,7 +238,8 @@ function checkServiceCount({ config, notice }: Disk, { entries, base }: Inspecte
   if (storedCount < config.serviceCount && row === 'NO_BASE') {
     throw new ConfigurationError(
       `${problem}. A new service would need the log from its beginning, which is gone. Start the member with ` +
-        'its earlier services, and see "Add a service" in the guide to clustered services',
+        'its earlier services, and see "Add a service" in the guide to clustered services. But if a majority already ' +
+        'serves with the new service, take a snapshot there, and start only this member with empty directories',
     );
   }
   if (storedCount < config.serviceCount && base !== undefined) {
