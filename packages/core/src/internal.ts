@@ -37,6 +37,7 @@ export {
   Turns,
   toError,
   WARNING_CODES,
+  warningLine,
   widenTexts,
 } from '@aeron/base/internal';
 export * from './agent/agent-invoker.ts';

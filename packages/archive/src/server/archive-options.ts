@@ -10,6 +10,7 @@ import {
   nodePlatform,
   type Platform,
   type ThreadUse,
+  warningLine,
 } from '@aeron/core/internal';
 import {
   type ArchiveConfig,
@@ -93,7 +94,7 @@ export function planArchive(options: ArchiveOptions): ArchivePlan {
     ...ignoredSettingNotices(archiveSettings, config),
     ...missingAgentNotices(archiveEvents, sources, platform),
   ]) {
-    notice(`WARNING: ${text}`);
+    notice(warningLine('SETTING_NOT_APPLIED', text));
   }
   const onError: ErrorHandler = errorHandler ?? ((error) => notice(`archive: ${error.message}`));
   const dependencies = hasThreads ? options : withoutThreads(config, options, notice);
@@ -118,7 +119,7 @@ function withoutThreads(
   if (threadingMode === 'INVOKER' || dependencies.callingThread !== undefined) {
     return dependencies;
   }
-  notice(`WARNING: the archive runs in this event loop, because ${reason}`);
+  notice(warningLine('THREAD_MODULE_MISSING', `the archive runs in this event loop, because ${reason}`));
   return { ...dependencies, callingThread: 'guest' };
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Opens the archive directory. If the last archive was killed, finishes its changes and repairs its recordings. */
-import { type Files, type Platform, replaceIfUnreadable } from '@aeron/core/internal';
+import { type Files, type Platform, replaceIfUnreadable, warningLine } from '@aeron/core/internal';
 import { createChecksum } from '../checksum/checksum.ts';
 import type { ArchiveEvents } from '../common/archive-events.ts';
 import type { ArchiveConfig } from '../config/archive-config.ts';
@@ -141,7 +141,7 @@ function weakSettingsNotice(config: ArchiveConfig, notice: ArchiveHooks['notice'
   ].filter(Boolean);
   const name = (): void => {
     for (const text of texts.splice(0)) {
-      notice(`WARNING: ${text}`);
+      notice(warningLine('WEAK_DURABILITY', text));
     }
   };
   if (config.protectRecordings) {

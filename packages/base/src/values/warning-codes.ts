@@ -15,6 +15,15 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   CLUSTER_REACHABLE: 'The outage that CLUSTER_UNREACHABLE has reported is over.',
   LIMIT_REACHED: 'A peer has asked for more than it may have. The message names the limit, the peer and the setting.',
 
+  // The start and the end of any component.
+  SETTING_NOT_APPLIED: 'A setting or a default has no effect, or another value is used. The message says why.',
+  THREAD_MODULE_MISSING: 'A bundle lacks the module of a thread, so its work runs in the event loop.',
+  DIRECTORY_EXISTS: 'The directory of a driver existed at its start, and `aeron.dir.warn.if.exists` is set.',
+  EARLIER_ERRORS: 'The last run in this directory has logged errors.',
+  CLEANUP_FAILED: 'A driver that ends could not finish a step. The message names it.',
+  WEAK_DURABILITY: 'The archive is not known to sync and verify the recordings of a cluster.',
+  PUBLIC_WITHOUT_KEYS: 'A driver without keys listens on a public address.',
+
   // The media driver.
   LONG_DATAGRAMS_DROPPED: 'A long datagram was lost again and again, while short ones arrived.',
   MULTICAST_INTERFACE: 'The interface of a multicast channel has gone, or is back.',

@@ -7,7 +7,7 @@
  */
 import type { EventEmitter } from 'node:events';
 import type { CountersReader } from '@aeron/core';
-import { ignoredSettingNotices, toError } from '@aeron/core/internal';
+import { ignoredSettingNotices, toError, warningLine } from '@aeron/core/internal';
 import type { Image } from '../subscription/image.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 import { ClientGuard } from '../waiting/client-guard.ts';
@@ -70,7 +70,7 @@ export class Callbacks {
   warn(text: string): void {
     if (!this.#warnings.has(text) && this.#warnings.size < MAX_WARNINGS) {
       this.#warnings.add(text);
-      this.#print(`WARNING: ${text}`);
+      this.#print(warningLine('SETTING_NOT_APPLIED', text));
     }
   }
 

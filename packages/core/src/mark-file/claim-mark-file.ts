@@ -11,7 +11,7 @@
  * @source agrona/MarkFile, aeron-archive/ArchiveMarkFile, aeron-cluster/ClusterMarkFile
  */
 
-import { AeronError, toError } from '@aeron/base/internal';
+import { AeronError, toError, warningLine } from '@aeron/base/internal';
 import { isWarningText } from '../base/error-data.ts';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { alignErrorRecord, distinctErrors, formatErrorLog, saveErrorText } from '../counters/distinct-error-log.ts';
@@ -169,7 +169,12 @@ function openErrorLog(
   if (isReserved && buffer.capacity - newStart >= ERROR_LOG_MIN_LENGTH) {
     return buffer.slice(newStart, buffer.capacity - newStart);
   }
-  options.notice(`WARNING: no space for the error log in the mark file, tools won't see errors: path=${options.path}`);
+  options.notice(
+    warningLine(
+      'STORAGE_SPACE',
+      `no space for the error log in the mark file, tools won't see errors: path=${options.path}`,
+    ),
+  );
   return AtomicBuffer.allocate(ERROR_LOG_MIN_LENGTH);
 }
 
@@ -302,7 +307,12 @@ export function saveOldErrors(
   try {
     path = saveErrorText(platform, pathPrefix, formatErrorLog(errorLog).text);
   } catch (error) {
-    notice(`WARNING: could not save the errors of the last run, they stay in the mark file: ${toError(error).message}`);
+    notice(
+      warningLine(
+        'EARLIER_ERRORS',
+        `could not save the errors of the last run, they stay in the mark file: ${toError(error).message}`,
+      ),
+    );
     return usedLength;
   }
   // Each election logs a warning. If the log has only warnings, the notice should not alarm an operator who restarts
@@ -312,7 +322,7 @@ export function saveOldErrors(
   notice(
     hasOnlyWarnings
       ? `the last run had no error, and what it has logged is saved: path=${path}`
-      : `WARNING: errors of the last run saved to: ${path}`,
+      : warningLine('EARLIER_ERRORS', `errors of the last run saved to: ${path}`),
   );
   return 0;
 }

@@ -61,8 +61,8 @@ describe('the socket buffers of a driver', () => {
   it('can be smaller than in the settings, with a warning', async () => {
     expect((await probe({ socketReceiveBufferLength: 212_992, socketSendBufferLength: 8192 })).warnings).toEqual([]);
     expect((await probe({ socketReceiveBufferLength: 212_993, socketSendBufferLength: 8193 })).warnings).toEqual([
-      'WARNING: Could not set desired SO_SNDBUF, adjust OS to allow aeron.socket.so_sndbuf attempted=8193, actual=8192',
-      'WARNING: Could not set desired SO_RCVBUF, adjust OS to allow aeron.socket.so_rcvbuf attempted=212993, actual=212992',
+      'WARNING: Could not set desired SO_SNDBUF, adjust OS to allow aeron.socket.so_sndbuf attempted=8193, actual=8192 [SETTING_NOT_APPLIED]',
+      'WARNING: Could not set desired SO_RCVBUF, adjust OS to allow aeron.socket.so_rcvbuf attempted=212993, actual=212992 [SETTING_NOT_APPLIED]',
     ]);
   });
 

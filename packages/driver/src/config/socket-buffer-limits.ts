@@ -9,6 +9,7 @@ import {
   formatSize,
   type Host,
   type SocketBufferLimits,
+  warningLine,
 } from '@aeron/core/internal';
 import type { DriverConfig } from './driver-config.ts';
 
@@ -37,7 +38,7 @@ export async function probeSocketBuffers(
 ): Promise<SocketBufferLimits> {
   const limits = settableLimits(await datagrams.bufferLimits(), host.operatingSystem);
   for (const warning of socketBufferWarnings(config, limits)) {
-    warn(`WARNING: ${warning}`);
+    warn(warningLine('SETTING_NOT_APPLIED', warning));
   }
   const problems = socketBufferProblems(config, limits);
   if (problems.length > 0) {

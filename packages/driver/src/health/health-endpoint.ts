@@ -12,6 +12,7 @@ import {
   settingsTable,
   text,
   toError,
+  warningLine,
 } from '@aeron/core/internal';
 import { HealthReader, type HealthSubject, unhealthy } from './health-reader.ts';
 import { type HealthServer, serveHealth } from './health-server.ts';
@@ -59,7 +60,10 @@ export async function answerProbes<Info>(
 ): Promise<HealthEndpoint> {
   if (!isModulePresent(module)) {
     console.error(
-      `WARNING: the health endpoint runs in this event loop, because a bundle lacks the module of its thread: module=${module}`,
+      warningLine(
+        'THREAD_MODULE_MISSING',
+        `the health endpoint runs in this event loop, because a bundle lacks the module of its thread: module=${module}`,
+      ),
     );
     const server = await serveSubject(plan, subjectOf(plan.info));
     return { close: async () => server.close() };

@@ -11,6 +11,7 @@ import {
   type Platform,
   splitOptions,
   type ThreadUse,
+  warningLine,
 } from '@aeron/core/internal';
 import { adjustSettings } from '../config/adjusted-settings.ts';
 import {
@@ -111,11 +112,15 @@ export function planLaunch(options: MediaDriverOptions): LaunchPlan {
   return {
     config,
     warnings: [
-      ...clampWarnings,
-      ...warnings,
-      ...missingAgentNotices(driverEvents, sources, platform),
-      ...smallSpaceWarnings(config, platform.files.totalSpace(config.aeronDirectoryName)),
-      ...(isGuest ? [`the driver runs in this event loop, because ${BUNDLED}`] : []),
+      ...[
+        ...clampWarnings,
+        ...warnings,
+        ...missingAgentNotices(driverEvents, sources, platform),
+        ...smallSpaceWarnings(config, platform.files.totalSpace(config.aeronDirectoryName)),
+      ].map((text) => warningLine('SETTING_NOT_APPLIED', text)),
+      ...(isGuest
+        ? [warningLine('THREAD_MODULE_MISSING', `the driver runs in this event loop, because ${BUNDLED}`)]
+        : []),
     ],
     platform: dependencies.platform ?? ownPlatform(config, dependencies),
     dependencies,

@@ -70,8 +70,8 @@ describe('a driver in INVOKER mode', () => {
       notice: (stream, text) => notices.push(`${stream} ${text}`),
     });
     expect(notices).toEqual([
-      'stderr WARNING: aeron.nak.unicast.delay=0ns is less than 1us: using 1us',
-      'stderr WARNING: skipped aeron.driver.resolver.bootstrap.neighbor=just-a-name: must have the format host:port',
+      'stderr WARNING: aeron.nak.unicast.delay=0ns is less than 1us: using 1us [SETTING_NOT_APPLIED]',
+      'stderr WARNING: skipped aeron.driver.resolver.bootstrap.neighbor=just-a-name: must have the format host:port [SETTING_NOT_APPLIED]',
     ]);
     expect(driver.config).toMatchObject({ nakUnicastDelayNs: 1000, resolverBootstrapNeighbor: ['127.0.0.1:8051'] });
     await driver.close();
@@ -92,7 +92,7 @@ describe('a driver in INVOKER mode', () => {
       notice: (_stream, text) => notices.push(text),
     });
     expect(notices).toEqual([
-      'WARNING: aeron.unicast.flow.control.strategy=unicast has no effect here, because there is only one strategy for unicast',
+      'WARNING: aeron.unicast.flow.control.strategy=unicast has no effect here, because there is only one strategy for unicast [SETTING_NOT_APPLIED]',
     ]);
     await driver.close();
   });
@@ -106,7 +106,7 @@ describe('a driver in INVOKER mode', () => {
       notice: (_stream, text) => notices.push(text),
     });
     expect(notices).toEqual([
-      'WARNING: aeron.debug.receive.data.loss.rate=0.1 has no effect: set aeron.ReceiveChannelEndpoint.supplier=debug',
+      'WARNING: aeron.debug.receive.data.loss.rate=0.1 has no effect: set aeron.ReceiveChannelEndpoint.supplier=debug [SETTING_NOT_APPLIED]',
     ]);
     await driver.close();
   });

@@ -12,7 +12,14 @@
  * @source aeron-driver/MediaDriver
  */
 import { defaultAeronDirectory, randomAeronDirectory } from '@aeron/codecs/internal';
-import { type AgentInvoker, ConfigurationError, describeSettings, type ThreadUse, toError } from '@aeron/core/internal';
+import {
+  type AgentInvoker,
+  ConfigurationError,
+  describeSettings,
+  type ThreadUse,
+  toError,
+  warningLine,
+} from '@aeron/core/internal';
 import { type DriverConfig, driverSettings } from '../config/driver-config.ts';
 import { probeSocketBuffers } from '../config/socket-buffer-limits.ts';
 import { checkKeyFiles } from '../resources/driver-security.ts';
@@ -71,7 +78,7 @@ export class MediaDriver implements AsyncDisposable {
     });
     const warn = (text: string) => hooks.notice('stderr', text);
     for (const warning of plan.warnings) {
-      warn(`WARNING: ${warning}`);
+      warn(warning);
     }
     checkKeyFiles(plan.platform.files, plan.config);
     const socketBufferLimits = await probeSocketBuffers(plan.config, { ...plan.platform, warn });
@@ -188,7 +195,7 @@ export class MediaDriver implements AsyncDisposable {
       .catch((error) => [toError(error)])
       .then((errors) => {
         for (const error of errors) {
-          hooks.notice('stderr', `WARNING: ${error.message}`);
+          hooks.notice('stderr', warningLine('NOT_DELIVERED', error.message));
           hooks.onError(error);
         }
       });
@@ -226,7 +233,10 @@ async function startIn(
       // Windows can't delete a file while a client maps it. The driver has ended successfully all the same, so this is
       // only a warning.
       const details = `aeron.dir=${setup.config.aeronDirectoryName}`;
-      setup.hooks.notice('stderr', `WARNING: can't delete: ${details}: ${toError(error).message}`);
+      setup.hooks.notice(
+        'stderr',
+        warningLine('CLEANUP_FAILED', `can't delete: ${details}: ${toError(error).message}`),
+      );
     }
   };
   const cancelOnExit = setup.platform.host.onExit(() => release(true));

@@ -13,6 +13,7 @@ import {
   type ThreadUse,
   threadPlatform,
   toError,
+  warningLine,
 } from '@aeron/core/internal';
 import { DriverConductor } from '../conductor/driver-conductor.ts';
 import type { DriverConfig } from '../config/driver-config.ts';
@@ -95,7 +96,7 @@ function onFailure(failure: Error, hasClosed: boolean, { platform, config, hooks
     cleanUpCrashedDriver(platform, config, failure);
   } catch (error) {
     // A failed clean-up gives only a warning, because the driver's own failure is the error that matters.
-    hooks.notice('stderr', `WARNING: ${toError(error).message}`);
+    hooks.notice('stderr', warningLine('CLEANUP_FAILED', toError(error).message));
   }
 }
 

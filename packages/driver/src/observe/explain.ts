@@ -137,7 +137,9 @@ function diagnoseArchive({ id, freeBytes, written }: ArchiveState): Diagnosis[] 
   const outlook =
     written.rate > 0 ? ` At this rate it is full in ${durationText((1000 * freeBytes) / written.rate)}.` : '';
   const text = `The disk of archive ${id} has ${bytesText(freeBytes)} free.${outlook}`;
-  return [{ code: 'DISK_LOW', severity: 'warning', text, advice: 'Purge old recordings, or add disk space.' }];
+  return [
+    { code: 'DISK_LOW', severity: 'warning', text, advice: 'Add disk space, or purge recordings that nobody needs.' },
+  ];
 }
 
 function* diagnoseMember(member: MemberState): Generator<Diagnosis> {

@@ -3,6 +3,8 @@
  * Checks for sockets that strangers could use to send and receive. Depending on the settings, the driver warns about
  * such a socket or refuses to open it. See ADR 192.
  */
+
+import { warningLine } from '@aeron/core/internal';
 import { isLoopbackAddress, isMulticastAddress, isPrivateAddress } from '../channels/ip-addresses.ts';
 import type { ChannelSecurity } from '../channels/udp-channel.ts';
 
@@ -50,8 +52,11 @@ export class ExposureGuard {
     }
     this.#hasWarned = true;
     this.#notice(
-      `WARNING: the driver listens on a public address without keys, so anybody who reaches it can read and forge messages: address=${address} ${subject}. ` +
-        `${KEYS_ADVICE}, or use a private address. aeron.security.required=true makes this an error`,
+      warningLine(
+        'PUBLIC_WITHOUT_KEYS',
+        `the driver listens on a public address without keys, so anybody who reaches it can read and forge messages: address=${address} ${subject}. ` +
+          `${KEYS_ADVICE}, or use a private address. aeron.security.required=true makes this an error`,
+      ),
     );
   }
 }

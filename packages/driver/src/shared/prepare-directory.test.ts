@@ -170,7 +170,7 @@ describe('preparing the directory', () => {
     const notices: string[] = [];
     await prepare(world.platform('host'), { dirWarnIfExists: true }, notices);
     expect(notices).toEqual([
-      `WARNING: ${DIRECTORY} exists`,
+      `WARNING: ${DIRECTORY} exists [DIRECTORY_EXISTS]`,
       `INFO: Aeron CnC file exists: ${DIRECTORY}/cnc.dat`,
       'INFO: Aeron toDriver consumer heartbeat age is (ms): 20000',
     ]);
@@ -186,7 +186,7 @@ describe('preparing the directory', () => {
     const [saved] = platform.files.list('/dev/shm').filter((name) => name.endsWith('-error.log'));
     expect(saved).toMatch(/^aeron-sim-\d{4}(-\d\d){5}-\d{3}\+0000-error\.log$/);
     expect(Buffer.from(platform.files.read(`/dev/shm/${saved}`)).toString()).toContain('what went wrong');
-    expect(notices).toEqual([`WARNING: Existing errors saved to: /dev/shm/${saved}`]);
+    expect(notices).toEqual([`WARNING: Existing errors saved to: /dev/shm/${saved} [EARLIER_ERRORS]`]);
   });
 
   it('prints that error log instead, if the driver is to leave nothing behind', async () => {

@@ -32,6 +32,7 @@ import {
   type Platform,
   saveErrorText,
   WAKE_DIRECTORY,
+  warningLine,
 } from '@aeron/core/internal';
 import type { DriverConfig } from '../config/driver-config.ts';
 import { signalShutdown } from './create-cnc-file.ts';
@@ -104,7 +105,7 @@ export async function prepareDirectory(
   removeAbandonedDirectories(platform);
   if (kind === 'directory') {
     if (config.dirWarnIfExists) {
-      preparation.notice(`WARNING: ${path} exists`);
+      preparation.notice(warningLine('DIRECTORY_EXISTS', `${path} exists`));
     }
     onFiles(path, 'delete', () => refuseOtherFiles(files, path));
     // A directory of another user is deleted and created again, because its owner could replace the driver's files.
@@ -200,13 +201,15 @@ function saveErrors(platform: DriverActivityPlatform, config: DriverConfig, cnc:
   if (report.distinctErrorCount > 0 && config.dirDeleteOnShutdown) {
     // The stack traces are removed, because an old trace that is printed at the start would look like a new crash.
     const text = report.text.replace(/^\s+at .*\n/gm, '');
-    notice(`WARNING: the last driver in ${directory} has logged these errors:\n${text}`);
+    notice(warningLine('EARLIER_ERRORS', `the last driver in ${directory} has logged these errors:\n${text}`));
   } else if (report.distinctErrorCount > 0) {
     try {
-      notice(`WARNING: Existing errors saved to: ${saveErrorText(platform, directory, report.text)}`);
+      notice(
+        warningLine('EARLIER_ERRORS', `Existing errors saved to: ${saveErrorText(platform, directory, report.text)}`),
+      );
     } catch {
       // Print the errors instead. If the directory is a mount point, its parent directory is often read-only.
-      notice(`WARNING: Existing errors can't be saved next to: ${directory}\n${report.text}`);
+      notice(warningLine('EARLIER_ERRORS', `Existing errors can't be saved next to: ${directory}\n${report.text}`));
     }
   }
 }

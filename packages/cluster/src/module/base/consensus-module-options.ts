@@ -16,6 +16,7 @@ import {
   nodePlatform,
   type Platform,
   type ThreadUse,
+  warningLine,
 } from '@aeron/core/internal';
 import {
   type ConsensusModuleConfig,
@@ -102,7 +103,7 @@ export async function planConsensusModule(options: ConsensusModuleOptions): Prom
     ...ignoredSettingNotices(consensusModuleSettings, config),
     ...missingAgentNotices(clusterEvents, { environment, properties }, platform),
   ]) {
-    notice(`WARNING: ${text}`);
+    notice(warningLine('SETTING_NOT_APPLIED', text));
   }
   const access = await resolveAccess(config, { authenticator, authorisationService });
   return {

@@ -22,6 +22,7 @@ import {
   type Task,
   toError,
   until,
+  warningLine,
 } from '@aeron/core/internal';
 import type { RecoveredState } from '../../consensus/member-setup.ts';
 import {
@@ -73,9 +74,11 @@ import { StartupFileRepair } from './startup-file-repair.ts';
  * each new copy would fill up with copies.
  */
 const MAX_INSTALL_COUNT = 3;
-const UNPROTECTED_WARNING =
-  'WARNING: this archive does not verify the log. A power failure can lose answered messages, unless the archive has ' +
-  'aeron.archive.file.sync.level=1 and aeron.archive.catalog.file.sync.level=1';
+const UNPROTECTED_WARNING = warningLine(
+  'WEAK_DURABILITY',
+  'this archive does not verify the log. A power failure can lose answered messages, unless the archive has ' +
+    'aeron.archive.file.sync.level=1 and aeron.archive.catalog.file.sync.level=1',
+);
 
 export interface StartedMember extends Peers {
   readonly archive: ArchiveSession;
