@@ -12,6 +12,7 @@ export { openReplay, type ReplayTarget, settled } from './client/replay/open-rep
 export { stopReplay } from './client/replay/replay.ts';
 export { losslessChannel } from './common/lossless-channel.ts';
 export type { RecordingDamage } from './common/recording-damage.ts';
+export { segmentBasePosition } from './common/segment-files.ts';
 export { archiveSettings } from './config/archive-config.ts';
 export { clusterRetentionProblem } from './config/recording-settings.ts';
 export { isOutOfSpace } from './recorder/next-segment.ts';
@@ -19,7 +20,6 @@ export { DAMAGE_REPORTS_NAME } from './server/conductor/shared-files.ts';
 export { readAroundBadSectors, writeOverBadSectors } from './storage/bad-sectors.ts';
 export { readCommitFile } from './storage/commit-file.ts';
 export { importRecordings } from './storage/import-recordings.ts';
-export { segmentBasePosition } from './storage/segment-files.ts';
 export {
   type ArchivedRecording,
   messagesOf,

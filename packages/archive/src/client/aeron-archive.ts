@@ -10,8 +10,8 @@ import { ownAeronOptions, pollUntil, SessionRunner, untilConnected } from '@aero
 import { ChannelUri, NULL_VALUE } from '@aeron/codecs/internal';
 import { AeronError, type Task } from '@aeron/core/internal';
 import type { ArchiveError } from '../common/archive-error.ts';
+import { segmentBasePosition } from '../common/segment-files.ts';
 import type { StorageSpace } from '../common/storage-space.ts';
-import { segmentBasePosition } from '../storage/segment-files.ts';
 import { type ArchiveClientOptions, resolveArchiveClientOptions } from './control/archive-client-options.ts';
 import type { ArchiveClientSettings } from './control/archive-client-settings.ts';
 import { ArchiveOperations, type ArchiveWaitOptions } from './control/archive-operations.ts';

@@ -5,7 +5,7 @@
  * not match that of a segment, so that no archive reads it.
  */
 import { AeronError, type Clock, type Files, type OpenFile } from '@aeron/core/internal';
-import { PREPARED_SEGMENT_SUFFIX, SEGMENT_SUFFIX } from '../storage/segment-files.ts';
+import { PREPARED_SEGMENT_SUFFIX, SEGMENT_SUFFIX } from '../common/segment-files.ts';
 
 const STEP_LENGTH = 1024 * 1024;
 /**

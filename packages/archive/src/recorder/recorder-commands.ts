@@ -7,8 +7,8 @@
 
 import type { CounterReference } from '@aeron/core/internal';
 import type { ArchiveErrorCode } from '../common/archive-error.ts';
+import type { RecordingGeometry } from '../common/segment-files.ts';
 import type { Confirmation } from '../storage/commit-file.ts';
-import type { RecordingGeometry } from '../storage/segment-files.ts';
 
 /** The conductor's knowledge about the durability of a recording. */
 export interface SyncedRecording extends RecordingGeometry {

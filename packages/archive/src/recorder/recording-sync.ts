@@ -15,9 +15,9 @@
  * ```
  */
 import { assert, type FileSync, type OpenFile, startFileSync } from '@aeron/core/internal';
+import { segmentBasePosition } from '../common/segment-files.ts';
 import type { ArchiveConfig } from '../config/archive-config.ts';
 import { commitFilePath, putConfirmation, SECTOR_LENGTH } from '../storage/commit-file.ts';
-import { segmentBasePosition } from '../storage/segment-files.ts';
 import type { SegmentStore } from '../storage/segment-store.ts';
 import type { SyncedRecording, SyncPolicy } from './recorder-commands.ts';
 

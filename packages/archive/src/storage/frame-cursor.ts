@@ -11,8 +11,8 @@ import {
 } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
 import { FrameVerifier } from '../checksum/frame-verifier.ts';
+import { segmentBasePosition } from '../common/segment-files.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
-import { segmentBasePosition } from './segment-files.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { SegmentReader } from './segment-store.ts';
 

@@ -3,9 +3,9 @@
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_STREAM_ID_OFFSET } from '@aeron/codecs/internal';
 import { AtomicBuffer, type Files, startFileSync, type Task, until, withOpenFile } from '@aeron/core/internal';
 import { putFrameChecksums, spanOf } from '../checksum/frame-checksums.ts';
+import { segmentBasePosition } from '../common/segment-files.ts';
 import { Catalog } from './catalog.ts';
 import type { NewRecording, RecordingDescriptor } from './recording-descriptor.ts';
-import { segmentBasePosition } from './segment-files.ts';
 import { SegmentStore } from './segment-store.ts';
 import type { StoredFrame } from './stored-recordings.ts';
 

@@ -9,12 +9,12 @@
  * confirmation may be older than the last commit.
  */
 import { assert } from '@aeron/core/internal';
+import { segmentBasePosition } from '../common/segment-files.ts';
 import { joinDamage } from './catalog-rules.ts';
 import type { Damage } from './commit-file.ts';
 import { NULL_POSITION } from './recording-descriptor.ts';
 import type { CommonInfo, PlainInfo, ProtectedInfo, RecordingInfo } from './recording-end.ts';
 import { FAILED_SYNC_BOOT, UNKNOWN_BOOT } from './recovery-mark.ts';
-import { segmentBasePosition } from './segment-files.ts';
 import type { VerifiedRange } from './verify-frames.ts';
 
 /**

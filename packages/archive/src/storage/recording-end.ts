@@ -9,11 +9,11 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
 import { NO_EPOCH } from '../checksum/frame-checksums.ts';
 import { hasValidChecksum } from '../checksum/payload-checksums.ts';
+import { segmentBasePosition } from '../common/segment-files.ts';
 import type { CommitRecord } from './commit-file.ts';
 import { createFrameBuffer, FrameCursor } from './frame-cursor.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import type { RecoveryMark } from './recovery-mark.ts';
-import { segmentBasePosition } from './segment-files.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.ts';
 

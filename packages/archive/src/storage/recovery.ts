@@ -17,6 +17,13 @@
 import { type Clock, type Files, toError } from '@aeron/core/internal';
 import { type Checksum, createChecksum } from '../checksum/checksum.ts';
 import { ArchiveError } from '../common/archive-error.ts';
+import {
+  DELETED_SEGMENT_SUFFIX,
+  listSegments,
+  PREPARED_SEGMENT_SUFFIX,
+  SEGMENT_SUFFIX,
+  segmentBasePosition,
+} from '../common/segment-files.ts';
 import type { ArchiveConfig } from '../config/archive-config.ts';
 import type { Catalog } from './catalog.ts';
 import { joinDamage } from './catalog-rules.ts';
@@ -26,13 +33,6 @@ import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.
 import { type IntactEnd, inspectPlain, inspectProtected, LATER_EPOCHS } from './recording-end.ts';
 import { bootTag } from './recovery-mark.ts';
 import type { FoundCommitFile } from './restore-catalog.ts';
-import {
-  DELETED_SEGMENT_SUFFIX,
-  listSegments,
-  PREPARED_SEGMENT_SUFFIX,
-  SEGMENT_SUFFIX,
-  segmentBasePosition,
-} from './segment-files.ts';
 import { SegmentStore } from './segment-store.ts';
 import { isShortage, verifyFrames } from './verify-frames.ts';
 

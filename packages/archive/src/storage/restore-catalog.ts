@@ -6,13 +6,13 @@
 
 import { RecordingState } from '@aeron/codecs/archive';
 import { type EpochSpan, joinSpans, NO_EPOCH, spanOf } from '../checksum/frame-checksums.ts';
+import { segmentBasePosition } from '../common/segment-files.ts';
 import type { Catalog } from './catalog.ts';
 import { remainingDamage } from './catalog-rules.ts';
 import { type CommitFileContent, type CommitRecord, listCommitFiles, readCommitFile } from './commit-file.ts';
 import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import { findStopPosition } from './recording-end.ts';
 import type { RecoveryMark } from './recovery-mark.ts';
-import { segmentBasePosition } from './segment-files.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { isShortage, READ_ATTEMPTS, termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.ts';
 

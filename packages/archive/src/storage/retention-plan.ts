@@ -4,8 +4,9 @@
  *
  * The oldest data goes first. A recording that is active always keeps its last segment.
  */
+
+import { segmentBasePosition } from '../common/segment-files.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
-import { segmentBasePosition } from './segment-files.ts';
 
 /** How much data an archive keeps. A limit that is left out does not apply. */
 export interface RetentionLimits {

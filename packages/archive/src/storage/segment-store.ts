@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The segment files of an archive directory. */
 import { type FileMode, type Files, type OpenFile, withOpenFile } from '@aeron/core/internal';
-import { listSegments, type RecordingGeometry, segmentBasePosition, segmentFileName } from './segment-files.ts';
+import { listSegments, type RecordingGeometry, segmentBasePosition, segmentFileName } from '../common/segment-files.ts';
 
 const COPY_LENGTH = 1024 * 1024;
 const READ_LENGTH = 64 * 1024;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Platform } from '@aeron/core/internal';
 import { SimulatedWorld } from '@aeron/core/testing';
-import { segmentFileName } from './segment-files.ts';
+import { segmentFileName } from '../common/segment-files.ts';
 import { SegmentStore } from './segment-store.ts';
 import { positionAtTime, TimeIndexWriter, timeIndexFileName } from './time-index.ts';
 

@@ -4,9 +4,9 @@
  * first.
  */
 import { RecordingState } from '@aeron/codecs/archive';
+import { segmentBasePosition, segmentFileName } from '../common/segment-files.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { descriptorProblem, NULL_POSITION } from '../storage/recording-descriptor.ts';
-import { segmentBasePosition, segmentFileName } from '../storage/segment-files.ts';
 import { timeIndexFileName } from '../storage/time-index.ts';
 import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
 import { type ArchiveToolCall, segmentsOf, whileStopped } from './tool-call.ts';

@@ -17,10 +17,10 @@ import {
   FORMATS,
   replaceFile,
 } from '@aeron/core/internal';
+import { parseSegmentFileName } from '../common/segment-files.ts';
 import { existingLayout } from '../server/base/archive-mark-file.ts';
 import { ARCHIVE_FILES_VERSION, CATALOG_FILE_NAME, convertOldCatalog } from '../storage/catalog-layout.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
-import { parseSegmentFileName } from '../storage/segment-files.ts';
 import { readCatalog } from './catalog-view.ts';
 import type { ArchiveToolCall } from './tool-call.ts';
 import { markFilePath, whileStopped } from './tool-call.ts';

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { archiveEvents, findEvents } from '@aeron/codecs/internal';
 import { SimulatedWorld } from '@aeron/core/testing';
+import { segmentFileName } from '../../common/segment-files.ts';
 import { resolveArchiveConfig } from '../../config/archive-config.ts';
 import type { NewRecording } from '../../storage/recording-descriptor.ts';
-import { segmentFileName } from '../../storage/segment-files.ts';
 import { openStorage } from '../open-storage.ts';
 import { applyMigration, planMigration, undoMigration } from './migration.ts';
 

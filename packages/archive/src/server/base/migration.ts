@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Moves all segments of one recording to the start or the end of another one. */
 import { ArchiveError } from '../../common/archive-error.ts';
+import { segmentBasePosition, segmentFileName } from '../../common/segment-files.ts';
 import type { Catalog } from '../../storage/catalog.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
-import { segmentBasePosition, segmentFileName } from '../../storage/segment-files.ts';
 import type { SegmentStore } from '../../storage/segment-store.ts';
 
 /** The start and the stop position of a recording. */

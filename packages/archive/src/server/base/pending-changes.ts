@@ -16,9 +16,9 @@ import {
   type Task,
   toError,
 } from '@aeron/core/internal';
+import { parseSegmentFileName, segmentBasePosition } from '../../common/segment-files.ts';
 import type { Catalog } from '../../storage/catalog.ts';
 import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
-import { parseSegmentFileName, segmentBasePosition } from '../../storage/segment-files.ts';
 import type { SegmentStore } from '../../storage/segment-store.ts';
 import { finishMigration, type PendingMigration, type RecordingRange } from './migration.ts';
 

@@ -8,6 +8,7 @@
 import { NULL_VALUE } from '@aeron/client/low-level';
 import { type RetentionRequestFlyweight, RetentionResultFlyweight } from '@aeron/codecs/archive';
 import { NS_PER_MS, toError } from '@aeron/core/internal';
+import { segmentBasePosition } from '../../common/segment-files.ts';
 import type { ArchiveConfig } from '../../config/archive-config.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import {
@@ -17,7 +18,6 @@ import {
   type RetentionLimits,
   retainedRecording,
 } from '../../storage/retention-plan.ts';
-import { segmentBasePosition } from '../../storage/segment-files.ts';
 import { positionInIndex } from '../../storage/time-index.ts';
 import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';

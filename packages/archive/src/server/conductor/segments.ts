@@ -15,10 +15,10 @@ import {
   withOpenFile,
 } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
+import { parseSegmentFileName, segmentBasePosition } from '../../common/segment-files.ts';
 import { adoptEpochs } from '../../storage/commit-record-changes.ts';
 import { frameProblem } from '../../storage/frame-cursor.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
-import { parseSegmentFileName, segmentBasePosition } from '../../storage/segment-files.ts';
 import type { SegmentStore } from '../../storage/segment-store.ts';
 import { timeIndexFileName } from '../../storage/time-index.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';

@@ -3,8 +3,8 @@
 import { NULL_VALUE } from '@aeron/codecs/internal';
 import type { RecordingDescriptor as SourceDescriptor } from '../../client/control/recording-descriptor.ts';
 import { ArchiveError } from '../../common/archive-error.ts';
+import { segmentBasePosition } from '../../common/segment-files.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
-import { segmentBasePosition } from '../../storage/segment-files.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import { knownRecording } from '../rules/recording-rules.ts';
 

@@ -2,8 +2,8 @@
 /** Checks whether segments may be removed from a recording, or moved to another one. Pure functions. */
 import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
+import { segmentBasePosition } from '../../common/segment-files.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
-import { segmentBasePosition } from '../../storage/segment-files.ts';
 
 /** Fields that must be equal before segments can move between two recordings, and their names in error texts. */
 const SHARED_INFO = {
