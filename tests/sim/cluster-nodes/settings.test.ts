@@ -3,6 +3,7 @@
 
 import type { Aeron } from '@aeron/client';
 import { ClusterClient, type ClusteredService, ConsensusModule } from '@aeron/cluster';
+import { healthOf } from '@aeron/cluster/launcher/node-health';
 import { type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { count, hasReported, createCounter as service } from './counter-service.ts';
 
@@ -217,4 +218,16 @@ it('a client is told that IPC ingress needs a setting', () =>
       messageTimeoutNs: '200ms',
     });
     await expect(connecting).rejects.toThrow('aeron.cluster.ingress.ipc.allowed=true');
+  }));
+
+it('a member gives a reason at each moment at which it is not ready', () =>
+  simulate({ service, nodes: 1 }, async (cluster) => {
+    const node = await cluster.awaitLeader();
+    node.kill();
+    node.start();
+    await cluster.until(() => {
+      const health = node.aeron && healthOf(node.aeron.countersReader, 0);
+      expect(health?.isReady === false && health.problem === undefined).toBe(false);
+      return node.isReady;
+    });
   }));

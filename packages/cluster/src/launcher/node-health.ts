@@ -76,14 +76,18 @@ export function healthOf(counters: CountersReader, clusterId: number): NodeHealt
   const read = (name: ClusterCounterName): number => findClusterCounter(counters, name, clusterId)?.get() ?? -1;
   const moduleState = enumNames(MODULE_STATES)(read('CONSENSUS_MODULE_STATE'));
   if (moduleState === undefined || moduleState === 'CLOSED') {
-    return unhealthy('the consensus module does not run');
+    return unhealthy(
+      moduleState === 'CLOSED'
+        ? 'the consensus module has ended'
+        : 'the consensus module has not started yet, or has ended',
+    );
   }
   const electionState = enumNames(ELECTION_STATES)(read('ELECTION_STATE'));
-  const problem = readProblems(counters, clusterId).join('; ');
+  const problem = readProblems(counters, clusterId).join('; ') || stateProblem(moduleState, electionState);
   const warning = readDiskWarning(counters, clusterId);
   return {
     isHealthy: true,
-    isReady: isMemberActive(moduleState, electionState) && problem === '',
+    isReady: problem === '',
     ...(problem !== '' && { problem }),
     ...(warning !== undefined && { warning }),
     role: enumNames(ROLES)(read('CLUSTER_NODE_ROLE')),
@@ -92,6 +96,17 @@ export function healthOf(counters: CountersReader, clusterId: number): NodeHealt
     leadershipTermId: read('LEADERSHIP_TERM_ID'),
     commitPosition: read('COMMIT_POSITION'),
   };
+}
+
+/** Why a member that reports no problem is not ready. Empty if it is ready. */
+function stateProblem(moduleState: string, electionState: string | undefined): string {
+  if (isMemberActive(moduleState, electionState)) {
+    return '';
+  }
+  if (moduleState === 'INIT') {
+    return 'the member is starting';
+  }
+  return electionState === 'CLOSED' ? 'the member is ending' : 'the member is in an election, or is catching up';
 }
 
 // The metrics that a node adds to those of its counters, in the text format of Prometheus.

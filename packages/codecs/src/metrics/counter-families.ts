@@ -52,7 +52,14 @@ interface FamilyInfo {
 
 function familyOf({ name, kind, unit, doc }: FamilyInfo): CounterFamily {
   const { unit: metricUnit, factor } = unit === undefined ? NO_UNIT : FACTORS[unit];
-  return { nameParts: name.toLowerCase().split('_'), kind, unit: metricUnit, factor, help: doc };
+  // In the help of a metric, the bare word "label" would mean a label of that metric.
+  return {
+    nameParts: name.toLowerCase().split('_'),
+    kind,
+    unit: metricUnit,
+    factor,
+    help: doc.replace(/(?<=the )label/gi, 'label in aeron-stat'),
+  };
 }
 
 /** 1 while the driver runs. The only metric that is always there. */

@@ -156,7 +156,9 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
   const advice = 'A majority of the members must run and reach each other.';
   if (member.electionState !== 'CLOSED') {
     const since =
-      member.electionMs === 0 ? 'is in an election' : `has been in an election for ${durationText(member.electionMs)}`;
+      member.electionMs === 0
+        ? 'is in an election'
+        : `has been in an election for at least ${durationText(member.electionMs)}`;
     const severity = member.electionMs >= LONG_ELECTION_MS ? 'critical' : 'warning';
     yield { code: 'ELECTION', severity, text: `${subject} ${since}, in state ${member.electionState}.`, advice };
   } else if (member.uncommittedMs >= LASTING_MS) {
@@ -207,8 +209,7 @@ function* diagnoseFlow(flow: Flow, drivers: readonly DriverState[]): Generator<D
       code: 'NOT_CONNECTED',
       severity: 'notice',
       text: `The publisher of stream ${source.streamId} in ${clientText(publication.client)} has no subscriber.`,
-      advice:
-        'Its offers return NOT_CONNECTED. Compare channel and stream id on both sides. Over UDP, check the firewall.',
+      advice: `Check that the subscriber of ${source.channel} runs. If it does, compare channel and stream id on both sides, and over UDP check the firewall.`,
     };
   }
   yield* diagnoseLoss(flow);
