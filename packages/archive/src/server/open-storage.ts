@@ -138,7 +138,7 @@ function weakSettingsNotice(config: ArchiveConfig, notice: ArchiveHooks['notice'
       'aeron.archive.file.sync.level=0: a power failure can lose data that was confirmed',
     config.recordChecksum !== undefined &&
       `aeron.archive.record.checksum=${config.recordChecksum} replaces the frame checksums, and does not cover frame headers`,
-  ].filter(Boolean);
+  ].filter((text) => text !== false);
   const name = (): void => {
     for (const text of texts.splice(0)) {
       notice(warningLine('WEAK_DURABILITY', text));
