@@ -2,10 +2,11 @@
 /** Three members in real processes with drawn settings go through a failover, a snapshot and a restart. */
 
 import { doesNotMatch, fail, ok } from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { ClusterClient } from '@aeron/cluster';
+import { parseProperties } from '@aeron/core/internal';
 import {
   killForRestart,
   type NodeKind,
@@ -109,7 +110,10 @@ function launcherOf(drawn: Properties, kind: NodeKind): Launcher {
     const properties = select(propertiesOf(drawn, nodes, memberId), (name) => hasThreads || !THREAD_SETTING.test(name));
     if (kind !== 'ours') {
       const forJava = select(properties, (name) => !('isOursOnly' in (VALUES[name] ?? {})));
-      return ofKind(kind, properties, forJava)(nodes, memberId);
+      // Java can't read our presets, but all members need the same MTU for the log.
+      const ofPreset = parseProperties(presets.map((path) => readFileSync(path, 'utf8')).join('\n'));
+      const mtu = select(ofPreset, (name) => name === 'aeron.mtu.length');
+      return ofKind(kind, properties, { ...mtu, ...forJava })(nodes, memberId);
     }
     // A preset would override -D, but not a later file.
     const file = `${nodes.directory(memberId)}.properties`;

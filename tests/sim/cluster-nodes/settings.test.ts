@@ -231,3 +231,22 @@ it('a member gives a reason at each moment at which it is not ready', () =>
       return node.isReady;
     });
   }));
+
+it('a new member with another MTU names the setting, and its advice works', () =>
+  simulate({ service, properties: { 'aeron.cluster.appointed.leader.id': '0' } }, async (cluster) => {
+    const odd = cluster.nodes[2] as SimulatedNode;
+    odd.properties['aeron.mtu.length'] = '8k';
+    for (const node of cluster.nodes) {
+      node.kill();
+      node.wipeDisk();
+      node.start();
+    }
+    await cluster.until(() =>
+      hasReported(odd, 'mtu=8192. All members need the same values in aeron.cluster.log.channel'),
+    );
+    odd.kill();
+    odd.properties['aeron.cluster.log.channel'] += '|mtu=1408';
+    odd.wipeDisk();
+    odd.start();
+    await cluster.until(() => odd.isReady);
+  }));

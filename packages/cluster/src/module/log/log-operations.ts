@@ -12,7 +12,7 @@
  * | appendTermEvent | termEventAppended |
  */
 import { losslessChannel, openReplay } from '@aeron/archive/internal';
-import type { Subscription } from '@aeron/client';
+import type { Image, Subscription } from '@aeron/client';
 import { addSubscription } from '@aeron/client/internal';
 import { ChannelUri, connectionAdvice } from '@aeron/codecs/internal';
 import { AeronError, AgentTerminationError, type Task, toError, until } from '@aeron/core/internal';
@@ -101,6 +101,7 @@ function* joinLogAsFollower(dependencies: LogDependencies, effect: JoinLogAsFoll
       category: 'WARN',
     });
   }
+  checkFormat(image, recording);
   const { channel, streamId } = subscription;
   yield* recording.start({ channel, streamId, sourceLocation: 'REMOTE' });
   reader.image = image;
@@ -115,6 +116,21 @@ function* joinLogAsFollower(dependencies: LogDependencies, effect: JoinLogAsFoll
     role: 'FOLLOWER',
   });
   return { type: 'logJoined' };
+}
+
+/** Each member creates its log with its own settings, and can record only a stream that has the same ones. */
+function checkFormat(image: Image, { format, position }: LogDependencies['recording']): void {
+  const [leaders, own] = [image, format].map((each) => `term-length=${each.termBufferLength}|mtu=${each.mtuLength}`);
+  if (leaders !== own) {
+    const remedy =
+      position === 0
+        ? '. The log of this member is empty, so correct its setting, and start it with empty directories'
+        : '';
+    throw new AeronError(
+      'CONFIGURATION',
+      `the leader's log has ${leaders}, but that of this member has ${own}. All members need the same values in aeron.cluster.log.channel${remedy}`,
+    );
+  }
 }
 
 function* listen(dependencies: LogDependencies, logSessionId: number, destination: string): Task<Subscription> {
