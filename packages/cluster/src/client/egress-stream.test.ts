@@ -17,7 +17,7 @@ it.each([
   };
   const senders: string[] = [];
   const onMessage = (...given: unknown[]) =>
-    void senders.push((given[4] as { context: typeof member }).context.identity);
+    void senders.push((given[5] as { context: typeof member }).context.identity);
   new EgressStream({ images: [{ pollRuns }] } as never, 7, { onMessage }, {} as never, readsStandby).poll();
   expect(senders).toEqual(expected);
 });
