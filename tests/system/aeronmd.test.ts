@@ -178,10 +178,10 @@ describe('aeronmd', () => {
   });
 
   it('reports all invalid settings', async () => {
-    const { code, stderr } = await start('-Daeron.timer.interval=soon', '-Daeron.ipc.mtu.length=31').ended;
+    const { code, stderr } = await start('-Daeron.timer.interval=soon', '-Daeron.ipc.mtu.length=100').ended;
     expect(code).toBe(2);
     expect(stderr).toContain('aeron.timer.interval=soon');
-    expect(stderr).toContain('aeron.ipc.mtu.length=31');
+    expect(stderr).toContain('aeron.ipc.mtu.length=100');
   });
 
   it('reports a truncated CnC file', async () => {
