@@ -32,7 +32,7 @@ const DURATIONS_MS = {
   '7d': 6048e5,
 };
 const SIZES = { '131072': 131_072, '128k': 131_072, '8M': 2 ** 23, '1g': 2 ** 30 };
-const MALFORMED = ['soon', '1.5s', '-1s', '7 d', '1h30m', '1w', '10gb'];
+const MALFORMED = ['soon', '1.5s', '-1s', '7 d', '1h30m', '1w', '10gx'];
 
 const table = settingsTable({
   delayNs: duration({ property: 'a.delay', doc: '' }),

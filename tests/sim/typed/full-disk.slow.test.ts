@@ -58,7 +58,11 @@ it('refuses commands without logging them, also beside an allowed one, and delet
       expect(await late.size()).toBe(3);
       await fill(RESERVE_LENGTH / 20, 'can only read and delete');
       expect(await codeOf(topic.consume('b').next())).toBe(full);
-      expect([await drop('none'), await client.remove('a'), await topic.delete()]).toEqual([false, true, undefined]);
+      expect([await drop('none'), await client.remove('a'), await topic.delete()]).toEqual([
+        false,
+        true,
+        { existedAtMs: expect.any(Number), logPosition: expect.any(Number) },
+      ]);
       await cluster.snapshot();
       for (const node of cluster.nodes) {
         node.freeDisk();
