@@ -256,7 +256,7 @@ export const directorySettings = settingsTable(
 );
 
 /**
- * Retention knows nothing of snapshots, so it must not reach the recordings of a cluster.
+ * The archive's retention must not apply to a cluster's recordings, because it would delete what a restart needs.
  *
  * @param clusterStreamIds the streams of the log and the snapshots, as far as the caller knows them.
  * @returns why a cluster can't use an archive with these settings, or undefined.

@@ -171,7 +171,7 @@ export const REQUESTS = {
     session.responses.fileChunk(correlationId, readTimes(dependencies.store, recordingId, position));
   },
   ProtectRecordingsRequest: (_message, { dependencies }, { session }) => {
-    // Only members and backups send this request. One in another process can't see the settings of this archive.
+    // A member or backup in another process can't see this archive's retention settings, so the archive checks them.
     const problem = clusterRetentionProblem(dependencies.config, []);
     if (problem !== undefined) {
       throw new ArchiveError('GENERIC', problem);

@@ -104,7 +104,7 @@ export class Recordings {
     checkDescribable(stripped, channel);
     const subscribed = rights.isUnlimited ? stripped : strippedChannel(uri, { owner: identity });
     const source = isLocal && uri.isUdp ? `aeron-spy:${stripped}` : subscribed;
-    // A replication, which has a key of its own, and a cluster's recording must equal their source.
+    // Replications and the recordings of a cluster must not skip lost data. Only a replication sets `requested.key`.
     const isExact = requested.key !== undefined || request.session.protectsRecordings;
     const info = {
       key,
