@@ -45,7 +45,9 @@ function keysOf(folder: string, name: string) {
     ...['shop', 'hostile'].map((each) => testKey(cryptography, each, 'client')),
   ];
   const files = { securityKeyFile: join(folder, `${name}.key`), securityPeersFile: join(folder, 'peers.txt') };
-  writeFileSync(files.securityKeyFile, formatPrivateKey(testKey(cryptography, name).privateKey), { mode: 0o600 });
+  writeFileSync(files.securityKeyFile, formatPrivateKey(testKey(cryptography, name).privateKey, 'test'), {
+    mode: 0o600,
+  });
   writeFileSync(files.securityPeersFile, peers.map(formatPeer).join('\n'), { mode: 0o600 });
   return files;
 }

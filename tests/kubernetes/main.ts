@@ -81,9 +81,13 @@ async function run(directory: string): Promise<void> {
   };
   const keys = join(directory, 'keys');
   const newKeys = (...args: string[]) =>
-    execFileSync(join(ROOT, 'node_modules', '.bin', 'aeron-key'), ['new', ...args, '--peers', 'peers.txt'], {
-      cwd: keys,
-    });
+    execFileSync(
+      join(ROOT, 'node_modules', '.bin', 'aeron-key'),
+      ['new', ...args, '--cluster', 'test', '--peers', 'peers.txt'],
+      {
+        cwd: keys,
+      },
+    );
   mkdirSync(keys);
   newKeys('0.key', '1.key', '2.key', '3.key', '4.key', '--role', 'member');
   newKeys('../client.key', '--role', 'client');

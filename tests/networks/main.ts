@@ -67,7 +67,7 @@ function buildNetwork(): void {
 
 function makeKey(name: string, role: string) {
   const files = { securityKeyFile: `/run/${name}.key`, securityPeersFile: '/run/peers.txt' };
-  const words = ['new', files.securityKeyFile, '--peers', files.securityPeersFile, '--role', role];
+  const words = ['new', files.securityKeyFile, '--peers', files.securityPeersFile, '--role', role, '--cluster', 'test'];
   execFileSync(process.execPath, [AERON_KEY, ...words]);
   return files;
 }

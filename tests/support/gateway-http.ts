@@ -9,10 +9,12 @@ import { issueToken } from '../../packages/driver/src/tools/issue-token.ts';
 
 export const HOUR_MS = 3_600_000;
 
-export function newKey(name: string, role = 'client') {
+export function newKey(name: string, role = 'client', cluster = '') {
   const secret = randomBytes(32);
-  const line = `${role} ${encodeKey(nodePlatform().cryptography.keyPair(secret).publicKey)} ${name}\n`;
-  const issue = (lifetimeMs = HOUR_MS, id?: string) => issueToken(secret, Date.now() + lifetimeMs, id);
+  const key = encodeKey(nodePlatform().cryptography.keyPair(secret).publicKey);
+  const line = `${role} ${key} ${name}${cluster && ` cluster=${cluster}`}\n`;
+  const issue = (lifetimeMs = HOUR_MS, id?: string) =>
+    issueToken(secret, { cluster, issuedMs: Date.now(), expiresMs: Date.now() + lifetimeMs, id });
   return { secret, line, issue, token: issue() };
 }
 

@@ -38,7 +38,7 @@ function write(name: string, text: string): string {
   return join(root, name);
 }
 
-async function start(options: GatewayOptions = {}, { defaultPort = 0, hasAuthenticator = false } = {}) {
+async function start(options: GatewayOptions = {}, member: Partial<Parameters<typeof planGateway>[1]> = {}) {
   const sessions = new Set<Parameters<Entrance['accept']>[1]>();
   const errors: string[] = [];
   const entrance: Entrance & { obstacle: string | undefined } = {
@@ -48,7 +48,7 @@ async function start(options: GatewayOptions = {}, { defaultPort = 0, hasAuthent
       return { onFrame: (frame) => peer.send(frame), close: () => sessions.delete(peer) };
     },
   };
-  const plan = planGateway(options, { defaultPort, hasAuthenticator, rules: NO_RULES });
+  const plan = planGateway(options, { defaultPort: 0, hasAuthenticator: false, rules: NO_RULES, ...member });
   const { url, close } = await listen(plan, entrance, ({ message }) => errors.push(message));
   const port = Number(new URL(url).port);
   closers.push(close);
@@ -137,6 +137,21 @@ describe('tokens', () => {
     }
   });
 
+  it('are valid only at the cluster that their key names', async () => {
+    const [live, trial] = [newKey('shop', 'client', 'production'), newKey('shop', 'client', 'staging')];
+    const shared = write('two-clusters', live.line + trial.line);
+    const staging = await start({ peersFile: shared }, { cluster: 'staging' });
+    expect((await staging.open(trial.token)).first).toMatchObject({ type: 'accepted' });
+    expect((await staging.open(live.token)).first).toEqual(
+      refused('UNAUTHENTICATED', 'production, but this is staging'),
+    );
+    const edited = await start({ peersFile: write('edited', live.line.replace('production', 'staging')) });
+    expect((await edited.open(live.token)).first).toEqual(refused('UNAUTHENTICATED', '"aud"'));
+    const unprotected = await start();
+    expect((await unprotected.open(live.token)).first).toEqual(refused('UNAUTHENTICATED', 'aud=aeron:production'));
+    await expect(start({ peersFile: shared })).rejects.toThrow('clusters=production,staging');
+  });
+
   it('that are forged, expired or of the wrong kind open no session', async () => {
     const [own, foreign] = [await newProvider(), await newProvider()];
     const unusable = [newKey('node', 'member'), newKey('copy', 'replica'), newKey('member'), newKey('far 10.1.1.1')];
@@ -183,7 +198,7 @@ describe('tokens', () => {
     // The neutral point and the number 0 fit every second message.
     const signature = Buffer.alloc(64).fill(1, 0, 1).toString('base64url');
     for (let jti = 0; jti < 8; jti++) {
-      const token = `${partOf({ alg: 'EdDSA', typ: 'aeron-key+jwt', kid })}.${partOf({ exp: 2 ** 33, jti })}.${signature}`;
+      const token = `${partOf({ alg: 'EdDSA', typ: 'aeron-key+jwt', kid })}.${partOf({ aud: 'aeron', iat: 0, exp: 2 ** 33, jti })}.${signature}`;
       expect((await http(page, { token })).status).toBe(401);
     }
   });

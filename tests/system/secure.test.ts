@@ -130,6 +130,21 @@ it('a private key is safe from other users, from being overwritten, and from bei
   await expect(loopback.node(keysOf('a'))).rejects.toThrow(/other users have access to the private key/);
 });
 
+it('aeron-key keeps the keys of two clusters apart, and makes a token file private', async () => {
+  await aeronKey('revoke', 'a', 'b');
+  for (const cluster of ['production', 'staging']) {
+    await aeronKey('new', `${cluster}.key`, '--name', 'shop', '--role', 'client', '--cluster', cluster);
+  }
+  await expect(aeronKey('new', 'c.key', ...MEMBER)).rejects.toThrow('--cluster is missing');
+  await expect(aeronKey('revoke', 'shop')).rejects.toThrow('clusters=production,staging');
+  expect(await aeronKey('revoke', 'shop', '--cluster', 'staging')).toMatch(
+    /^revoked client \w+ shop cluster=staging\n$/,
+  );
+  const command = `umask 022; "${process.execPath}" "${AERON_KEY}" token production.key > shop.token`;
+  await promisify(execFile)('sh', ['-c', command], { cwd: loopback.folder });
+  expect(statSync(path('shop.token')).mode & 0o777).toBe(0o600);
+});
+
 it('aeron-key makes no key without a role', async () => {
   const before = readFileSync(path('peers.txt'), 'utf8');
   await expect(aeronKey('new', 'stock.key')).rejects.toThrow('the option --role is missing');

@@ -3,8 +3,8 @@
  * The texts of key file and peers file. Pure. No message repeats what a file contains, because that could be a private
  * key.
  *
- *     key file      aeron-private-key:<base64>
- *     peers file    <member|replica|client> <base64 of the public key> <name> [<address> …]      # comment
+ *     key file      aeron-private-key:<base64> [cluster=<name>]
+ *     peers file    <member|replica|client> <base64 of the public key> <name> [cluster=<name>] [<address> …]  # comment
  */
 import { type Cryptography, FORMATS, refuseNewer, versionOfText } from '@aeron/core/internal';
 import { KEY_ROLES, type KeyRole } from '../logbuffer/identity.ts';
@@ -17,6 +17,15 @@ export const PRIVATE_KEY_PREFIX = 'aeron-private-key:';
  */
 const KEY_TEXT = /^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$/;
 const NAME = /^[\w.@-]{1,40}$/;
+const CLUSTER_PREFIX = 'cluster=';
+
+/** The content of a key file. */
+export interface KeyFile {
+  /** In base64. */
+  readonly privateKey: string;
+  /** The name of the key's cluster; '' if it has none. Two keys trust each other only if these names are equal. */
+  readonly cluster: string;
+}
 
 /** One line of the peers file. */
 export interface PeerEntry {
@@ -24,6 +33,8 @@ export interface PeerEntry {
   /** The public key in base64. */
   readonly key: string;
   readonly name: string;
+  /** As in the key's file. */
+  readonly cluster: string;
   /** Numeric IP addresses. If there are any, the key is valid only at these addresses. */
   readonly addresses: readonly string[];
 }
@@ -41,23 +52,45 @@ export function fingerprintOf(crypto: Cryptography, publicKey: Uint8Array): stri
   return Array.from(crypto.sha256(publicKey).subarray(0, 6), (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
-export function formatPrivateKey(key: Uint8Array): string {
-  return `${PRIVATE_KEY_PREFIX}${encodeKey(key)}\n`;
+export function formatPrivateKey(key: Uint8Array, cluster = ''): string {
+  return `${[PRIVATE_KEY_PREFIX + encodeKey(key), ...clusterWords(cluster)].join(' ')}\n`;
 }
 
-/** @returns the key in base64; undefined if the text is no key file. */
-export function parsePrivateKey(text: string): string | undefined {
-  const key = text.trim().slice(PRIVATE_KEY_PREFIX.length);
-  return text.trim().startsWith(PRIVATE_KEY_PREFIX) && KEY_TEXT.test(key) ? key : undefined;
+/** @returns undefined if the text is no key file. */
+export function parsePrivateKey(text: string): KeyFile | undefined {
+  const [word = '', ...rest] = text.trim().split(/\s+/);
+  const privateKey = word.slice(PRIVATE_KEY_PREFIX.length);
+  const cluster = rest.length === 0 ? '' : parseCluster(rest.join(' '));
+  const isValid = word.startsWith(PRIVATE_KEY_PREFIX) && KEY_TEXT.test(privateKey) && cluster !== undefined;
+  return isValid ? { privateKey, cluster } : undefined;
 }
 
-export function formatPeer({ role, key, name, addresses }: PeerEntry): string {
-  return [role, key, name, ...addresses].join(' ');
+export function formatPeer({ role, key, name, cluster, addresses }: PeerEntry): string {
+  return [role, key, name, ...clusterWords(cluster), ...addresses].join(' ');
 }
 
 /** As `formatPeer`, for people: with the fingerprint in place of the key. */
-export function describePeer(crypto: Cryptography, { role, key, name, addresses }: PeerEntry): string {
-  return [role, fingerprintOf(crypto, decodeKey(key)), name, ...addresses].join(' ');
+export function describePeer(crypto: Cryptography, entry: PeerEntry): string {
+  return formatPeer({ ...entry, key: fingerprintOf(crypto, decodeKey(entry.key)) });
+}
+
+/** Writes the name of a cluster for a message. */
+export function describeCluster(cluster: string): string {
+  return cluster || '(unnamed)';
+}
+
+/** Returns the distinct clusters of these keys. */
+export function clustersOf(peers: readonly PeerEntry[]): string[] {
+  return [...new Set(peers.map(({ cluster }) => cluster))];
+}
+
+function clusterWords(cluster: string): string[] {
+  return cluster === '' ? [] : [CLUSTER_PREFIX + cluster];
+}
+
+function parseCluster(word: string): string | undefined {
+  const name = word.slice(CLUSTER_PREFIX.length);
+  return word.startsWith(CLUSTER_PREFIX) && NAME.test(name) ? name : undefined;
 }
 
 /**
@@ -84,7 +117,7 @@ export function parsePeers(text: string): { readonly peers: PeerEntry[]; readonl
 
 /** @returns the entry, or its problem, or undefined for an empty line. */
 export function parsePeer(line: string): PeerEntry | string | undefined {
-  const [word = '', key = '', name = '', ...addresses] = (line.split('#')[0] ?? '').trim().split(/\s+/);
+  const [word = '', key = '', name = '', ...rest] = (line.split('#')[0] ?? '').trim().split(/\s+/);
   if (word === '') {
     return undefined;
   }
@@ -98,7 +131,12 @@ export function parsePeer(line: string): PeerEntry | string | undefined {
   if (!NAME.test(name) || parseIpAddress(name) !== undefined) {
     return 'the third word must be a name of 1 to 40 letters, digits and . _ @ -';
   }
+  const cluster = rest[0]?.startsWith(CLUSTER_PREFIX) ? parseCluster(rest[0]) : '';
+  if (cluster === undefined) {
+    return 'the name of a cluster must have 1 to 40 letters, digits and . _ @ -';
+  }
+  const addresses = rest.slice(cluster === '' ? 0 : 1);
   return addresses.every((address) => parseIpAddress(address) !== undefined)
-    ? { role, key, name, addresses }
-    : 'the words after the name must be numeric IP addresses without a port';
+    ? { role, key, name, cluster, addresses }
+    : 'the words after the name must be cluster=NAME, and then numeric IP addresses without a port';
 }

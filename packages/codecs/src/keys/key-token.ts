@@ -7,6 +7,11 @@
 /** The `typ` in the header of the token. */
 export const KEY_TOKEN_TYPE = 'aeron-key+jwt';
 
+/** Returns the `aud` of the tokens for a cluster. */
+export function audienceOf(cluster: string): string {
+  return cluster === '' ? 'aeron' : `aeron:${cluster}`;
+}
+
 const PRIME = 2n ** 255n - 19n;
 /**
  * The public keys that are refused, because they are curve points of small order. No handshake succeeds with such a

@@ -5,7 +5,9 @@ import { randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
 import { basename } from 'node:path';
 import {
+  clustersOf,
   decodeKey,
+  describeCluster,
   describePeer,
   encodeKey,
   fingerprintOf,
@@ -46,6 +48,7 @@ const ROLES_TEXT =
 const settings = settingsTable({
   peersFile: text({ property: 'aeron.security.peers.file', doc: 'The peers file to add to, list or remove from.' }),
   role: choice(KEY_ROLES, { doc: `What the keys may do. It has no default. ${ROLES_TEXT}.` }),
+  cluster: text({ doc: 'The name of the cluster, such as production. A key and its tokens are valid only there.' }),
   keyName: text({ doc: 'The name of the key, also if another key has it. Default: that of its file.' }),
   addresses: list({ default: '', doc: 'IP addresses at which the key is valid. Default: all.' }),
   lifetimeMs: durationInMs({ default: '1h', min: '1s', max: '366d', doc: 'How long the token is valid.' }),
@@ -61,7 +64,7 @@ const COMMANDS = {
     group: 'Key files',
     usage: '<file> [file...]',
     doc: 'Makes key files. With --peers, it adds them to that file.',
-    options: ['peersFile', 'role', 'keyName', 'addresses'],
+    options: ['peersFile', 'cluster', 'role', 'keyName', 'addresses'],
     run: createKeys,
   },
   show: {
@@ -88,7 +91,7 @@ const COMMANDS = {
     group: 'The peers file',
     usage: '<name> [name...]',
     doc: 'Removes peers, by name or by fingerprint.',
-    options: ['peersFile'],
+    options: ['peersFile', 'cluster'],
     run: revokePeers,
   },
 };
@@ -105,16 +108,17 @@ void runProgram({
   settings,
   options: {
     peersFile: '--peers <file>',
+    cluster: '--cluster <name>',
     role: '--role <role>',
     keyName: '--name <name>',
     addresses: '--addresses <list>',
     lifetimeMs: '--expires <duration>',
   },
   examples: [
-    'aeron-key new node0.key node1.key node2.key --role member --peers peers.txt',
-    'aeron-key new shop.key --role client --peers peers.txt',
-    'aeron-key new backup.key --role replica --peers peers.txt',
-    'aeron-key token shop.key --expires 30d',
+    'aeron-key new node0.key node1.key node2.key --cluster production --role member --peers peers.txt',
+    'aeron-key new shop.key --cluster production --role client --peers peers.txt',
+    'aeron-key new backup.key --cluster production --role replica --peers peers.txt',
+    'aeron-key token shop.key --expires 30d > shop.token',
     'aeron-key revoke shop --peers peers.txt',
   ],
   run: async ({ arguments: [command = '', ...names], resolve, print }) => {
@@ -127,7 +131,7 @@ void runProgram({
 
 function createKeys(paths: readonly string[], options: Options): Result[] {
   const { cryptography } = nodePlatform();
-  const { peersFile } = options;
+  const { peersFile, cluster = '' } = options;
   const keys = paths.map((path) => {
     if (fs.existsSync(path)) {
       throw new ConfigurationError(`the file exists, and a key is never overwritten: file=${path}`);
@@ -137,7 +141,12 @@ function createKeys(paths: readonly string[], options: Options): Result[] {
   });
   const lines = keys.map(({ entry }) => formatPeer(entry));
   const addTo = (before: string): string => {
-    const names = [...parsePeers(before).peers, ...keys.map(({ entry }) => entry)].map(({ name }) => name);
+    const { peers } = parsePeers(before);
+    if (cluster === '' && peers.length > 0 && !clustersOf(peers).includes('')) {
+      throw missingCluster('the keys in the peers file name their cluster', peers);
+    }
+    const sameCluster = peers.filter((each) => each.cluster === cluster);
+    const names = [...sameCluster, ...keys.map(({ entry }) => entry)].map(({ name }) => name);
     const repeated = keys.find(({ entry }) => names.indexOf(entry.name) !== names.lastIndexOf(entry.name));
     if (repeated !== undefined && options.keyName === undefined) {
       const advice =
@@ -145,7 +154,7 @@ function createKeys(paths: readonly string[], options: Options): Result[] {
       throw new ConfigurationError(`another key has this name: name=${repeated.entry.name}. ${advice}`);
     }
     for (const { path, key } of keys) {
-      fs.writeFileSync(path, formatPrivateKey(key), { flag: 'wx', mode: 0o600 });
+      fs.writeFileSync(path, formatPrivateKey(key, cluster), { flag: 'wx', mode: 0o600 });
     }
     return `${before}${before === '' || before.endsWith('\n') ? '' : '\n'}${lines.join('\n')}\n`;
   };
@@ -174,14 +183,22 @@ function createPeersFile(path: string): void {
 
 function showKeys(paths: readonly string[], options: Options): Result[] {
   const { files } = nodePlatform();
-  return paths
-    .map((path) => entryOf(path, decodeKey(readPrivateKey(files, path)), options))
-    .map((entry) => [formatPeer(entry), entry]);
+  return paths.map((path) => {
+    const { privateKey, cluster } = readPrivateKey(files, path);
+    const entry = entryOf(path, decodeKey(privateKey), { ...options, cluster });
+    return [formatPeer(entry), entry];
+  });
 }
 
 function createToken([path = '']: readonly string[], { lifetimeMs }: Options): Result[] {
-  const [id, expiresMs] = [randomUUID(), Date.now() + lifetimeMs];
-  const token = issueToken(decodeKey(readPrivateKey(nodePlatform().files, path)), expiresMs, id);
+  const { privateKey, cluster } = readPrivateKey(nodePlatform().files, path);
+  const [id, issuedMs] = [randomUUID(), Date.now()];
+  const expiresMs = issuedMs + lifetimeMs;
+  const token = issueToken(decodeKey(privateKey), { cluster, issuedMs, expiresMs, id });
+  // A shell creates the file of `> shop.token` with the umask, which usually lets all users read it.
+  if (process.platform !== 'win32' && fs.fstatSync(process.stdout.fd).isFile()) {
+    fs.fchmodSync(process.stdout.fd, 0o600);
+  }
   return [[token, { token, id, expiresMs }]];
 }
 
@@ -204,9 +221,13 @@ function revokePeers(names: readonly string[], options: Options): Result[] {
     revoked = names.flatMap((name) => {
       const found = entries
         .filter((each) => each !== undefined)
-        .filter((each) => [each.name, idOf(each)].includes(name));
+        .filter((each) => [each.name, idOf(each)].includes(name))
+        .filter(({ cluster }) => cluster === (options.cluster ?? cluster));
       if (found.length === 0) {
         throw new ConfigurationError(`no peer has this name or fingerprint: name=${name} file=${path}`);
+      }
+      if (clustersOf(found).length > 1) {
+        throw missingCluster(`several clusters have a key with the name ${name}, so nothing was revoked`, found);
       }
       return found;
     });
@@ -215,17 +236,23 @@ function revokePeers(names: readonly string[], options: Options): Result[] {
   return revoked.map((entry) => [`revoked ${describe(entry)}`, entry]);
 }
 
-function entryOf(path: string, privateKey: Uint8Array, { role, keyName, addresses }: Options): PeerEntry {
+function missingCluster(reason: string, peers: readonly PeerEntry[]): ConfigurationError {
+  const names = clustersOf(peers).map(describeCluster);
+  return new ConfigurationError(`the option --cluster is missing, but ${reason}: clusters=${names}`);
+}
+
+function entryOf(path: string, privateKey: Uint8Array, { role, keyName, cluster = '', addresses }: Options): PeerEntry {
   if (role === undefined) {
     throw new ConfigurationError(`the option --role is missing: add --role client, replica or member. ${ROLES_TEXT}`);
   }
   const key = encodeKey(nodePlatform().cryptography.keyPair(privateKey).publicKey);
   const name = keyName ?? basename(path, '.key').replace(/[^\w.@-]/g, '_');
-  const entry: PeerEntry = { role, key, name, addresses };
+  const entry: PeerEntry = { role, key, name, cluster, addresses };
   const parsed = parsePeer(formatPeer(entry));
-  if (typeof parsed === 'string' || parsed?.name !== name) {
+  if (typeof parsed === 'string' || parsed?.name !== name || parsed.cluster !== cluster) {
     const problem = typeof parsed === 'string' ? parsed : 'a name is one word';
-    throw new ConfigurationError(`no valid line for the peers file: name=${name} addresses=${addresses}: ${problem}`);
+    const details = `name=${name} cluster=${describeCluster(cluster)} addresses=${addresses}`;
+    throw new ConfigurationError(`no valid line for the peers file: ${details}: ${problem}`);
   }
   return entry;
 }

@@ -42,7 +42,7 @@ export const securitySettings = settingsTable(
     securityPublishedToClients: boolean({
       property: 'aeron.security.published.to.clients',
       default: false,
-      doc: 'Whether clients may reach this driver at any address and port outside its own subnet, without a declaration. It has no effect if the line of this driver in the peers file lists addresses. A typed service turns it on.',
+      doc: 'Whether clients may reach this driver at any address and port, without a declaration. It has no effect if the key of this driver names no cluster, or if its line in the peers file lists addresses. A typed service turns it on.',
     }),
     securityAead: choice(['auto', 'portable'], {
       property: 'aeron.security.aead',

@@ -19,6 +19,8 @@ const PROBE_MS = 2500;
 /** What the key file and the peers file of a driver contain. */
 export interface KeyInspection {
   readonly fingerprint: string;
+  /** The cluster that the key file names, or ''. The counts cover only its keys. */
+  readonly cluster: string;
   /** The role that the peers file gives to the driver's own key. Undefined if the file does not list that key. */
   readonly role: KeyRole | undefined;
   readonly memberCount: number;
@@ -43,10 +45,12 @@ export function inspectKeys(config: KeySettings, platform: Platform): KeyInspect
   }
   const keys = readKeys(platform.files, paths);
   const { publicKey } = platform.cryptography.keyPair(decodeKey(keys.privateKey));
-  const countOf = (wanted: KeyRole): number => keys.peers.filter(({ role }) => role === wanted).length;
+  const peers = keys.peers.filter(({ cluster }) => cluster === keys.cluster);
+  const countOf = (wanted: KeyRole): number => peers.filter(({ role }) => role === wanted).length;
   return {
     fingerprint: fingerprintOf(platform.cryptography, publicKey),
-    role: keys.peers.find(({ key }) => key === encodeKey(publicKey))?.role,
+    cluster: keys.cluster,
+    role: peers.find(({ key }) => key === encodeKey(publicKey))?.role,
     memberCount: countOf('member'),
     replicaCount: countOf('replica'),
     clientCount: countOf('client'),

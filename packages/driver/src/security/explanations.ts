@@ -23,12 +23,13 @@ const SUBJECTS = {
     'a peer sends with security, and this channel has none. Set aeron.security.key.file and aeron.security.peers.file here, ' +
     'or add security=off to the channel on both sides',
   SECURITY_OTHER_KEY:
-    'the handshakes of a peer are all for other keys, so its peers file probably lacks the key of this driver. If so, add it there, as a member unless this is a client',
+    'the handshakes of a peer are all for other keys, so it belongs to another cluster, or its peers file lacks the key of this driver. If it belongs to this cluster, add the key there, as a member unless this is a client',
   SECURITY_UNKNOWN_KEY: 'the key of a peer is not in the peers file',
   SECURITY_REFUSED: 'a peer may not use the channel',
   SECURITY_MISDIRECTED:
     'a handshake was sent to another address. If the network translates addresses, ' +
-    'add that address to the line of this driver in its peers file, and a translated port to aeron.security.published.ports',
+    'add that address to the line of this driver in its peers file, and a translated port to aeron.security.published.ports. ' +
+    'The clients of topics and typed services need neither if the keys name their cluster',
   SECURITY_NO_ANSWER:
     'a peer does not answer handshakes, and the cause is not known yet. It may be down, slow or still starting, or the network may drop datagrams. ' +
     'If it has no keys, or a peers file lacks a key, its own error log says so',

@@ -231,7 +231,7 @@ export class Initiator {
       targetHost: hostOf(link.name.address),
       targetPort: link.name.port,
     });
-    const noise = initiate(dependencies.crypto, own.pair, peer.publicKey, prologueOf(start), offer);
+    const noise = initiate(dependencies.crypto, own.pair, peer.publicKey, prologueOf(start, own.cluster), offer);
     if (noise === undefined) {
       dependencies.explain('SECURITY_REFUSED', `its line in the peers file has no usable key: key=${peer}`);
       return;

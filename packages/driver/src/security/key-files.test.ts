@@ -21,7 +21,7 @@ function write(path: string, text: string, mode: number): void {
 }
 
 beforeEach(() => {
-  write(paths.securityKeyFile, formatPrivateKey(own.privateKey), 0o600);
+  write(paths.securityKeyFile, formatPrivateKey(own.privateKey, own.cluster), 0o600);
   write(paths.securityPeersFile, `# comment\r\n${formatPeer(own)}\r\n\n  ${formatPeer(other)} # more\n`, 0o644);
 });
 afterAll(() => fs.rmSync(directory, { recursive: true }));
@@ -57,6 +57,8 @@ it.each([
   [`member ${formatPrivateKey(own.privateKey)}`, /line 1: the second word/],
   [`member ${own.key} 10.0.0.1`, /line 1: the third word/],
   [`member ${own.key} own node0:9000`, /line 1: the words after the name/],
+  [`member ${own.key} own cluster=`, /line 1: the name of a cluster/],
+  [formatPeer({ ...other, cluster: 'staging' }), /clusterOfKey=test clustersInFile=staging/],
   [`${formatPeer(own)}\nclient ${own.key} again`, /line 2: an earlier line has the same key/],
 ])('names a wrong line, and does not repeat it: %#', (text, message) => {
   write(paths.securityPeersFile, text, 0o644);
@@ -85,7 +87,7 @@ it('follows the updates of a Kubernetes Secret, and logs each change by name', (
   const third = testKey(cryptography, 'third');
   const update = (version: string, peers: readonly PeerEntry[]): void => {
     fs.mkdirSync(join(directory, version));
-    write(join(directory, version, 'own.key'), formatPrivateKey(own.privateKey), 0o440);
+    write(join(directory, version, 'own.key'), formatPrivateKey(own.privateKey, own.cluster), 0o440);
     write(join(directory, version, 'peers.txt'), peers.map(formatPeer).join('\n'), 0o440);
     fs.symlinkSync(version, join(directory, '..data_tmp'));
     fs.renameSync(join(directory, '..data_tmp'), join(directory, '..data'));
@@ -101,9 +103,9 @@ it('follows the updates of a Kubernetes Secret, and logs each change by name', (
   fs.rmSync(join(directory, '..1'), { recursive: true });
   expect(watch.check()?.peers.map(({ name }) => name)).toEqual(['own', 'third']);
   expect([...problems, ...notices]).toEqual([
-    'key changed: member own 10.0.0.9',
-    'key added: member third',
-    'key revoked: client other 10.0.0.1 ::1',
+    'key changed: member own cluster=test 10.0.0.9',
+    'key added: member third cluster=test',
+    'key revoked: client other cluster=test 10.0.0.1 ::1',
   ]);
 });
 
@@ -117,4 +119,12 @@ it('revokes a key although the key file and another line are broken', () => {
   expect([keys?.privateKey, keys?.peers.map(({ name }) => name)]).toEqual([encodeKey(own.privateKey), ['own']]);
   expect(watch.check()).toBeUndefined();
   expect(problems).toEqual([expect.stringContaining('no such file'), expect.stringContaining('line 2')]);
+});
+
+it('keeps its key if the new one is for another cluster', () => {
+  const { watch, problems } = startWatch();
+  watch.check();
+  write(paths.securityKeyFile, formatPrivateKey(other.privateKey, 'staging'), 0o600);
+  expect(watch.check()).toBeUndefined();
+  expect(problems).toEqual([expect.stringContaining('cluster=staging expected=test')]);
 });

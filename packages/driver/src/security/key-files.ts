@@ -1,7 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads key file and peers file: at the start, and then in the native-resource agent, which may block. */
 
-import { describePeer, formatPeer, type PeerEntry, parsePeers, parsePrivateKey } from '@aeron/codecs/internal';
+import {
+  clustersOf,
+  describeCluster,
+  describePeer,
+  formatPeer,
+  type KeyFile,
+  type PeerEntry,
+  parsePeers,
+  parsePrivateKey,
+} from '@aeron/codecs/internal';
 import {
   AeronError,
   ConfigurationError,
@@ -23,24 +32,28 @@ export interface KeyPaths {
 }
 
 /** The content of both files. Plain data. */
-export interface Keys {
-  /** In base64. */
-  readonly privateKey: string;
+export interface Keys extends KeyFile {
   readonly peers: readonly PeerEntry[];
 }
 
 /** @throws ConfigurationError if a file is missing, malformed, or open to other users. */
 export function readKeys(files: Files, paths: KeyPaths): Keys {
-  const privateKey = readPrivateKey(files, paths.securityKeyFile);
+  const own = readPrivateKey(files, paths.securityKeyFile);
   const { peers, problems } = parsePeers(readPeersText(files, paths.securityPeersFile));
   if (problems.length > 0) {
     throw new ConfigurationError(peersProblem(paths.securityPeersFile, problems));
   }
-  return { privateKey, peers };
+  const clusters = clustersOf(peers);
+  if (clusters.length > 0 && !clusters.includes(own.cluster)) {
+    const details = `clusterOfKey=${describeCluster(own.cluster)} clustersInFile=${clusters.map(describeCluster)}`;
+    const problem = `the file has no key of the cluster to which ${paths.securityKeyFile} belongs: ${details}`;
+    throw new ConfigurationError(peersProblem(paths.securityPeersFile, [problem]));
+  }
+  return { ...own, peers };
 }
 
-/** @returns the key in base64. @throws ConfigurationError as `readKeys`. */
-export function readPrivateKey(files: Files, path: string): string {
+/** @throws ConfigurationError as `readKeys`. */
+export function readPrivateKey(files: Files, path: string): KeyFile {
   // The file's group may have read access, because a mounted secret belongs to root, and the process reads it through
   // the group.
   const advice =
@@ -95,7 +108,7 @@ export class KeyFileWatch {
         return undefined;
       }
     };
-    const privateKey = attempt(() => readPrivateKey(files, securityKeyFile)) ?? before.privateKey;
+    const privateKey = attempt(() => this.#readPrivateKey()) ?? before.privateKey;
     const readPeers = (): string | undefined => attempt(() => readPeersText(files, securityPeersFile));
     const text = readPeers();
     problems.push(...detachedProblems(files, 'aeron.security.key.file', securityKeyFile));
@@ -116,8 +129,19 @@ export class KeyFileWatch {
       this.#hooks.onError(new AeronError('SECURITY', problem, { category: 'ERROR' }));
     }
     this.#lastProblems = problems;
-    this.#keys = { privateKey, peers };
+    this.#keys = { ...before, privateKey, peers };
     return privateKey === before.privateKey && peers === before.peers ? undefined : this.#keys;
+  }
+
+  /** Refuses the key of another cluster, because it would move the clients of this driver to that cluster. */
+  #readPrivateKey(): string {
+    const path = this.#paths.securityKeyFile;
+    const { privateKey, cluster } = readPrivateKey(this.#platform.files, path);
+    if (cluster !== this.#keys.cluster) {
+      const details = `cluster=${describeCluster(cluster)} expected=${describeCluster(this.#keys.cluster)}`;
+      throw new ConfigurationError(`aeron.security.key.file=${path}: the new key is for another cluster: ${details}`);
+    }
+    return privateKey;
   }
 
   #logChanges(before: readonly PeerEntry[], now: readonly PeerEntry[]): void {

@@ -79,6 +79,7 @@ export class Peer {
 export interface OwnKey {
   readonly pair: KeyPair;
   readonly peer: Peer;
+  readonly cluster: string;
 }
 
 export class Keyring {
@@ -106,12 +107,14 @@ export class Keyring {
     return this.#peers.size;
   }
 
-  update({ privateKey, peers }: Keys): void {
+  /** Keys of other clusters are left out, so a peers file that several clusters share does not connect them. */
+  update({ privateKey, cluster, peers: listed }: Keys): void {
+    const peers = listed.filter((entry) => entry.cluster === cluster);
     const pair = this.#crypto.keyPair(decodeKey(privateKey));
     const ownKey = encodeKey(pair.publicKey);
     const before = this.#peers;
     // A driver can talk to itself even if the peers file does not list its own key.
-    const unlisted: PeerEntry = { role: 'member', key: ownKey, name: 'this-driver', addresses: [] };
+    const unlisted: PeerEntry = { role: 'member', key: ownKey, name: 'this-driver', cluster, addresses: [] };
     this.#peers = new Map();
     for (const { role, key, name, addresses } of [unlisted, ...peers]) {
       const peer = this.#peers.get(key) ?? before.get(key) ?? this.#revoked.get(key) ?? new Peer(this.#crypto, key);
@@ -137,7 +140,7 @@ export class Keyring {
     this.#listedHosts = new Set(all.flatMap(({ hosts }) => hosts));
     const peer = this.#peers.get(ownKey) as Peer;
     this.#unlisted = peers.some(({ key }) => key === ownKey) ? undefined : peer;
-    this.own = this.own?.peer === peer ? this.own : { pair, peer };
+    this.own = this.own?.peer === peer ? this.own : { pair, peer, cluster };
   }
 
   /**

@@ -57,7 +57,7 @@ export class Responder {
     if (own === undefined || this.#repeat(datagram, address, port) || !this.#mayRead(datagram, own, address, port)) {
       return;
     }
-    const prologue = prologueOf(datagram.subarray(0, HEADER_LENGTH));
+    const prologue = prologueOf(datagram.subarray(0, HEADER_LENGTH), own.cluster);
     const message = datagram.subarray(HEADER_LENGTH, INITIATION_MAC1_OFFSET);
     const initiation = readInitiation(dependencies.crypto, own.pair, prologue, message);
     if (initiation === undefined) {
@@ -176,7 +176,7 @@ export class Responder {
       dependencies.refuse('SECURITY_REFUSED', `${refusal}: ${who} localPort=${this.#table.socket.localAddress?.port}`);
       return false;
     }
-    if (renews === undefined && !this.#isTarget(offer, own) && !this.#isPublished(offer, own, peer)) {
+    if (renews === undefined && !this.#isTarget(offer, own) && !this.#isPublished(own, peer)) {
       dependencies.refuse(
         'SECURITY_MISDIRECTED',
         `sentTo=${hostText(offer.targetHost)} port=${offer.targetPort} ${who}`,
@@ -203,14 +203,12 @@ export class Responder {
   }
 
   /**
-   * Whether a client may have reached this socket through a published UDP port that the settings do not declare. See
-   * ADR 276.
+   * Whether a client may have reached this socket through a published UDP port that the settings do not declare. A
+   * stranger who forwards datagrams looks the same, so the client must have named the cluster. See ADR 276.
    */
-  #isPublished({ targetHost }: Offer, own: OwnKey, { role }: Origin['peer']): boolean {
-    const { socket, dependencies } = this.#table;
-    const bound = socket.localAddress;
-    const isAllowed = dependencies.isPublishedToClients && role === 'client' && own.peer.hosts.length === 0;
-    return isAllowed && bound !== undefined && !dependencies.isNeighbour(hostText(targetHost), hostOf(bound.address));
+  #isPublished(own: OwnKey, { role }: Origin['peer']): boolean {
+    const { isPublishedToClients } = this.#table.dependencies;
+    return isPublishedToClients && role === 'client' && own.cluster !== '' && own.peer.hosts.length === 0;
   }
 
   /**

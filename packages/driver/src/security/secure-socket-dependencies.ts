@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What the secure sockets of one agent share. */
-import { parseIpAddress, type SECURITY_COUNTERS } from '@aeron/codecs/internal';
+import type { SECURITY_COUNTERS } from '@aeron/codecs/internal';
 import { type Aead, type AtomicCounter, type Cryptography, NS_PER_MS, type Platform } from '@aeron/core/internal';
-import { isPrefixEqual } from '../channels/ip-addresses.ts';
 import { Explanations, type Subject } from './explanations.ts';
 import { FloodGuard, TokenBucket } from './flood-guard.ts';
 import { Keyring, type Peer } from './keyring.ts';
@@ -37,11 +36,11 @@ export interface SecurityDependencies {
 }
 
 /**
- * Returns the Noise prologue, through which the handshake authenticates the protocol version and the initiation's
- * header.
+ * Returns the Noise prologue, through which the handshake authenticates the protocol version, the initiation's
+ * header, and that both key files name the same cluster.
  */
-export function prologueOf(header: Uint8Array): Uint8Array {
-  return joined(bytesOf('aeron-ts udp 1'), header);
+export function prologueOf(header: Uint8Array, cluster: string): Uint8Array {
+  return joined(bytesOf('aeron-ts udp 1'), header, bytesOf(cluster));
 }
 
 export class SecureSocketDependencies {
@@ -120,18 +119,6 @@ export class SecureSocketDependencies {
       this.#hosts = this.#platform.datagrams.interfaces().map(({ address }) => hostOf(address));
     }
     return this.#hosts.includes(host);
-  }
-
-  /** Whether an address is in the same subnet as a socket, so that no address translation is needed between them. */
-  isNeighbour(address: string, boundHost: string): boolean {
-    const bytes = parseIpAddress(address);
-    return this.#platform.datagrams.interfaces().some(({ address: own, isLoopback, prefixLength }) => {
-      const isBound = ANY_HOST.test(boundHost)
-        ? !isLoopback
-        : hostOf(own) === boundHost || (isLoopback && LOOPBACK_HOST.test(boundHost));
-      const ownBytes = isBound ? parseIpAddress(own) : undefined;
-      return bytes !== undefined && ownBytes?.length === bytes.length && isPrefixEqual(ownBytes, bytes, prefixLength);
-    });
   }
 
   /**

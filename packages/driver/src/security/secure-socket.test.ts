@@ -395,7 +395,7 @@ describe('keys', () => {
     expect(a.errors).toEqual([expect.stringMatching(/does not answer handshakes.*address=10.0.0.2 port=4000/)]);
     b.setKeys(scene.key('unexpected'), keys.a);
     tryFor(13_000);
-    expect(b.errors[1]).toMatch(/probably lacks the key of this driver/);
+    expect(b.errors[1]).toMatch(/lacks the key of this driver/);
     expect([b.received, sentBy(scene, b.address)]).toEqual([[], []]);
   });
 
@@ -542,7 +542,7 @@ describe('keys', () => {
     ['a client from outside', {}, ['x']],
     ['nobody without the setting', { isPublishedToClients: false }, []],
     ['no member', { role: 'member' }, []],
-    ['no client that has called a neighbour', { address: '10.0.0.99' }, []],
+    ['a client that has called an address in the same subnet', { address: '10.0.0.99' }, ['x']],
     ['no client if the driver lists its addresses', { addresses: ['10.0.0.2'] }, []],
   ] as const)('admit %s through a port that was not declared', (_, differences, received) => {
     const usual = { isPublishedToClients: true, role: 'client', address: '203.0.113.1', addresses: [] } as const;

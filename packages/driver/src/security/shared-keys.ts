@@ -35,12 +35,12 @@ export class SharedKeys {
   }
 
   /** @returns false if the lock is taken. */
-  write({ privateKey, peers }: Keys): boolean {
+  write({ privateKey, cluster, peers }: Keys): boolean {
     const words = this.#words;
     if (Atomics.compareExchange(words, LOCK, 0, 1) !== 0) {
       return false;
     }
-    const bytes = bytesOf([privateKey, ...peers.map(formatPeer)].join('\n'));
+    const bytes = bytesOf([privateKey, cluster, ...peers.map(formatPeer)].join('\n'));
     this.#text.set(bytes);
     Atomics.store(words, LENGTH, bytes.length);
     Atomics.add(words, WRITE_COUNT, 1);
@@ -59,8 +59,8 @@ export class SharedKeys {
     const bytes = this.#text.slice(0, Atomics.load(words, LENGTH));
     this.#readVersion = Atomics.load(words, WRITE_COUNT);
     Atomics.store(words, LOCK, 0);
-    const [privateKey = '', ...lines] = new TextDecoder().decode(bytes).split('\n');
-    return { privateKey, peers: parsePeers(lines.join('\n')).peers };
+    const [privateKey = '', cluster = '', ...lines] = new TextDecoder().decode(bytes).split('\n');
+    return { privateKey, cluster, peers: parsePeers(lines.join('\n')).peers };
   }
 
   /** Notes which key was seen at a host, so that it is tried first there. A wrong hint only costs time. */

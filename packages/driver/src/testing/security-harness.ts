@@ -35,7 +35,7 @@ export function testKey(
   addresses: string[] = [],
 ): TestKey {
   const privateKey = crypto.sha256(bytesOf(name));
-  return { privateKey, key: encodeKey(crypto.keyPair(privateKey).publicKey), name, role, addresses };
+  return { privateKey, key: encodeKey(crypto.keyPair(privateKey).publicKey), name, role, cluster: 'test', addresses };
 }
 
 /** The paths of the files that `writeKeys` writes, first as driver options and then as properties. */
@@ -52,7 +52,7 @@ export function writeKeys(world: SimulatedWorld, host: string, own: TestKey, pee
   const platform = world.platform(host);
   const { files } = platform;
   files.createDirectories('/keys');
-  files.write(KEY_OPTIONS.securityKeyFile, bytesOf(formatPrivateKey(own.privateKey)));
+  files.write(KEY_OPTIONS.securityKeyFile, bytesOf(formatPrivateKey(own.privateKey, own.cluster)));
   files.write(KEY_OPTIONS.securityPeersFile, bytesOf(peers.map(formatPeer).join('\n')));
   for (const path of Object.values(KEY_OPTIONS)) {
     const file = files.open(path, 'read-write');
@@ -114,7 +114,7 @@ export class SecureEnd {
   }
 
   setKeys(own: TestKey, ...peers: readonly PeerEntry[]): void {
-    this.#sharedKeys.write({ privateKey: encodeKey(own.privateKey), peers });
+    this.#sharedKeys.write({ privateKey: encodeKey(own.privateKey), cluster: own.cluster, peers });
   }
 
   send(text: string, target: SocketAddress): void {
@@ -140,7 +140,8 @@ export class SecureEnd {
     const { crypto, keyring } = this.security.socketDependencies;
     const { publicKey } = (receiver.security.socketDependencies.keyring.own as OwnKey).peer;
     const start = header(Kind.INITIATION, random.nextInt32());
-    const noise = initiate(crypto, (keyring.own as OwnKey).pair, publicKey, prologueOf(start), crypto.randomBytes(32));
+    const { pair, cluster } = keyring.own as OwnKey;
+    const noise = initiate(crypto, pair, publicKey, prologueOf(start, cluster), crypto.randomBytes(32));
     return receiver.withMac(joined(start, noise?.message ?? start, new Uint8Array(32)));
   }
 

@@ -4,7 +4,7 @@
  * 283.
  */
 import { createHash, randomBytes } from 'node:crypto';
-import { encodeKey, KEY_TOKEN_TYPE } from '@aeron/codecs/internal';
+import { audienceOf, encodeKey, KEY_TOKEN_TYPE } from '@aeron/codecs/internal';
 import { ed25519 } from '@noble/curves/ed25519.js';
 import { bytesToNumberLE, numberToBytesLE } from '@noble/curves/utils.js';
 
@@ -22,23 +22,46 @@ function hashToScalar(...parts: Uint8Array[]): bigint {
   return scalars.create(bytesToNumberLE(createHash('sha512').update(Buffer.concat(parts)).digest()));
 }
 
+export interface TokenClaims {
+  /** The name of the key's cluster. */
+  readonly cluster: string;
+  /** In ms since 1970. */
+  readonly issuedMs: number;
+  readonly expiresMs: number;
+  /** The token's `jti` claim, by which this one token can be revoked. */
+  readonly id?: string | undefined;
+}
+
+export function issueToken(privateKey: Uint8Array, { cluster, issuedMs, expiresMs, id }: TokenClaims): string {
+  const kid = encodeKey(ed25519.utils.toMontgomery(signingPairOf(privateKey).point));
+  const claims = {
+    aud: audienceOf(cluster),
+    iat: Math.floor(issuedMs / 1000),
+    exp: Math.ceil(expiresMs / 1000),
+    jti: id,
+  };
+  const message = `${partOf({ alg: 'EdDSA', typ: KEY_TOKEN_TYPE, kid })}.${partOf(claims)}`;
+  return `${message}.${signXEdDsa(privateKey, Buffer.from(message), randomBytes(64)).toString('base64url')}`;
+}
+
 /**
- * Creates a token and signs it with XEdDSA, which makes an ordinary Ed25519 signature from an X25519 key.
+ * Signs with XEdDSA, which makes an ordinary Ed25519 signature from an X25519 key.
  *
- * @param expiresMs when the token expires, in ms since 1970.
- * @param id the token's `jti` claim, by which this one token can be revoked.
+ * @param random 64 secret random bytes.
  */
-export function issueToken(privateKey: Uint8Array, expiresMs: number, id?: string): string {
+export function signXEdDsa(privateKey: Uint8Array, message: Uint8Array, random: Uint8Array): Buffer {
+  const { secret, point } = signingPairOf(privateKey);
+  const nonce = hashToScalar(NONCE_PREFIX, numberToBytesLE(secret, SCALAR_LENGTH), message, random);
+  const commitment = BASE.multiply(nonce).toBytes();
+  const proof = scalars.add(nonce, scalars.mul(hashToScalar(commitment, point, message), secret));
+  return Buffer.concat([commitment, numberToBytesLE(proof, SCALAR_LENGTH)]);
+}
+
+function signingPairOf(privateKey: Uint8Array): { readonly secret: bigint; readonly point: Uint8Array } {
   // Clamp the key as X25519 does: clear the three lowest bits and the highest bit, and set the second highest bit.
   const clamped = scalars.create((BigInt.asUintN(254, bytesToNumberLE(privateKey)) & ~7n) | (1n << 254n));
   // An X25519 public key has no sign, so it matches two Ed25519 points. The signer uses the point whose sign bit is 0,
   // and negates the secret if necessary.
   const secret = BASE.multiply(clamped).x % 2n === 0n ? clamped : scalars.neg(clamped);
-  const point = BASE.multiply(secret).toBytes();
-  const header = { alg: 'EdDSA', typ: KEY_TOKEN_TYPE, kid: encodeKey(ed25519.utils.toMontgomery(point)) };
-  const message = Buffer.from(`${partOf(header)}.${partOf({ exp: Math.ceil(expiresMs / 1000), jti: id })}`);
-  const nonce = hashToScalar(NONCE_PREFIX, numberToBytesLE(secret, SCALAR_LENGTH), message, randomBytes(64));
-  const commitment = BASE.multiply(nonce).toBytes();
-  const proof = scalars.add(nonce, scalars.mul(hashToScalar(commitment, point, message), secret));
-  return `${message}.${Buffer.concat([commitment, numberToBytesLE(proof, SCALAR_LENGTH)]).toString('base64url')}`;
+  return { secret, point: BASE.multiply(secret).toBytes() };
 }

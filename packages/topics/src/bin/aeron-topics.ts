@@ -5,7 +5,7 @@
  * tool/commands.ts.
  */
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { optimiseEarly } from '@aeron/cluster/launcher';
 import { clusterToolProgram } from '@aeron/cluster/tool';
@@ -158,11 +158,15 @@ function tokenOf({ tokenFile }: ToolSettings): TokenSource | undefined {
   }
   const read = (): string => readFileSync(tokenFile, 'utf8');
   try {
+    const info = statSync(tokenFile);
+    if (process.platform !== 'win32' && info.isFile() && (info.mode & 0o007) !== 0) {
+      throw new Error('all users have access to the file. Run chmod 600 on it');
+    }
     if (read().trim() === '') {
       throw new Error('the file is empty');
     }
   } catch (cause) {
-    throw new ConfigurationError(`the token can't be read: --token-file=${tokenFile}: ${cause}`, { cause });
+    throw new ConfigurationError(`the token can't be used: --token-file=${tokenFile}: ${cause}`, { cause });
   }
   return read;
 }

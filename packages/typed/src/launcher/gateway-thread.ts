@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type NodeSources, type Part, sessionSettings } from '@aeron/cluster/launcher';
 import { AeronError, type ErrorHandler } from '@aeron/core';
 import { nodePlatform, resolveSettings, startServerThread, threadModule } from '@aeron/core/internal';
-import { securitySettings } from '@aeron/driver/internal';
+import { inspectKeys, securitySettings } from '@aeron/driver/internal';
 import { messageOf, type Rules } from '@aeron/services/internal';
 import { serveInputChecks } from '../gateway/plan/input-checks.ts';
 import type { GatewayOptions } from '../gateway/plan/options.ts';
@@ -39,6 +39,7 @@ export function planMemberGateway(
     defaultPort: Number(/\d+$/.exec(self)?.[0]) + PORT_OFFSET,
     securityKeyFile,
     securityPeersFile,
+    cluster: inspectKeys({ securityKeyFile, securityPeersFile }, nodePlatform())?.cluster,
     hasAuthenticator: authenticatorOf(sources) !== authenticatorOf({ properties: {}, environment: {} }),
     rules,
   });

@@ -7,10 +7,19 @@
 import { createPublicKey, type KeyObject } from 'node:crypto';
 import { BlockList, isIPv6 } from 'node:net';
 import { AeronError, isName } from '@aeron/base/internal';
-import { decodeKey, KEY_TOKEN_TYPE, type PeerEntry, parsePeers, verifyingKeyOf } from '@aeron/codecs/internal';
+import {
+  audienceOf,
+  clustersOf,
+  decodeKey,
+  describeCluster,
+  KEY_TOKEN_TYPE,
+  type PeerEntry,
+  parsePeers,
+  verifyingKeyOf,
+} from '@aeron/codecs/internal';
 import { FORMATS, refuseNewer, versionOfText } from '@aeron/core/internal';
 import { CallError, MAX_TOKEN_LENGTH, messageOf } from '@aeron/services/internal';
-import { decodeProtectedHeader, type JWTPayload, jwtVerify } from 'jose';
+import { decodeJwt, decodeProtectedHeader, type JWTPayload, jwtVerify } from 'jose';
 import { type GatewayPlan, TOKEN_ADVICE } from '../plan/plan.ts';
 import { Queues } from './gateway-quotas.ts';
 import { type ProviderKeys, providerKeys } from './provider-keys.ts';
@@ -76,6 +85,8 @@ export class Tokens {
    */
   readonly #turns = new Queues();
   #checkCount = 0;
+  /** The cluster of the member's key. If the member has none, the first keys in the peers file decide. */
+  #cluster: string | undefined;
   /** The tokens whose signatures have been verified. A new map replaces this one when the keys change. */
   #cache = new Map<string, Pass>();
 
@@ -92,6 +103,7 @@ export class Tokens {
           ),
         );
       }
+      this.#cluster ??= plan.cluster ?? onlyClusterOf(peers);
       return new Map(peers.map((entry) => [entry.key, entry]));
     };
     this.#plan = plan;
@@ -109,6 +121,7 @@ export class Tokens {
    */
   async admit(bearer: Bearer, token: string | undefined): Promise<Pass> {
     if (!this.#plan.needsTokens) {
+      refuseNamedCluster(token);
       return ANYBODY;
     }
     if (this.#peers === undefined && this.#providerKeys === undefined) {
@@ -172,6 +185,9 @@ export class Tokens {
     if (entry?.name !== caller) {
       return 'the key of the token is revoked';
     }
+    if (entry.cluster !== this.#cluster) {
+      return `the token is for the cluster ${describeCluster(entry.cluster)}, but this is ${describeCluster(this.#cluster ?? '')}`;
+    }
     if (entry.role !== 'client' || caller === 'member') {
       return 'only a key with the role client can issue tokens, and its name must not be "member"';
     }
@@ -228,7 +244,8 @@ export class Tokens {
       format: 'jwk',
       key: { kty: 'OKP', crv: 'Ed25519', x: Buffer.from(verifyingKeyOf(decodeKey(key))).toString('base64url') },
     });
-    const { payload } = await jwtVerify(token, entry.verifyingKey, { algorithms: ['EdDSA'] });
+    const expected = { algorithms: ['EdDSA'], audience: audienceOf(entry.cluster), requiredClaims: ['iat'] };
+    const { payload } = await jwtVerify(token, entry.verifyingKey, expected);
     return { ...passOf(token, entry.name, payload), key };
   }
 
@@ -248,6 +265,29 @@ export class Tokens {
       throw unauthenticated('the token does not say that its address is verified (email_verified): claim=email');
     }
     return passOf(token, USER_PREFIX + name, payload);
+  }
+}
+
+function onlyClusterOf(peers: readonly PeerEntry[]): string | undefined {
+  const clusters = clustersOf(peers);
+  if (clusters.length > 1) {
+    const names = clusters.map(describeCluster);
+    throw new Error(`the member has no key that names its cluster, so the file may have only one: clusters=${names}`);
+  }
+  return clusters[0];
+}
+
+/** A gateway without tokens belongs to no named cluster, so it must not confirm the calls that are meant for one. */
+function refuseNamedCluster(token: string | undefined): void {
+  let audience: unknown;
+  try {
+    const isOurs = token && token.length <= MAX_TOKEN_LENGTH && decodeProtectedHeader(token).typ === KEY_TOKEN_TYPE;
+    audience = isOurs ? decodeJwt(token).aud : undefined;
+  } catch {
+    return; // a text that is no token names no cluster
+  }
+  if (typeof audience === 'string' && audience !== audienceOf('')) {
+    throw unauthenticated(`the token is for another cluster, since this one has no keys: aud=${audience.slice(0, 64)}`);
   }
 }
 

@@ -13,6 +13,8 @@ export interface MemberInfo {
   readonly defaultPort: number;
   readonly securityKeyFile?: string | undefined;
   readonly securityPeersFile?: string | undefined;
+  /** The cluster that the member's key names. Undefined for a member without a key. */
+  readonly cluster?: string | undefined;
   readonly hasAuthenticator: boolean;
   readonly rules: Rules;
 }
@@ -30,6 +32,7 @@ export interface GatewayPlan extends Pick<GatewayOptions, 'tls' | 'peersFile' | 
    */
   readonly isDefaultPort: boolean;
   readonly needsTokens: boolean;
+  readonly cluster: MemberInfo['cluster'];
   readonly proxies: readonly Network[];
   readonly origins: readonly string[];
   readonly maxConnections: number;
@@ -105,6 +108,7 @@ export function planGateway(option: true | string | GatewayOptions, info: Member
     port: Number(port),
     isDefaultPort: options.address === undefined,
     needsTokens,
+    cluster: info.cluster,
     tls,
     proxies: proxies.map(networkOf),
     origins,
