@@ -15,9 +15,9 @@ interface Entry {
 
 export class ClientSessions {
   readonly #egressDependencies: EgressDependencies;
-  /** Sorted by id. */
   #entries = new Map<number, Entry>();
   #highestId = -1;
+  #isSorted = true;
   /** The sessions that have work. */
   readonly #busy = new Set<SessionEgress>();
 
@@ -53,7 +53,12 @@ export class ClientSessions {
     return this.#entries.get(clusterSessionId)?.session;
   }
 
+  /** Yields the sessions in the order of their ids. They are sorted only here, so that opening one stays cheap. */
   *values(): Generator<ClientSession, void> {
+    if (!this.#isSorted) {
+      this.#entries = new Map([...this.#entries].sort(([a], [b]) => a - b));
+      this.#isSorted = true;
+    }
     for (const { session } of this.#entries.values()) {
       yield session;
     }
@@ -69,9 +74,7 @@ export class ClientSessions {
     const egress = new SessionEgress(this.#egressDependencies, info, gateway?.egress);
     const session = new ClientSession(info, egress);
     this.#entries.set(clusterSessionId, { session, egress });
-    if (clusterSessionId < this.#highestId) {
-      this.#entries = new Map([...this.#entries].sort(([a], [b]) => a - b));
-    }
+    this.#isSorted &&= clusterSessionId > this.#highestId;
     this.#highestId = Math.max(this.#highestId, clusterSessionId);
     return session;
   }

@@ -51,8 +51,8 @@ export class SessionTable {
   #nextId = 1;
   /** The next id as all members know it. It ignores refused requests and uncommitted sessions. */
   #committedNextId = 1;
-  /** Whether the table may contain an uncommitted session. The flag avoids a scan of all sessions at each commit. */
-  #hasUncommitted = false;
+  /** The open sessions whose entries may not be committed yet. A commit looks only at these. */
+  readonly #uncommitted = new Set<MutableSession>();
   #stateChangeMs = Number.NEGATIVE_INFINITY;
 
   constructor(limits: ClientSessionLimits) {
@@ -114,7 +114,6 @@ export class SessionTable {
     const { clusterSessionId } = session;
     this.#add({ ...session, closeReason: undefined, lastActivityMs: nowMs });
     this.#nextId = Math.max(this.#nextId, clusterSessionId + 1);
-    this.#hasUncommitted = true;
   }
 
   /** The entry that closes the session was appended, or read. */
@@ -122,6 +121,7 @@ export class SessionTable {
     const session = this.#sessions.get(clusterSessionId);
     if (session !== undefined) {
       this.#sessions.delete(clusterSessionId);
+      this.#uncommitted.delete(session);
       this.#closed.push({ session, closedLogPosition });
       if (this.#direct.delete(clusterSessionId)) {
         this.#remember(session);
@@ -210,15 +210,13 @@ export class SessionTable {
       }
       return !isCommitted;
     });
-    if (!this.#hasUncommitted) {
+    if (this.#uncommitted.size === 0) {
       return;
     }
-    this.#hasUncommitted = false;
-    for (const session of this.#sessions.values()) {
+    for (const session of this.#uncommitted) {
       if (session.openedLogPosition <= commitPosition) {
         this.#commitId(session);
-      } else {
-        this.#hasUncommitted = true;
+        this.#uncommitted.delete(session);
       }
     }
   }
@@ -235,7 +233,9 @@ export class SessionTable {
       this.#former.delete(session.clusterSessionId);
     }
     const lost = [...this.#sessions.values()].filter(({ openedLogPosition }) => openedLogPosition > commitPosition);
-    for (const { clusterSessionId } of lost) {
+    for (const session of lost) {
+      const { clusterSessionId } = session;
+      this.#uncommitted.delete(session);
       this.#direct.delete(clusterSessionId);
       this.#sessions.delete(clusterSessionId);
     }
@@ -276,6 +276,7 @@ export class SessionTable {
   }
 
   #add(session: MutableSession): void {
+    this.#uncommitted.add(session);
     this.#sessions.set(session.clusterSessionId, session);
     if (gatewayIdOf(session) === undefined) {
       this.#direct.set(session.clusterSessionId, session);

@@ -148,8 +148,7 @@ export class Requests {
   }
 
   onSessionClose(session: ClientSession): void {
-    this.#state.onSessionClose(session.id);
-    this.#topics.onSessionClose(session.id);
+    this.#topics.onSessionClose(session.id, this.#state.onSessionClose(session.id));
     this.#listener.onChange();
   }
 

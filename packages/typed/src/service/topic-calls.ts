@@ -20,6 +20,7 @@ import { createServiceTopics } from '../topics/service/service-topics.ts';
 import { serveWorkers } from '../topics/service/shared-work.ts';
 import { setTopicsTimer } from '../topics/service/topic-timer.ts';
 import { WaitingReaders } from '../topics/service/waiting-readers.ts';
+import type { Disconnected } from '../topics/store/consumer-sessions.ts';
 import type { RequestDependencies } from './executor.ts';
 import type { RequestListener } from './request-listener.ts';
 
@@ -94,9 +95,8 @@ export class TopicCalls {
     this.#readers.serveWaiting();
   }
 
-  onSessionClose(sessionId: number): void {
-    this.#readers.onSessionClose(sessionId);
-    this.#readers.serveWaiting();
+  onSessionClose(sessionId: number, disconnected: readonly Disconnected[]): void {
+    this.#readers.onSessionClose(sessionId, disconnected);
   }
 
   onNewLeader(): void {

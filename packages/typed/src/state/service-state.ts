@@ -41,6 +41,7 @@ import {
   writeSections,
 } from '../machine/sections.ts';
 import { topicUsage } from '../topics/service/topic-usage.ts';
+import type { Disconnected } from '../topics/store/consumer-sessions.ts';
 import { topicLoaderOf, topicSections } from '../topics/store/topic-snapshot.ts';
 import type { TopicFiles } from '../topics/store/topics.ts';
 import { Topics } from '../topics/store/topics.ts';
@@ -185,14 +186,14 @@ export class ServiceState {
     };
   }
 
-  onSessionClose(sessionId: number): void {
-    this.topics.onSessionClose(sessionId);
+  onSessionClose(sessionId: number): Disconnected[] {
     this.earlyHellos.delete(sessionId);
     for (const [memberId, announced] of this.announcements) {
       if (announced.sessionId === sessionId) {
         this.announcements.delete(memberId);
       }
     }
+    return this.topics.onSessionClose(sessionId);
   }
 
   #loaderOf([kind, detail = '', owners = []]: SectionName): RowLoader<never, never> {

@@ -64,7 +64,8 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
       const offset = Math.max(consumer.offset, consumer.lateOffset);
       const lost = offset < topic.log.nextOffset && !consumer.isReset ? consumer.origin : null;
       const epoch = topics.nextToken(moment.nowMs);
-      Object.assign(consumer, { offset, lateOffset: 0, epoch, instance, sessionId, hasOwnCheckpoint, isReset: false });
+      Object.assign(consumer, { offset, lateOffset: 0, epoch, instance, hasOwnCheckpoint, isReset: false });
+      topics.sessions.assign(consumer, sessionId);
       consumer.origin = originOf(host, pid);
       topics.onProgress(topic, moment.nowMs);
       const { initialOffset, skipped } = consumer;
@@ -77,7 +78,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     const fenced = consumerOf(topic, name);
     if (isLast && fenced.kind === 'single' && fenced.isReset && fenced.epoch === epoch) {
       return () => {
-        fenced.sessionId = null;
+        topics.sessions.assign(fenced, null);
         topics.changed.add(topic);
         return 0;
       };
@@ -90,7 +91,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
       consumer.offset = offset;
       // An instance that has reconnected with a new session keeps the consumer's name, unless another instance has
       // taken it meanwhile.
-      consumer.sessionId = isLast ? null : sessionId;
+      topics.sessions.assign(consumer, isLast ? null : sessionId);
       consumer.origin = isLast ? null : consumer.origin;
       topics.onProgress(topic, moment.nowMs);
       return consumer.lateOffset;

@@ -99,7 +99,7 @@ export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'e
     return () => {
       consumer.evicted = [...consumer.evicted, id].slice(-MAX_EVICTED_COUNT);
       if (consumer.kind === 'single') {
-        consumer.sessionId = null;
+        topics.sessions.assign(consumer, null);
         consumer.epoch = topics.nextToken(moment.nowMs);
         topics.changed.add(topic);
       } else {

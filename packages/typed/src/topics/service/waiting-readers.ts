@@ -17,7 +17,17 @@ import {
 import { reject } from '../../machine/budgets.ts';
 import { CallerQuotas, requireRoom } from '../../machine/caller-quotas.ts';
 import { identityOf } from '../../machine/identity.ts';
-import { activeConsumerOf, consumerOf, rejectKind, rootOf, sharedConsumerOf, type Topic } from '../store/topic.ts';
+import { Multimap } from '../../machine/multimap.ts';
+import type { Disconnected } from '../store/consumer-sessions.ts';
+import {
+  activeConsumerOf,
+  type Consumer,
+  consumerOf,
+  rejectKind,
+  rootOf,
+  sharedConsumerOf,
+  type Topic,
+} from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
 import { Guard, type RecordFilter } from './guard.ts';
 import { nothingAt, readFrom } from './read-messages.ts';
@@ -86,6 +96,8 @@ interface Group {
   /** What was true when the group was last looked at. */
   seen: WaitInfo;
   readonly readers: Set<Reader>;
+  /** The consumer for whose name or work the group waits. */
+  consumer: Consumer | undefined;
 }
 
 /** The values whose change can end the wait of a read. */
@@ -127,6 +139,8 @@ export class WaitingReaders {
   readonly #dependencies: TopicDependencies;
   readonly #bySession = new Map<number, Map<number, Reader>>();
   readonly #waiting = new Map<Topic, Map<string, Group>>();
+  /** The groups that wait for a consumer: by the id of their worker, or under null if they wait for its name. */
+  readonly #byConsumer = new WeakMap<Consumer, Multimap<number | null, Group>>();
   readonly #audiences = new WeakMap<Topic, Audience>();
   #lastAudienceId = 0;
 
@@ -155,13 +169,8 @@ export class WaitingReaders {
       }
       reader.requestIds.push(requestId);
     }
-    const { wait } = reader;
     const groups = this.#waiting.get(reader.topic) ?? new Map<string, Group>();
-    const group = groups.get(groupKeyOf(reader)) ?? {
-      wait,
-      seen: waitInfoOf(this.#dependencies.state.topics, reader.topic, wait.consumer),
-      readers: new Set(),
-    };
+    const group = groups.get(groupKeyOf(reader)) ?? this.#newGroup(reader);
     group.readers.add(reader);
     this.#waiting.set(reader.topic, groups.set(groupKeyOf(reader), group));
     this.#serve(reader);
@@ -212,13 +221,29 @@ export class WaitingReaders {
     changed.clear();
   }
 
-  onSessionClose(sessionId: number): void {
+  /**
+   * Ends the session's readers, and answers those that wait for what it has held. Admission can't hold back the end of
+   * a session, so this looks at no other reader. The memory that it frees is offered to workers after the next entry.
+   */
+  onSessionClose(sessionId: number, disconnected: readonly Disconnected[]): void {
     for (const reader of this.#bySession.get(sessionId)?.values() ?? []) {
       this.#end(reader, undefined);
     }
     // Closing a session ends the credits of its workers. A worker may already be waiting in a new session, and must now
     // be told to send a new credit.
-    this.#lookAtAll();
+    const { cluster, replies } = this.#dependencies;
+    const groups = disconnected.flatMap(({ consumer, instance }) => [
+      ...(this.#byConsumer.get(consumer)?.get(instance) ?? []),
+    ]);
+    if (groups.length > 0) {
+      cluster.asQuery(() => {
+        const sent = new CallerQuotas();
+        for (const group of groups) {
+          this.#serveGroup(group, sent);
+        }
+        replies.flush();
+      });
+    }
   }
 
   /** Drops all readers, because the clients send their requests again to each new leader. */
@@ -228,6 +253,32 @@ export class WaitingReaders {
         this.#end(reader, undefined);
       }
     }
+  }
+
+  #newGroup({ topic, wait }: Reader): Group {
+    const consumer = wait.call === 'aeron.read' ? undefined : topic.consumers.get(wait.consumer);
+    const seen = waitInfoOf(this.#dependencies.state.topics, topic, wait.consumer);
+    const group: Group = { wait, seen, readers: new Set(), consumer: undefined };
+    this.#index(group, consumer);
+    return group;
+  }
+
+  /** Moves a group to its consumer in `#byConsumer`. Undefined removes it. */
+  #index(group: Group, consumer: Consumer | undefined): void {
+    const { wait } = group;
+    if (wait.call === 'aeron.read' || consumer === group.consumer) {
+      return;
+    }
+    const instance = wait.call === 'aeron.receive' ? wait.instance : null;
+    if (group.consumer !== undefined) {
+      this.#byConsumer.get(group.consumer)?.delete(instance, group);
+    }
+    if (consumer !== undefined) {
+      const groups = this.#byConsumer.get(consumer) ?? new Multimap();
+      groups.add(instance, group);
+      this.#byConsumer.set(consumer, groups);
+    }
+    group.consumer = consumer;
   }
 
   #lookAtAll(): void {
@@ -256,6 +307,7 @@ export class WaitingReaders {
             : consumer?.kind !== 'shared' || mayHaveAnswer(topics, consumer, wait, nowMs);
       const hasOtherRights = info.settings !== seen.settings || info.rightsChangeCount !== seen.rightsChangeCount;
       group.seen = info;
+      this.#index(group, consumer); // one entry can drop a consumer, and make another with its name
       if (isDeleted || hasAnswer || hasOtherRights) {
         this.#serveGroup(group, sent);
       }
@@ -360,9 +412,12 @@ export class WaitingReaders {
 
   #stopWaiting(reader: Reader): void {
     const groups = this.#waiting.get(reader.topic);
-    const { readers } = groups?.get(groupKeyOf(reader)) ?? {};
-    if (readers?.delete(reader) && readers.size === 0 && groups?.delete(groupKeyOf(reader)) && groups.size === 0) {
-      this.#waiting.delete(reader.topic);
+    const group = groups?.get(groupKeyOf(reader));
+    if (group?.readers.delete(reader) && group.readers.size === 0) {
+      this.#index(group, undefined);
+      if (groups?.delete(groupKeyOf(reader)) && groups.size === 0) {
+        this.#waiting.delete(reader.topic);
+      }
     }
   }
 }

@@ -63,8 +63,8 @@ export interface SingleConsumer extends ConsumerBase {
    * the name.
    */
   origin: InstanceOrigin | null;
-  /** The session of the active instance; null while the consumer's name is free. */
-  sessionId: number | null;
+  /** The session of the active instance; null while the consumer's name is free. `ConsumerSessions` sets it. */
+  readonly sessionId: number | null;
   /** True after a reset. The active instance is then fenced, but holds the consumer's name until it has stopped. */
   isReset: boolean;
   /** Whether the last instance has begun at a checkpoint that its program stores, instead of at `offset`. */

@@ -7,6 +7,7 @@ import { deadLetterTopicOf, type TopicSettings } from '@aeron/services/internal'
 import { reject } from '../../machine/budgets.ts';
 import { CallerQuotas } from '../../machine/caller-quotas.ts';
 import type { IdempotencyKeys } from '../../machine/idempotency-keys.ts';
+import { ConsumerSessions, type Disconnected } from './consumer-sessions.ts';
 import { Grants } from './grants.ts';
 import { LeaderEntryQueue } from './leader-entry-queue.ts';
 import { INDEX_ROW_LENGTH, indexRowsOf } from './message-index.ts';
@@ -54,6 +55,7 @@ export interface TopicScalars {
 export class Topics {
   readonly all = new Map<string, Topic>();
   readonly grants = new Grants();
+  readonly sessions = new ConsumerSessions();
   readonly leaderEntries = new LeaderEntryQueue();
   readonly ownerUsage: OwnerUsage;
   readonly scalars: TopicScalars;
@@ -212,6 +214,7 @@ export class Topics {
   addConsumer<Kind extends Consumer>(topic: Topic, consumer: Kind): Kind {
     assert(!topic.consumers.has(consumer.name), `a consumer is added twice: consumer=${consumer.name}`);
     topic.consumers.set(consumer.name, consumer);
+    this.sessions.add(consumer);
     this.ownerUsage.addConsumer(topic, consumer);
     return consumer;
   }
@@ -263,18 +266,12 @@ export class Topics {
   }
 
   /** Frees the names of the instances that were connected through this session, and ends the credits of its workers. */
-  onSessionClose(sessionId: number): void {
-    for (const topic of this.all.values()) {
-      for (const consumer of topic.consumers.values()) {
-        if (consumer.kind === 'single' && consumer.sessionId === sessionId) {
-          consumer.sessionId = null;
-          this.changed.add(topic);
-        } else if (consumer.kind === 'shared' && consumer.deliveries.workers.instances.size > 0) {
-          consumer.deliveries.workers.onSessionClose(sessionId);
-          this.ownerUsage.recountConsumer(consumer);
-        }
-      }
+  onSessionClose(sessionId: number): Disconnected[] {
+    const disconnected = this.sessions.close(sessionId);
+    for (const { consumer } of disconnected) {
+      this.ownerUsage.recountConsumer(consumer);
     }
+    return disconnected;
   }
 
   #emptyState({ nowMs, logPosition }: Moment) {
@@ -286,6 +283,7 @@ export class Topics {
 
   #removeConsumer(topic: Topic, consumer: Consumer): void {
     topic.consumers.delete(consumer.name);
+    this.sessions.remove(consumer);
     if (consumer.kind === 'shared') {
       this.dueWork.delete(consumer);
     }

@@ -4,6 +4,7 @@
  * states, each of which can end without the others. See ADR 268.
  */
 import type { Credit, InstanceOrigin } from '@aeron/services/internal';
+import { Multimap } from '../../machine/multimap.ts';
 
 /** The heap bytes for one worker, one lease, one message in a lease, and one extension of a message's lease. */
 const INSTANCE_LENGTH = 768;
@@ -67,11 +68,15 @@ export class Workers {
   readonly open = new Set<Instance>();
   heldCount = 0;
   extensionCount = 0;
+  readonly bySession = new Multimap<number, Instance>();
+  /** Called when a session has gained or lost an instance. */
+  onSessionChange: ((sessionId: number) => void) | undefined;
 
   constructor(rows: readonly StoredInstance[] = []) {
     for (const { leases, unreceived, openAt: _, ...fields } of rows) {
       const instance: Instance = { ...fields, unreceived: undefined, leases: new Set(), heldCount: 0 };
       this.instances.set(instance.id, instance);
+      this.#index('add', instance);
       for (const { extensions, ...lease } of leases) {
         this.addLease({ ...lease, instance, heldCount: lease.ids.length, extensions: new Map(extensions) });
         this.extensionCount += extensions.length;
@@ -137,7 +142,7 @@ export class Workers {
   }
 
   join({ id, caller, host, pid, sessionId }: Pick<Instance, 'id' | 'caller' | 'host' | 'pid' | 'sessionId'>): void {
-    this.instances.set(id, {
+    const instance: Instance = {
       id,
       caller,
       host,
@@ -153,7 +158,9 @@ export class Workers {
       heldCount: 0,
       retryCount: 0,
       possiblePoisonCount: 0,
-    });
+    };
+    this.instances.set(id, instance);
+    this.#index('add', instance);
   }
 
   /** A take renews all leases of the worker, and replaces its credit. */
@@ -163,7 +170,11 @@ export class Workers {
     sessionId: number,
     nowMs: number,
   ): void {
-    instance.sessionId = sessionId;
+    if (instance.sessionId !== sessionId) {
+      this.#index('delete', instance);
+      instance.sessionId = sessionId;
+      this.#index('add', instance);
+    }
     instance.credit = creditOf(take);
     instance.takenMs = nowMs;
     instance.untilMs = Math.max(instance.untilMs, nowMs + take.leaseMs);
@@ -173,14 +184,16 @@ export class Workers {
     }
   }
 
-  onSessionClose(sessionId: number): void {
-    for (const instance of this.instances.values()) {
-      if (instance.sessionId === sessionId) {
-        instance.sessionId = null;
-        instance.takenMs = null;
-        this.review(instance);
-      }
+  /** @returns the instances that were connected through the session. */
+  onSessionClose(sessionId: number): Instance[] {
+    const instances = [...this.bySession.get(sessionId)];
+    for (const instance of instances) {
+      this.#index('delete', instance);
+      instance.sessionId = null;
+      instance.takenMs = null;
+      this.review(instance);
     }
+    return instances;
   }
 
   addLease(lease: Lease): void {
@@ -222,6 +235,14 @@ export class Workers {
     }
     if (heldCount === 0 && (isStopping || sessionId === null)) {
       this.instances.delete(instance.id);
+      this.#index('delete', instance);
+    }
+  }
+
+  #index(change: 'add' | 'delete', instance: Instance): void {
+    if (instance.sessionId !== null) {
+      this.bySession[change](instance.sessionId, instance);
+      this.onSessionChange?.(instance.sessionId);
     }
   }
 }

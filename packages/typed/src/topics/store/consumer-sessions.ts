@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Finds the consumers of a session, so that the end of a session costs only as much as the session has held.
+ *
+ * This index is not in the snapshot. A member that has loaded one has the same entries in another order, so no
+ * replicated state may depend on that order.
+ */
+import { Multimap } from '../../machine/multimap.ts';
+import type { Consumer, SingleConsumer } from './topic.ts';
+
+/** An instance whose session has ended. */
+export interface Disconnected {
+  readonly consumer: Consumer;
+  /** The id of the worker; null for the active instance of a single consumer. */
+  readonly instance: number | null;
+}
+
+export class ConsumerSessions {
+  readonly #consumers = new Multimap<number, Consumer>();
+
+  add(consumer: Consumer): void {
+    this.#index('add', consumer);
+    if (consumer.kind === 'shared') {
+      const { workers } = consumer.deliveries;
+      workers.onSessionChange = (id) => this.#consumers[workers.bySession.has(id) ? 'add' : 'delete'](id, consumer);
+    }
+  }
+
+  remove(consumer: Consumer): void {
+    this.#index('delete', consumer);
+  }
+
+  /** Gives the name of a consumer to a session. Null frees the name. */
+  assign(consumer: SingleConsumer, sessionId: number | null): void {
+    if (consumer.sessionId !== sessionId) {
+      this.#index('delete', consumer);
+      Object.assign(consumer, { sessionId });
+      this.#index('add', consumer);
+    }
+  }
+
+  close(sessionId: number): Disconnected[] {
+    return [...this.#consumers.get(sessionId)].flatMap((consumer): Disconnected[] => {
+      if (consumer.kind === 'shared') {
+        return consumer.deliveries.workers.onSessionClose(sessionId).map(({ id }) => ({ consumer, instance: id }));
+      }
+      this.assign(consumer, null);
+      return [{ consumer, instance: null }];
+    });
+  }
+
+  #index(change: 'add' | 'delete', consumer: Consumer): void {
+    for (const id of consumer.kind === 'shared' ? consumer.deliveries.workers.bySession.keys() : [consumer.sessionId]) {
+      if (id !== null) {
+        this.#consumers[change](id, consumer);
+      }
+    }
+  }
+}
