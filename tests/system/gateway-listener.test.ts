@@ -363,6 +363,21 @@ describe('a hostile peer', () => {
     expect((await open(eve.token)).first).toMatchObject({ type: 'accepted' });
   });
 
+  it('with several names loses connections to a caller that has fewer', async () => {
+    const guests = Array.from({ length: 3 }, (_, index) => newKey(`guest${index}`));
+    const lines = [shop, ...guests].map(({ line }) => line).join('');
+    const { open } = await start({ peersFile: write('guests', lines), maxConnections: 16 });
+    const held = [];
+    for (const [index, { token }] of guests.entries()) {
+      for (let count = [12, 3, 1][index] ?? 0; count > 0; count--) {
+        held.push(await open(token));
+      }
+    }
+    expect(await held[11]?.next()).toEqual(refused('LIMIT_REACHED', 'holds most: caller=guest0'));
+    await held[11]?.closed;
+    expect((await open(shop.token)).first).toMatchObject({ type: 'accepted' });
+  });
+
   it('gets only its quota of the memory for incomplete frames', async () => {
     const { open } = await start({ peersFile });
     const frame = Buffer.alloc(MAX_FRAME_LENGTH, 1);

@@ -7,15 +7,15 @@ import { ClusterClient } from '@aeron/cluster/client';
 import { formatIngressEndpoints, memberAt, membersOf, storedMembers } from '@aeron/cluster/internal';
 import { ConfigurationError, type ErrorHandler } from '@aeron/core';
 import { nodePlatform, nodeThreadContext, preferArenas, serveServerThread } from '@aeron/core/internal';
-import { portableHost } from '@aeron/services/internal';
 import { listen } from '../gateway/listener/listen.ts';
 import { Relay } from '../gateway/relay/relay.ts';
+import { threadHost } from '../gateway/relay/time-slices.ts';
 import type { GatewayData } from '../launcher/gateway-thread.ts';
 import { GatewayUpstream } from '../launcher/gateway-upstream.ts';
 
 void serveServerThread<GatewayData, never>(nodeThreadContext(), async ({ data, onError }) => {
   preferArenas();
-  const host = portableHost(onError);
+  const host = threadHost(onError);
   const relay = new Relay(
     host,
     (listener) => new GatewayUpstream(host, listener, (signal) => connectAsMember(data, onError, signal)),

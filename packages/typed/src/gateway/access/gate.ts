@@ -5,7 +5,8 @@ import { BlockList, isIP } from 'node:net';
 import type { CallError } from '@aeron/services/internal';
 import { GATEWAY_LIMITS } from '../plan/limits.ts';
 import { type GatewayPlan, isLoopback } from '../plan/plan.ts';
-import { GatewayQuotas, OpenRate } from './gateway-quotas.ts';
+import { TimeSlices, threadHost } from '../relay/time-slices.ts';
+import { GatewayQuotas, type Holder, OpenRate, Queues } from './gateway-quotas.ts';
 import { type OnError, refusal } from './refusal.ts';
 import { type Line, networkOf, Sockets } from './sockets.ts';
 import { type Bearer, familyOf, type Pass, Tokens } from './tokens.ts';
@@ -20,6 +21,9 @@ export class Gate {
   readonly connections: GatewayQuotas;
   readonly buffers = new GatewayQuotas('bufferLength', GATEWAY_LIMITS.bufferLength);
   readonly opens: OpenRate;
+  /** Shares the time for making and writing JSON. */
+  readonly slices: TimeSlices;
+  readonly conversions = new Queues();
   readonly visits = new Set<Visit>();
   readonly #proxies = new BlockList();
 
@@ -30,6 +34,7 @@ export class Gate {
     this.tokens = new Tokens(plan, onError);
     this.sockets = new Sockets(plan.maxConnections);
     this.connections = new GatewayQuotas('maxConnections', plan.maxConnections);
+    this.slices = new TimeSlices(threadHost(onError));
     this.opens = new OpenRate(plan.maxConnections);
     plan.proxies.forEach((network) => void this.#proxies.addSubnet(...network));
   }
@@ -84,7 +89,7 @@ export class Gate {
 /**
  * A WebSocket or an HTTP request. It tracks the gateway's resources that it holds, and releases them when it closes.
  */
-export abstract class Visit implements Bearer {
+export abstract class Visit implements Bearer, Holder {
   readonly address: string;
   readonly network: string;
   hasEnded = false;
@@ -92,7 +97,6 @@ export abstract class Visit implements Bearer {
   caller: string | undefined;
   protected readonly gate: Gate;
   readonly #line: Line;
-  #heldBytes = 0;
 
   constructor(gate: Gate, line: Line, request: IncomingMessage) {
     this.gate = gate;
@@ -113,7 +117,7 @@ export abstract class Visit implements Bearer {
       throw refusal('UNAVAILABLE', 'the connection has ended');
     }
     if (this.caller === undefined) {
-      this.gate.connections.add(pass.caller, 1);
+      this.gate.connections.add(pass.caller, this, 1);
       this.gate.sockets.use(this.#line);
       this.caller = pass.caller;
     }
@@ -128,19 +132,24 @@ export abstract class Visit implements Bearer {
    */
   hold(length: number): void {
     if (this.caller !== undefined && length !== 0 && this.#line.requests.has(this)) {
-      this.gate.buffers.add(this.caller, length);
-      this.#heldBytes += length;
+      this.gate.buffers.add(this.caller, this, length);
     }
+  }
+
+  evict(reason: CallError): void {
+    this.end(reason);
+    // Only the end of the socket frees what waits in it. The reason leaves before that, unless the client reads nothing.
+    setImmediate(() => this.#line.socket.destroy());
   }
 
   /** Releases all resources that this visit holds. Idempotent. */
   onClose(): void {
     this.hasEnded = true;
-    this.hold(-this.#heldBytes);
     this.gate.tokens.release(this);
     this.gate.visits.delete(this);
     if (this.#line.requests.delete(this) && this.caller !== undefined) {
-      this.gate.connections.add(this.caller, -1);
+      this.gate.connections.release(this.caller, this);
+      this.gate.buffers.release(this.caller, this);
       this.gate.sockets.release(this.#line);
     }
   }

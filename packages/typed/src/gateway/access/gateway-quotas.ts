@@ -3,45 +3,98 @@
  * The quota of each caller for the connections and the memory of a gateway. This code does no I/O. See ADR 284.
  * docs/reference/LIMITS.md compares the three kinds of quotas.
  */
+
+import { fail } from '@aeron/base/internal';
+import type { CallError } from '@aeron/services/internal';
 import { GATEWAY_LIMITS } from '../plan/limits.ts';
 import { refusal } from './refusal.ts';
 
-/**
- * A caller may hold three times as much as remains free. So a single caller can take three quarters of the limit, and
- * the next caller three quarters of the rest.
- */
+/** A caller may hold three times as much as remains free. So a single caller can take three quarters of the limit. */
 const HELD_PER_FREE = 3;
+/** The gateway counts as full when less than this part is free, which new connections need to show their tokens. */
+const FREE_FRACTION = 1 / 16;
+
+/** A WebSocket or an HTTP request. */
+export interface Holder {
+  /** Frees at once all that the holder has. The quota has forgotten the holder already. */
+  evict(reason: CallError): void;
+}
+
+interface Account {
+  readonly caller: string;
+  readonly amounts: Map<Holder, number>;
+  held: number;
+}
 
 export class GatewayQuotas {
   readonly #name: string;
   readonly #limit: number;
-  readonly #held = new Map<string, number>();
-  #total = 0;
+  readonly #accounts = new Map<string, Account>();
+  #freeAmount: number;
 
   constructor(name: string, limit: number) {
     this.#name = name;
     this.#limit = limit;
+    this.#freeAmount = limit;
   }
 
   /**
-   * Adds to the amount that a caller holds.
+   * Adds to the amount that a holder has. If room is short, it is taken from callers that hold more than this one will.
    *
    * @param amount negative to release.
    * @throws CallError LIMIT_REACHED, in which case nothing is added.
    */
-  add(caller: string, amount: number): void {
-    const held = (this.#held.get(caller) ?? 0) + amount;
-    if (amount > 0 && held > HELD_PER_FREE * (this.#limit - this.#total - amount)) {
-      const details = `caller=${caller} held=${held - amount} ${this.#name}=${this.#limit}`;
-      throw refusal('LIMIT_REACHED', `the caller has used up its quota of this gateway: ${details}`);
+  add(caller: string, holder: Holder, amount: number): void {
+    const account = this.#accounts.get(caller) ?? { caller, amounts: new Map<Holder, number>(), held: 0 };
+    if (amount > 0) {
+      this.#makeRoom(account, amount);
     }
-    this.#total += amount;
-    if (held === 0) {
-      this.#held.delete(caller);
-    } else {
-      this.#held.set(caller, held);
+    const before = account.amounts.get(holder) ?? 0;
+    const after = Math.max(0, before + amount);
+    account.held += after - before;
+    this.#freeAmount -= after - before;
+    if (after > 0) {
+      account.amounts.set(holder, after);
+      this.#accounts.set(caller, account);
+    } else if (account.amounts.delete(holder) && account.held === 0) {
+      this.#accounts.delete(caller);
     }
   }
+
+  /** Releases all that a holder has. Idempotent. */
+  release(caller: string, holder: Holder): void {
+    this.add(caller, holder, Number.NEGATIVE_INFINITY);
+  }
+
+  #makeRoom(account: Account, amount: number): void {
+    const held = account.held + amount;
+    while (this.#freeAmount - amount < Math.max(held / HELD_PER_FREE, FREE_FRACTION * this.#limit)) {
+      const largest = largestOf(this.#accounts.values(), (each) => each.held);
+      if (largest === undefined || largest.held <= held) {
+        break;
+      }
+      const [holder] = largestOf(largest.amounts, ([, each]) => each) ?? fail('an account has no holder');
+      const reason = this.#refusal('the gateway is full, and takes room from the caller that holds most', largest);
+      this.release(largest.caller, holder);
+      holder.evict(reason);
+    }
+    if (held > HELD_PER_FREE * (this.#freeAmount - amount)) {
+      throw this.#refusal('the caller has used up its quota of this gateway', account);
+    }
+  }
+
+  #refusal(text: string, { caller, held }: Account): CallError {
+    return refusal('LIMIT_REACHED', `${text}: caller=${caller} held=${held} ${this.#name}=${this.#limit}`);
+  }
+}
+
+/** Of equal items it returns the last, so that a caller loses its newest connection first. */
+function largestOf<Item>(items: Iterable<Item>, sizeOf: (item: Item) => number): Item | undefined {
+  let largest: Item | undefined;
+  for (const item of items) {
+    largest = largest === undefined || sizeOf(item) >= sizeOf(largest) ? item : largest;
+  }
+  return largest;
 }
 
 /** Bounds how fast each caller opens sessions and renews tokens. */

@@ -10,6 +10,7 @@ import { fail } from '@aeron/base/internal';
 import {
   ANSWER_FRAME,
   type CallErrorCode,
+  checkpointText,
   DEFAULT_TIMEOUT_MS,
   decode,
   decodeAnswer,
@@ -21,29 +22,40 @@ import {
   QUERY,
   QUERY_FRAME,
   READ_RESULT,
-  type ReadResult,
   requestFields,
   resultOf,
 } from '@aeron/services/internal';
 import { refusal } from '../access/refusal.ts';
 import type { Connection, Entrance, Peer } from '../relay/relay-dependencies.ts';
+import type { Task, TimeSlices } from '../relay/time-slices.ts';
+import type { EventCache, Events, EventUser } from './event-cache.ts';
 import type { Exchange } from './exchange.ts';
-import { pageOf } from './messages.ts';
 import type { Wanted } from './route.ts';
 
 /**
- * The most bytes of one read. This is small, because a stream writes the whole result of a read at once, and short
- * messages grow many times longer as JSON.
+ * The most bytes of one read. This is small, because short messages grow many times longer as JSON.
  */
 const READ_LENGTH = 32 * 1024;
+/** The most bytes of one write. Only these count for the stream's caller, while the cache has the whole events. */
+const WRITE_LENGTH = 64 * 1024;
+const INLINE_LENGTH = 1024;
 /** The interval of heartbeats. They are needed because proxies end a response that is silent for a minute. */
 const HEARTBEAT_MS = 15_000;
 const RECONNECT_MS = 1000;
 const REPAIR_WAIT_MS = 100;
 const PING = encodeControlFrame({ type: 'ping' });
 
-export class EventStream implements Peer {
+/** What all event streams of a gateway share. */
+export interface StreamDependencies {
+  readonly entrance: Entrance;
+  readonly slices: TimeSlices;
+  readonly cache: EventCache;
+}
+
+export class EventStream implements Peer, Task, EventUser {
+  readonly caller: string;
   readonly bufferedLength = 0;
+  readonly #dependencies: StreamDependencies;
   readonly #exchange: Exchange;
   readonly #connection: Connection;
   readonly #wanted: Wanted;
@@ -54,11 +66,20 @@ export class EventStream implements Peer {
   /** Whether the next read waits for the socket, or for a repair. */
   #isResting = false;
   #ageMs = 0;
+  /** The events of the last read, and how many of them are encoded. */
+  #events: Events[] = [];
+  #encodedCount = 0;
+  /** The encoded parts of the last read that are not written yet. */
+  #unsent: Uint8Array[] = [];
+  /** The memory of the events that the cache has dropped, for which the caller pays. */
+  #droppedLength = 0;
 
-  constructor(exchange: Exchange, entrance: Entrance, caller: string, wanted: Wanted) {
+  constructor(exchange: Exchange, dependencies: StreamDependencies, caller: string, wanted: Wanted) {
+    this.caller = caller;
+    this.#dependencies = dependencies;
     this.#exchange = exchange;
     this.#wanted = wanted;
-    this.#connection = entrance.accept(caller, this);
+    this.#connection = dependencies.entrance.accept(caller, this);
     this.#heartbeat = setInterval(() => this.#onHeartbeat(), HEARTBEAT_MS);
   }
 
@@ -84,6 +105,73 @@ export class EventStream implements Peer {
   close(): void {
     clearInterval(this.#heartbeat);
     this.#connection.close();
+    this.#dependencies.slices.cancel(this);
+    this.#release();
+  }
+
+  onDropped(length: number): void {
+    try {
+      this.#exchange.hold(length);
+      this.#droppedLength += length;
+    } catch (error) {
+      this.#exchange.fail(error);
+    }
+  }
+
+  step(): boolean {
+    try {
+      const events = this.#events[this.#encodedCount];
+      const bytes = events && this.#dependencies.cache.advance(events);
+      if (bytes !== undefined) {
+        this.#unsent.push(bytes);
+        this.#encodedCount++;
+      }
+      if (this.#encodedCount < this.#events.length) {
+        return true;
+      }
+      this.#write();
+    } catch (error) {
+      this.#exchange.fail(error);
+    }
+    return false;
+  }
+
+  #write(): void {
+    const unsent = this.#unsent;
+    const parts: Uint8Array[] = [];
+    let room = WRITE_LENGTH;
+    while (room > 0 && unsent.length > 0) {
+      const bytes = unsent.shift() as Uint8Array;
+      if (bytes.length > room) {
+        unsent.unshift(bytes.subarray(room));
+      }
+      parts.push(bytes.length > room ? bytes.subarray(0, room) : bytes);
+      room -= bytes.length;
+    }
+    // The parts are copied, because an ended stream would otherwise keep whole entries in the buffer of its socket.
+    if (parts.length > 0 && !this.#exchange.hasEnded) {
+      this.#exchange.stream(Buffer.concat(parts), room >= 0, this.#onSent);
+    }
+  }
+
+  readonly #onSent = (): void => {
+    if (this.#unsent.length > 0) {
+      this.#dependencies.slices.queue(this);
+    } else {
+      this.#release();
+      this.#read();
+    }
+  };
+
+  #release(): void {
+    for (const events of this.#events) {
+      this.#dependencies.cache.release(events, this);
+    }
+    this.#exchange.hold(-this.#droppedLength);
+    this.#events = [];
+    this.#unsent = [];
+    this.#encodedCount = 0;
+    this.#droppedLength = 0;
   }
 
   #onFrame(frame: Uint8Array): void {
@@ -140,7 +228,15 @@ export class EventStream implements Peer {
     }
     const head = this.#place === undefined ? `retry: ${RECONNECT_MS}\n` : '';
     this.#place = result.next;
-    this.#exchange.stream(head + eventsOf(this.#wanted.topic, result), this.#read);
+    // If there are no messages, send only an id. Otherwise a stream from "now" that breaks before its first message
+    // would reconnect at a later place.
+    const text = result.runs.length === 0 ? `${head}id: ${checkpointText(result.next)}\n\n` : head;
+    const { cache, slices } = this.#dependencies;
+    this.#unsent = text === '' ? [] : [Buffer.from(text)];
+    this.#events = result.runs.map((run) => cache.acquire(this.#wanted.topic, run, this));
+    cache.trim();
+    // One message can wake thousands of streams. Only a short one goes out at once, which the relay's turn then limits.
+    slices[message.length > INLINE_LENGTH ? 'queue' : 'run'](this);
   }
 
   #onHeartbeat(): void {
@@ -152,12 +248,4 @@ export class EventStream implements Peer {
       this.#exchange.response.write(':\n\n');
     }
   }
-}
-
-function eventsOf(topic: string, result: ReadResult): string {
-  const { messages, next } = pageOf(topic, result, Number.POSITIVE_INFINITY);
-  const events = messages.map((message) => `id: ${message.checkpoint}\ndata: ${JSON.stringify(message)}\n\n`);
-  // If there are no messages, send only an id. Otherwise a stream from "now" that breaks before its first message would
-  // reconnect at a later place.
-  return events.join('') || `id: ${next}\n\n`;
 }

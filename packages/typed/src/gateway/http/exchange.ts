@@ -7,6 +7,7 @@ import { asCallError, refusal, textOf } from '../access/refusal.ts';
 import type { Line } from '../access/sockets.ts';
 import { GATEWAY_LIMITS } from '../plan/limits.ts';
 import { errorBodyOf, RequestError, statusOf } from './errors.ts';
+import { JSON_GROWTH, type Steps } from './packed-json.ts';
 
 export const JSON_TYPE = 'application/json';
 export const STREAM_TYPE = 'text/event-stream';
@@ -31,6 +32,8 @@ export class Exchange extends Visit {
   #isRunning = true;
   #isClosed = false;
   #mayHaveApplied = false;
+  /** Whether the stream has sent only a part of an event. */
+  #isInEvent = false;
   /** The timer for the deadline by which the client must take the data that has been written. */
   #timer: NodeJS.Timeout | undefined;
 
@@ -131,16 +134,59 @@ export class Exchange extends Visit {
     this.#finish(json);
   }
 
+  /**
+   * Makes the JSON of messages in the caller's time slices, and answers with it.
+   *
+   * @param length the bytes of the messages.
+   */
+  async answerInSteps(length: number, steps: Steps<string>): Promise<void> {
+    const { caller = '', gate } = this;
+    const finish = () =>
+      new Promise<string>((done, fail) => {
+        const step = (): boolean => {
+          try {
+            const next = this.hasEnded ? steps.return('') : steps.next();
+            if (next.done) {
+              done(next.value);
+            }
+            return !next.done;
+          } catch (error) {
+            fail(error);
+            return false;
+          }
+        };
+        gate.slices.run({ caller, step });
+      });
+    try {
+      if (length <= FREE_LENGTH) {
+        return this.answer(200, await finish());
+      }
+      // A caller's long answers are made one after the other, because each takes much memory until it is complete.
+      this.hold(length);
+      await gate.conversions.run(caller, async () => {
+        this.hold(this.hasEnded ? 0 : JSON_GROWTH * length);
+        const json = await finish();
+        this.hold(-(1 + JSON_GROWTH) * length);
+        this.answer(200, json);
+      });
+    } catch (error) {
+      this.end(asCallError(error, gate.onError));
+    }
+  }
+
   /** Sends a part of an event stream. @throws CallError LIMIT_REACHED. */
-  stream(text: string, onSent: () => void): void {
+  stream(bytes: Uint8Array, isEndOfEvent: boolean, onSent: () => void): void {
     const { response } = this;
-    const length = Buffer.byteLength(text);
+    const { length } = bytes;
     this.hold(length);
     if (!response.headersSent) {
       response.writeHead(200, { 'content-type': STREAM_TYPE, 'x-accel-buffering': 'no' }).flushHeaders();
     }
     this.#timer = this.#deadline();
-    response.write(text, () => {
+    this.#isInEvent = !isEndOfEvent;
+    // Uncorking writes to the socket now, and not in the next tick, so that the caller is charged for that time.
+    response.cork();
+    response.write(bytes, () => {
       if (!this.hasEnded) {
         clearTimeout(this.#timer);
         this.#timer = undefined;
@@ -148,6 +194,7 @@ export class Exchange extends Visit {
         onSent();
       }
     });
+    response.uncork();
   }
 
   /** Answers with an error, or ends the stream with it. */
@@ -158,7 +205,8 @@ export class Exchange extends Visit {
     }
     if (this.response.headersSent) {
       // The event is named "failure", because an EventSource has an event "error" of its own.
-      this.#finish(`event: failure\ndata: ${errorBodyOf(error)}\n\n`);
+      // It can't follow a part of an event, because the client would take that event as complete, and resume after it.
+      this.#finish(this.#isInEvent ? '' : `event: failure\ndata: ${errorBodyOf(error)}\n\n`);
       return;
     }
     const status = statusOf(error);

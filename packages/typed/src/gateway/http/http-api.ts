@@ -11,7 +11,8 @@ import type { Entrance } from '../relay/relay-dependencies.ts';
 import { BUILT_IN_ROUTES, encodeSegment, serviceRoutes } from './call-routes.ts';
 import { Clients } from './clients.ts';
 import { RequestError } from './errors.ts';
-import { EventStream } from './event-stream.ts';
+import { EventCache } from './event-cache.ts';
+import { EventStream, type StreamDependencies } from './event-stream.ts';
 import { Exchange, JSON_TYPE, STREAM_TYPE } from './exchange.ts';
 import { InputChecker } from './input-checker.ts';
 import { objectsLengthOf, parseJson } from './json.ts';
@@ -30,6 +31,7 @@ export class HttpApi {
   readonly #entrance: Entrance;
   readonly #router = new TrieRouter<Route>();
   readonly #openApi: string;
+  readonly #streams: StreamDependencies;
 
   constructor(gate: Gate, entrance: Entrance) {
     this.#checker = new InputChecker(gate.plan.checkChannel);
@@ -38,6 +40,7 @@ export class HttpApi {
     this.clients = new Clients(entrance, gate.onError);
     this.#gate = gate;
     this.#entrance = entrance;
+    this.#streams = { entrance, slices: gate.slices, cache: new EventCache() };
     this.#openApi = JSON.stringify(openApiOf(routes, gate.plan));
     for (const each of routes) {
       this.#router.add('ALL', each.path.replace(/\{(\w+)\}/g, ':$1'), each);
@@ -97,7 +100,7 @@ export class HttpApi {
     const wanted = request.headers.accept?.includes(STREAM_TYPE) ? found.streamOf?.(input) : undefined;
     if (wanted !== undefined) {
       this.#gate.opens.count(caller);
-      exchange.source = new EventStream(exchange, this.#entrance, caller, wanted);
+      exchange.source = new EventStream(exchange, this.#streams, caller, wanted);
       return;
     }
     const { signal } = exchange;

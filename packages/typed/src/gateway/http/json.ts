@@ -101,10 +101,19 @@ function tagOf(value: object): string | undefined {
 }
 
 function mapItems(value: object, depth: number, map: (item: unknown, depth: number) => unknown): unknown {
-  if (depth >= MAX_DEPTH) {
-    throw new RangeError(`the value is nested too deeply: maxDepth=${MAX_DEPTH}`);
-  }
+  requireDepth(depth);
   return Array.isArray(value)
     ? value.map((item) => map(item, depth + 1))
     : Object.fromEntries(Object.entries(value).map(([name, item]) => [name, map(item, depth + 1)]));
+}
+
+export function requireDepth(depth: number): void {
+  if (depth >= MAX_DEPTH) {
+    throw new RangeError(`the value is nested too deeply: maxDepth=${MAX_DEPTH}`);
+  }
+}
+
+/** Whether an object with only this field stands for a type that JSON lacks. */
+export function isTag(name: string): boolean {
+  return TAG.test(name);
 }

@@ -6,16 +6,17 @@ import {
   COUNT,
   checkpointText,
   type DecodedRecord,
-  decode,
   decodeRecord,
   dueMsOf,
   EVENTS_TOPIC,
   type JsonSchema,
   messageOf,
   type ReadResult,
+  type Run,
   recordEndOf,
 } from '@aeron/services/internal';
 import { toJson } from './json.ts';
+import { packedToJson, type Steps } from './packed-json.ts';
 import { objectOf } from './route.ts';
 
 export const text = (description: string): JsonSchema => ({ type: 'string', description });
@@ -45,41 +46,60 @@ export function messagesSchemaOf(more: Record<string, JsonSchema>): JsonSchema {
   return { type: 'array', items: objectOf({ ...always, ...sometimes }, Object.keys(always)) };
 }
 
-export function jsonMessageOf(topic: string, record: DecodedRecord, offset: number, timeMs: number) {
+export interface JsonMessage {
+  readonly checkpoint: string;
+  readonly json: string;
+}
+
+/** @param more at least one further field. */
+export function* messageToJson(
+  topic: string,
+  record: DecodedRecord,
+  { offset, timeMs }: Pick<Run, 'offset' | 'timeMs'>,
+  more: object,
+): Steps<string> {
   const { key, id, headers } = record;
-  return { offset, timeMs, key, id, headers, dueMs: dueMsOf(record, timeMs), ...contentsOf(topic, record) };
+  const head = JSON.stringify({ offset, timeMs, key, id, headers, dueMs: dueMsOf(record, timeMs) });
+  const contents = yield* contentsOf(topic, record);
+  yield;
+  return `${head.slice(0, -1)},${contents},${JSON.stringify(more).slice(1)}`;
 }
 
 /**
- * Converts the value of a message for JSON. The members do not check values, so a value can be malformed. It is then
- * returned as bytes with a `problem`, so that it does not stop all readers.
+ * Returns the fields for the value of a message, without braces. The members do not check values, so a value can be
+ * malformed. It is then returned as bytes with a `problem`, so that it does not stop all readers.
  */
-function contentsOf(topic: string, { value: bytes, isPacked }: DecodedRecord): object {
+function* contentsOf(topic: string, { value: bytes, isPacked }: DecodedRecord): Steps<string> {
   if (!isPacked) {
-    return { value: toJson(bytes), text: isUtf8(bytes) ? bufferOf(bytes).toString() : undefined };
+    const value = toJson(bytes);
+    return JSON.stringify({ value, text: isUtf8(bytes) ? bufferOf(bytes).toString() : undefined }).slice(1, -1);
   }
   try {
-    const value = toJson(decode(bytes));
-    if (value === undefined) {
-      throw new Error('the stored value is not valid MessagePack');
-    }
-    return topic.startsWith(EVENTS_TOPIC) ? Object(value) : { value };
+    const value = yield* packedToJson(bytes);
+    return topic.startsWith(EVENTS_TOPIC) && value.startsWith('{"') ? value.slice(1, -1) : `"value":${value}`;
   } catch (error) {
-    return { value: toJson(bytes), problem: messageOf(error) };
+    return JSON.stringify({ value: toJson(bytes), problem: messageOf(error) }).slice(1, -1);
   }
 }
 
-export function pageOf(topic: string, { runs, next }: ReadResult, maxCount: number) {
-  const messages: { readonly checkpoint: string }[] = [];
-  for (const { offset: firstOffset, timeMs, fingerprint, records: bytes } of runs) {
-    const records = bufferOf(bytes);
-    for (let start = 0, offset = firstOffset; start < records.length; start = recordEndOf(records, start), offset++) {
-      const checkpoint = checkpointText({ offset: offset + 1, fingerprint });
-      messages.push({ ...jsonMessageOf(topic, decodeRecord(records, start), offset, timeMs), checkpoint });
-      if (messages.length === maxCount) {
-        return { messages, next: checkpoint };
-      }
-    }
+export function* runToJson(topic: string, run: Run, maxCount = Number.POSITIVE_INFINITY): Steps<JsonMessage[]> {
+  const { timeMs, fingerprint } = run;
+  const records = bufferOf(run.records);
+  const messages: JsonMessage[] = [];
+  for (let start = 0; start < records.length && messages.length < maxCount; start = recordEndOf(records, start)) {
+    const offset = run.offset + messages.length;
+    const checkpoint = checkpointText({ offset: offset + 1, fingerprint });
+    const json = yield* messageToJson(topic, decodeRecord(records, start), { offset, timeMs }, { checkpoint });
+    messages.push({ checkpoint, json });
   }
-  return { messages, next: checkpointText(next) };
+  return messages;
+}
+
+export function* pageToJson(topic: string, { runs, next }: ReadResult, maxCount: number): Steps<string> {
+  const messages: JsonMessage[] = [];
+  for (const run of runs) {
+    messages.push(...(yield* runToJson(topic, run, maxCount - messages.length)));
+  }
+  const place = messages[maxCount - 1]?.checkpoint ?? checkpointText(next);
+  return `{"messages":[${messages.map(({ json }) => json).join()}],"next":${JSON.stringify(place)}}`;
 }

@@ -68,7 +68,7 @@ export interface Route<Named extends RouteParameters = RouteParameters> {
   /**
    * Handles a request.
    *
-   * @returns a value for `JSON.stringify`.
+   * @returns a value for `JSON.stringify`. It is ignored if the route has answered by itself.
    */
   run(call: RouteCall, input: RouteInput<Named>): Promise<unknown>;
 }

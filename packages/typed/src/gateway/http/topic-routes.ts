@@ -24,7 +24,7 @@ import { refusal } from '../access/refusal.ts';
 import { RequestError } from './errors.ts';
 import { JSON_TYPE, STREAM_TYPE } from './exchange.ts';
 import { parseJson, parseTime } from './json.ts';
-import { messagesSchemaOf, pageOf, text } from './messages.ts';
+import { messagesSchemaOf, pageToJson, text } from './messages.ts';
 import {
   duration,
   idempotencyKey,
@@ -164,7 +164,9 @@ const read = route({
     const input = { ...wantedOf(topic, place, only), maxBytes: 0, reader: null, consumer: null, epoch: 0 };
     call.link.loopCount++;
     try {
-      return pageOf(topic, await readPage(call, input, msOf(wait)), limit);
+      const page = await readPage(call, input, msOf(wait));
+      const length = page.runs.reduce((sum, { records }) => sum + records.length, 0);
+      await call.exchange.answerInSteps(length, pageToJson(topic, page, limit));
     } finally {
       call.link.loopCount--;
     }

@@ -28,7 +28,8 @@ import {
   type WorkReport,
 } from '@aeron/services/internal';
 import { refusal, textOf } from '../access/refusal.ts';
-import { jsonMessageOf, messagesSchemaOf, text } from './messages.ts';
+import { messagesSchemaOf, messageToJson, text } from './messages.ts';
+import type { Steps } from './packed-json.ts';
 import {
   duration,
   longPoll,
@@ -156,9 +157,18 @@ const take = route({
         await link.command('aeron.take', { ...worker, ...LAST_TAKE });
       }
     }
-    return { messages: leased === undefined ? [] : await confirm(call, worker, leased, leaseMs, scope) };
+    const messages = leased === undefined ? [] : await confirm(call, worker, leased, leaseMs, scope);
+    await exchange.answerInSteps(leased?.records.length ?? 0, takenToJson(messages));
   },
 });
+
+function* takenToJson(messages: readonly Steps<string>[]): Steps<string> {
+  const texts: string[] = [];
+  for (const message of messages) {
+    texts.push(yield* message);
+  }
+  return `{"messages":[${texts.join()}]}`;
+}
 
 /**
  * Sends one take that confirms the arrival of the lease, extends the lease, and stops the worker.
@@ -191,14 +201,14 @@ async function confirm({ link }: RouteCall, worker: Worker, leased: Leased, leas
     const record = decodeRecord(records, start);
     const { deliveryCount = 1, isLast = maxDeliveries === 1, reason = null } = repeats.get(index) ?? {};
     start = recordEndOf(records, start);
-    const message = {
-      ...jsonMessageOf(worker.topic, record, offsets[index] as number, timesMs[index] as number),
+    const place = { offset: offsets[index] as number, timeMs: timesMs[index] as number };
+    const more = {
       receipt: [worker.instance, lease, id, scope].join('-'),
       deliveryCount,
       isLastDelivery: isLast,
       repeatReason: reason,
     };
-    return lost.includes(id) ? [] : [message];
+    return lost.includes(id) ? [] : [messageToJson(worker.topic, record, place, more)];
   });
 }
 

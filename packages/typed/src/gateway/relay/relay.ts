@@ -26,8 +26,9 @@ import {
   QUERY_FRAME,
 } from '@aeron/services/internal';
 import type { Connection, Entrance, Peer, RelayHost, Upstream, UpstreamListener } from './relay-dependencies.ts';
-import { type Session, type SessionListener, Sessions } from './sessions.ts';
+import { type Session, type SessionListener, Sessions, WAITING_OVERHEAD_LENGTH } from './sessions.ts';
 import { type Follower, type FollowerOwner, SharedReads } from './shared-reads.ts';
+import { type Task, TimeSlices } from './time-slices.ts';
 
 const REVIEW_INTERVAL_MS = 1000;
 const DRAIN_INTERVAL_MS = 5;
@@ -99,10 +100,12 @@ export class Relay implements Entrance {
   #start(): RelayDependencies {
     if (this.#dependencies === undefined) {
       const sessions = new Sessions(this.#host, this.#connect);
+      const slices = new TimeSlices(this.#host);
       this.#dependencies = {
         host: this.#host,
         sessions,
-        reads: new SharedReads(sessions, this.#host),
+        slices,
+        reads: new SharedReads(sessions, this.#host, slices),
         onGrowth: (connection, length) => this.#onGrowth(connection, length),
         onEnd: (connection) => this.#connections.delete(connection),
       };
@@ -182,19 +185,23 @@ export function chooseEvicted<Holder extends { readonly caller: string; readonly
 interface RelayDependencies {
   readonly host: RelayHost;
   readonly sessions: Sessions;
+  readonly slices: TimeSlices;
   readonly reads: SharedReads;
   /** Reports that the connection's memory may have grown by `length` bytes. This call may close the connection. */
   onGrowth(connection: RelayedConnection, length: number): void;
   onEnd(connection: RelayedConnection): void;
 }
 
-class RelayedConnection implements Connection, SessionListener, FollowerOwner {
+class RelayedConnection implements Connection, SessionListener, FollowerOwner, Task {
   readonly caller: string;
   readonly session: Session;
   readonly followers = new Map<number, Follower>();
   awaitsDrain = false;
   readonly #dependencies: RelayDependencies;
   readonly #peer: Peer;
+  /** The frames that wait until the caller gets time, and their memory. The client is paused while there are any. */
+  readonly #inbox: Uint8Array[] = [];
+  #inboxLength = 0;
   /**
    * In the state `ready`, the relay has sent the frame `ready` for a new round, and the client has not yet answered
    * with `begin`. A new round starts whenever the session reaches a leader.
@@ -214,11 +221,45 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner {
   }
 
   get heldBytes(): number {
-    return this.#peer.bufferedLength + this.session.waitingLength;
+    return this.#peer.bufferedLength + this.#inboxLength + this.session.waitingLength;
   }
 
   onFrame(frame: Uint8Array): void {
     this.#silentCount = 0;
+    if (this.#state === 'closed') {
+      return;
+    }
+    const inbox = this.#inbox;
+    const length = WAITING_OVERHEAD_LENGTH + frame.length;
+    this.#inboxLength += length;
+    if (inbox.push(frame) === 1) {
+      this.#dependencies.slices.run(this);
+    }
+    if (inbox.length > 0) {
+      this.#dependencies.onGrowth(this, length);
+      this.#regulate();
+    }
+  }
+
+  step(): boolean {
+    const frame = this.#inbox.shift();
+    if (frame === undefined) {
+      return false;
+    }
+    this.#inboxLength -= WAITING_OVERHEAD_LENGTH + frame.length;
+    try {
+      this.#handle(frame);
+    } catch (cause) {
+      this.#dependencies.host.report(cause instanceof Error ? cause : new Error(String(cause)));
+      this.onClosed('UNAVAILABLE', 'the gateway has failed. Its log has the cause');
+    }
+    if (this.#isPaused && this.#inbox.length === 0) {
+      this.#regulate();
+    }
+    return this.#inbox.length > 0;
+  }
+
+  #handle(frame: Uint8Array): void {
     if (frame[0] !== MESSAGE_FRAME && frame[0] !== QUERY_FRAME) {
       this.#onControl(decodeControlFrame(frame));
     } else if (this.#state === 'running') {
@@ -229,6 +270,8 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner {
   close(): void {
     if (this.#state !== 'closed') {
       this.#state = 'closed';
+      this.#inbox.length = 0;
+      this.#dependencies.slices.cancel(this);
       this.#dependencies.sessions.close(this.session);
       this.#endFollowers();
       this.#dependencies.onEnd(this);
@@ -363,7 +406,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner {
         this.#dependencies.reads.resume(this);
       });
     }
-    const isPaused = isCongested || this.session.waitingLength > 0;
+    const isPaused = isCongested || this.#inbox.length > 0 || this.session.waitingLength > 0;
     if (isPaused !== this.#isPaused) {
       this.#isPaused = isPaused;
       if (isPaused) {

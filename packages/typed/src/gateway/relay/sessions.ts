@@ -21,7 +21,7 @@ const RETRY_DELAY_MS = 1;
 /** A caller sends about this many bytes in its turn. */
 const TURN_LENGTH = 64 * 1024;
 /** The heap that a queued message takes in addition to its bytes. */
-const WAITING_OVERHEAD_LENGTH = 256;
+export const WAITING_OVERHEAD_LENGTH = 256;
 /**
  * A caller sends at most this many messages in one period. The leader must buffer the messages that it can't admit, and
  * its request to hold the caller back takes some time to arrive. This rate limits what piles up meanwhile.
@@ -65,12 +65,26 @@ class Line {
   }
 }
 
+interface Queued {
+  readonly message: Uint8Array;
+  readonly isQuery: boolean;
+}
+
+/** Copies a short view that must wait. It would otherwise keep the whole chunk from its socket in memory, uncounted. */
+export function detached(bytes: Uint8Array): Uint8Array {
+  return 2 * bytes.length < bytes.buffer.byteLength ? new Uint8Array(bytes) : bytes;
+}
+
 export interface Session {
   readonly connectionId: number;
   readonly line: Line;
   /** Undefined for the gateway's own session. */
   readonly listener: SessionListener | undefined;
-  readonly waiting: { readonly message: Uint8Array; readonly isQuery: boolean }[];
+  readonly waiting: Set<Queued>;
+  /** The gateway's own queries in this session that have no answer yet, by their ids. */
+  readonly asked: Map<number, (outcome: Outcome) => void>;
+  /** Whether any leader was asked to open the session. */
+  wasAnnounced: boolean;
   /** The memory that the messages in `waiting` take, in bytes. */
   waitingLength: number;
   /** The id of the session in the cluster. Undefined until the current leader has reported it. */
@@ -82,6 +96,8 @@ export class Sessions implements UpstreamListener {
   /** The gateway's own session. It has the rights of a member, so it never carries anything that a client has sent. */
   readonly own: Session;
   readonly upstream: Upstream;
+  /** Called when the leader is lost, after the listeners of all sessions. */
+  onInterrupted: (() => void) | undefined;
   readonly #host: RelayHost;
   readonly #byConnection = new Map<number, Session>();
   readonly #byId = new Map<number, Session>();
@@ -90,7 +106,6 @@ export class Sessions implements UpstreamListener {
   readonly #heldCallers = new Set<string>();
   /** The connections for which the request to open or close a session has not been sent yet. */
   readonly #unannounced = new Set<number>();
-  readonly #asked = new Map<number, { readonly session: Session; readonly onOutcome: (outcome: Outcome) => void }>();
   #nextConnectionId = 0;
   #cancelRetry: (() => void) | undefined;
 
@@ -113,32 +128,41 @@ export class Sessions implements UpstreamListener {
     const { connectionId, line } = session;
     if (this.#byConnection.delete(connectionId)) {
       this.#detach(session);
-      this.#announce(connectionId);
+      if (session.wasAnnounced) {
+        this.#announce(connectionId);
+      } else {
+        this.#unannounced.delete(connectionId);
+      }
       if (--line.sessionCount === 0) {
         this.#lines.delete(line.caller);
       }
     }
   }
 
-  /** Sends the message, or queues it to be sent later. If the session has no leader, the message is dropped. */
-  send(session: Session, message: Uint8Array, isQuery: boolean): void {
+  /**
+   * Sends the message, or queues it to be sent later. If the session has no leader, the message is dropped.
+   *
+   * @returns its entry in the queue, if it has to wait.
+   */
+  send(session: Session, message: Uint8Array, isQuery: boolean): Queued | undefined {
     const { line } = session;
     if (session.id === undefined || (line.busy.size === 0 && this.#offer(session, message, isQuery) === 'sent')) {
-      return;
+      return undefined;
     }
-    session.waiting.push({ message, isQuery });
+    const queued = { message: detached(message), isQuery };
+    session.waiting.add(queued);
     session.waitingLength += WAITING_OVERHEAD_LENGTH + message.length;
     line.busy.add(session);
     this.#busyLines.add(line);
     this.#retrySoon();
+    return queued;
   }
 
   /**
    * Sends a query of the gateway itself, with the rights of the given session. The query's id is random. Otherwise the
    * client of that session could forge the answer by making a call with the same id.
    *
-   * @returns a function that stops waiting for the answer. The owner of the session must call it if the session ends
-   * before the answer arrives.
+   * @returns a function that cancels the query, and takes it out of the queue if it is still there.
    */
   ask<Name extends BuiltInQuery>(
     session: Session,
@@ -147,11 +171,17 @@ export class Sessions implements UpstreamListener {
     onOutcome?: (outcome: Outcome) => void,
   ): () => void {
     const id = this.newOwnId();
-    if (onOutcome !== undefined) {
-      this.#asked.set(id, { session, onOutcome });
+    if (onOutcome !== undefined && session.id !== undefined) {
+      session.asked.set(id, onOutcome);
     }
-    this.send(session, encode(requestFields({ type: QUERY, id, name, traceparent: undefined, input })).slice(), true);
-    return () => void this.#asked.delete(id);
+    const message = encode(requestFields({ type: QUERY, id, name, traceparent: undefined, input })).slice();
+    const queued = this.send(session, message, true);
+    return () => {
+      session.asked.delete(id);
+      if (queued !== undefined) {
+        this.#dequeue(session, queued);
+      }
+    };
   }
 
   /** An id for a query or a reader, which no client can guess. */
@@ -172,6 +202,7 @@ export class Sessions implements UpstreamListener {
     for (const { listener } of opened) {
       listener?.onInterrupted();
     }
+    this.onInterrupted?.();
   }
 
   onLeader(ownSessionId: number, isNewSession: boolean): void {
@@ -217,11 +248,9 @@ export class Sessions implements UpstreamListener {
       session?.listener?.onAnswer(message);
       return;
     }
-    const asked = this.#asked.get(answer.id);
-    if (asked !== undefined && asked.session === session) {
-      this.#asked.delete(answer.id);
-      asked.onOutcome(answer.outcome);
-    }
+    const onOutcome = session?.asked.get(answer.id);
+    session?.asked.delete(answer.id);
+    onOutcome?.(answer.outcome);
   }
 
   #newSession(caller: string, listener: SessionListener | undefined): Session {
@@ -229,7 +258,17 @@ export class Sessions implements UpstreamListener {
     line.sessionCount++;
     this.#lines.set(caller, line);
     const connectionId = this.#nextConnectionId++;
-    return { connectionId, line, listener, waiting: [], waitingLength: 0, id: undefined, lastId: undefined };
+    return {
+      connectionId,
+      line,
+      listener,
+      waiting: new Set(),
+      asked: new Map(),
+      wasAnnounced: false,
+      waitingLength: 0,
+      id: undefined,
+      lastId: undefined,
+    };
   }
 
   #detach(session: Session): void {
@@ -237,8 +276,23 @@ export class Sessions implements UpstreamListener {
       this.#byId.delete(session.id);
       session.id = undefined;
     }
-    session.waiting.length = 0;
+    session.waiting.clear();
+    session.asked.clear();
     session.waitingLength = 0;
+    this.#markIdle(session);
+  }
+
+  #dequeue(session: Session, queued: Queued): void {
+    if (session.waiting.delete(queued)) {
+      session.waitingLength -= WAITING_OVERHEAD_LENGTH + queued.message.length;
+      if (session.waiting.size === 0) {
+        this.#markIdle(session);
+        session.listener?.onDrained();
+      }
+    }
+  }
+
+  #markIdle(session: Session): void {
     session.line.busy.delete(session);
     if (session.line.busy.size === 0) {
       this.#busyLines.delete(session.line);
@@ -259,12 +313,16 @@ export class Sessions implements UpstreamListener {
   #sendAnnouncements(): void {
     const { upstream } = this;
     for (const connectionId of this.#unannounced) {
-      const caller = this.#byConnection.get(connectionId)?.line.caller;
+      const session = this.#byConnection.get(connectionId);
+      const caller = session?.line.caller;
       if (!(caller === undefined ? upstream.closeSession(connectionId) : upstream.openSession(connectionId, caller))) {
         this.#retrySoon();
         return;
       }
       this.#unannounced.delete(connectionId);
+      if (session !== undefined) {
+        session.wasAnnounced = true;
+      }
     }
   }
 
@@ -303,15 +361,10 @@ export class Sessions implements UpstreamListener {
         }
         break;
       }
-      const length = WAITING_OVERHEAD_LENGTH + first.message.length;
-      sentLength += length;
-      session.waitingLength -= length;
-      session.waiting.shift();
-      line.busy.delete(session);
-      if (session.waiting.length > 0) {
+      sentLength += WAITING_OVERHEAD_LENGTH + first.message.length;
+      this.#dequeue(session, first);
+      if (line.busy.delete(session)) {
         line.busy.add(session);
-      } else {
-        session.listener?.onDrained();
       }
     }
     return sentLength;

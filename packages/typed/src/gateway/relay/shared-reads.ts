@@ -20,18 +20,24 @@ import {
   type ReadResult,
   type Start,
 } from '@aeron/services/internal';
+import { OwnQueries } from './own-queries.ts';
 import type { RelayHost } from './relay-dependencies.ts';
 import type { Session, Sessions } from './sessions.ts';
+import { type Task, type TimeSlices, TURN_MS } from './time-slices.ts';
 import { TopicTail } from './topic-tail.ts';
 
 /** The most requests of one follower that may wait. The leader has the same limit. */
 const MAX_REQUESTS_PER_FOLLOWER = 8;
 /**
  * The most followers in total, and for one caller. The reads of further loops go to the leader unchanged, and the
- * leader counts them against their caller's quota.
+ * leader counts them against their caller's quota. Each connection may have one follower beyond these limits, so that
+ * a few callers can't keep all others from sharing.
  */
-const MAX_FOLLOWER_COUNT = 100_000;
+const MAX_FOLLOWER_COUNT = 40_000;
 const MAX_CALLER_FOLLOWER_COUNT = 20_000;
+/** A follower takes about this much of the heap. A name in its filter takes `NAME_LENGTH` besides its characters. */
+const FOLLOWER_LENGTH = 1024;
+const NAME_LENGTH = 32;
 const MAX_READ_LENGTH = 256 * 1024;
 const MIN_READ_LENGTH = 4 * 1024;
 /**
@@ -50,11 +56,6 @@ const TAIL_AGE_MS = 3000;
  * `ANSWERS_LENGTH`.
  */
 const BACKLOG_COUNT = 1000;
-/**
- * After delivering this many bytes of answers in a row, the gateway yields, so that the sockets of all other clients
- * get a turn.
- */
-const TURN_LENGTH = 1024 ** 2;
 
 export type FollowInput = Pick<CallInput<'aeron.read'>, 'topic' | 'maxBytes' | 'only'> & { readonly from: Start };
 
@@ -73,7 +74,7 @@ export interface FollowerOwner {
 }
 
 /** One client's loop that reads a topic and waits for new messages. */
-export interface Follower {
+export interface Follower extends Task {
   readonly id: number;
   readonly owner: FollowerOwner;
   readonly input: FollowInput;
@@ -101,7 +102,7 @@ interface SharedRead {
   readonly waiting: Set<Follower>;
   tail: TopicTail;
   /** The reader on the leader that fetches the messages after the end of `tail`. */
-  reader: { readonly id: number; readonly session: Session } | undefined;
+  reader: { readonly id: number; readonly session: Session; readonly startedBy: string } | undefined;
   cancelQuery: (() => void) | undefined;
 }
 
@@ -109,16 +110,17 @@ export class SharedReads {
   readonly #sessions: Sessions;
   readonly #host: RelayHost;
   readonly #reads = new Map<string, SharedRead>();
-  /** The followers that may be able to go on. */
-  readonly #due = new Set<Follower>();
+  readonly #slices: TimeSlices;
+  readonly #own: OwnQueries;
   readonly #callerCounts = new WeakMap<Session['line'], number>();
   #followerCount = 0;
-  #deliveredLength = 0;
-  #hasNextTurn = false;
 
-  constructor(sessions: Sessions, host: RelayHost) {
+  constructor(sessions: Sessions, host: RelayHost, slices: TimeSlices) {
     this.#sessions = sessions;
     this.#host = host;
+    this.#slices = slices;
+    this.#own = new OwnQueries(sessions);
+    sessions.onInterrupted = () => this.#own.reset();
   }
 
   /**
@@ -129,12 +131,13 @@ export class SharedReads {
   tryAdd(owner: FollowerOwner, id: number, requestId: number, input: FollowInput): boolean {
     let follower = owner.followers.get(id);
     if (follower === undefined) {
-      if (this.#followerCount >= MAX_FOLLOWER_COUNT || this.#countOf(owner) >= MAX_CALLER_FOLLOWER_COUNT) {
+      const isFull = this.#followerCount >= MAX_FOLLOWER_COUNT || this.#countOf(owner) >= MAX_CALLER_FOLLOWER_COUNT;
+      if (isFull && (owner.followers.size > 0 || input.only !== null)) {
         return false;
       }
-      follower = { id, owner, input, requestIds: [], place: undefined, shared: undefined, cancelQuery: undefined };
+      follower = this.#newFollower(owner, id, input);
       owner.followers.set(id, follower);
-      this.#count(owner, 1);
+      this.#count(owner, weightOf(input));
     }
     if (follower.requestIds.length === MAX_REQUESTS_PER_FOLLOWER) {
       const text = `too many reads of one loop wait: limit=${MAX_REQUESTS_PER_FOLLOWER}`;
@@ -152,7 +155,9 @@ export class SharedReads {
     const { owner } = follower;
     const requestIds = follower.requestIds.splice(0);
     if (owner.followers.delete(follower.id)) {
-      this.#count(owner, -1);
+      this.#count(owner, -weightOf(follower.input));
+      this.#slices.cancel(follower);
+      this.#own.cancel(follower);
       follower.cancelQuery?.();
       this.#leave(follower);
     }
@@ -214,7 +219,6 @@ export class SharedReads {
     const requestId = follower.requestIds.shift();
     if (requestId !== undefined) {
       follower.place = result.next;
-      this.#deliveredLength += result.runs.reduce((sum, { records }) => sum + records.length, 0);
       follower.owner.answer(requestId, { code: null, result: READ_RESULT.pack(result) });
     }
   }
@@ -225,7 +229,7 @@ export class SharedReads {
       const { start, end, audience, isReadAlike } = result as CallResult<'aeron.follow'>;
       // A filter costs the leader work. So a filtered read is shared only among the followers of one caller, and its
       // work is charged to that caller.
-      const caller = isReadAlike && only === null ? undefined : follower.owner.session.line.caller;
+      const caller = isReadAlike && only === null ? undefined : follower.caller;
       const key = JSON.stringify([topic, audience, caller, only]);
       const shared = this.#reads.get(key) ?? newSharedRead({ key, audience, caller }, end);
       this.#reads.set(key, shared);
@@ -314,8 +318,12 @@ export class SharedReads {
    * Asks the leader for the messages after the tail. It is called only while a follower waits, so slow followers cause
    * no work.
    */
-  #fetch(shared: SharedRead, { input: { topic, only }, owner }: Follower, from: Place): void {
+  #fetch(shared: SharedRead, follower: Follower, from: Place): void {
     if (shared.cancelQuery !== undefined) {
+      return;
+    }
+    if (shared.caller === undefined && !this.#own.hasRoom) {
+      this.#own.wait(follower);
       return;
     }
     if (from.offset > shared.tail.end.offset) {
@@ -324,11 +332,16 @@ export class SharedReads {
     }
     const { audience, caller, tail } = shared;
     const sessions = this.#sessions;
-    shared.reader ??= { id: sessions.newOwnId(), session: caller === undefined ? sessions.own : owner.session };
+    const { topic, only } = follower.input;
+    shared.reader ??= {
+      id: sessions.newOwnId(),
+      session: caller === undefined ? sessions.own : follower.owner.session,
+      startedBy: follower.caller,
+    };
     const { id: reader, session } = shared.reader;
     const maxBytes = readLengthFor(this.#reads.size);
     const input = { topic, from: tail.end, maxBytes, only, reader, consumer: null, epoch: audience };
-    shared.cancelQuery = sessions.ask(session, 'aeron.read', input, (outcome) => {
+    const onOutcome = (outcome: Outcome): void => {
       shared.cancelQuery = undefined;
       if (outcome.code === null) {
         this.#trim(tail);
@@ -337,7 +350,9 @@ export class SharedReads {
       } else {
         this.#onFailure(shared, outcome);
       }
-    });
+    };
+    shared.cancelQuery =
+      caller === undefined ? this.#own.read(input, onOutcome) : sessions.ask(session, 'aeron.read', input, onOutcome);
   }
 
   /**
@@ -380,7 +395,9 @@ export class SharedReads {
     shared.cancelQuery?.();
     shared.cancelQuery = undefined;
     shared.reader = undefined;
-    if (reader !== undefined) {
+    if (reader !== undefined && shared.caller === undefined) {
+      this.#own.stop(reader.startedBy, reader.id);
+    } else if (reader !== undefined) {
       this.#sessions.ask(reader.session, 'aeron.stop', { reader: reader.id });
     }
   }
@@ -392,49 +409,36 @@ export class SharedReads {
    * followers.
    */
   #wake({ waiting }: SharedRead, { isLater = false } = {}): void {
-    let room = isLater ? 0 : TURN_LENGTH;
+    const endMs = this.#host.nowMs() + TURN_MS;
     const woken = [...waiting];
     waiting.clear();
     for (const follower of woken) {
-      if (room <= 0) {
-        this.#due.add(follower);
+      if (isLater || this.#host.nowMs() >= endMs) {
+        this.#slices.queue(follower);
       } else {
-        room -= this.#serve(follower);
+        this.#slices.run(follower);
       }
     }
-    this.#planTurn();
   }
 
-  #planTurn(): void {
-    if (this.#due.size > 0 && !this.#hasNextTurn) {
-      this.#hasNextTurn = true;
-      this.#host.after(0, () => this.#takeTurn());
-    }
-  }
-
-  #takeTurn(): void {
-    let room = TURN_LENGTH;
-    this.#hasNextTurn = false;
-    for (const follower of this.#due) {
-      if (room <= 0) {
-        break;
-      }
-      this.#due.delete(follower);
-      room -= this.#serve(follower);
-    }
-    this.#planTurn();
-  }
-
-  /**
-   * Serves one follower.
-   *
-   * @returns how many bytes this counts towards `TURN_LENGTH`. The work is measured in bytes, because each event stream
-   * has to convert the delivered bytes to JSON.
-   */
-  #serve(follower: Follower): number {
-    const lengthBefore = this.#deliveredLength;
-    this.#advance(follower);
-    return Math.max(MIN_READ_LENGTH, this.#deliveredLength - lengthBefore);
+  #newFollower(owner: FollowerOwner, id: number, input: FollowInput): Follower {
+    const { caller } = owner.session.line;
+    const step = (): boolean => {
+      this.#advance(follower);
+      return false;
+    };
+    const follower: Follower = {
+      id,
+      owner,
+      caller,
+      input,
+      step,
+      requestIds: [],
+      place: undefined,
+      shared: undefined,
+      cancelQuery: undefined,
+    };
+    return follower;
   }
 
   #trim(tail: TopicTail): void {
@@ -454,6 +458,12 @@ export class SharedReads {
 function newSharedRead(name: Pick<SharedRead, 'key' | 'audience' | 'caller'>, end: Place): SharedRead {
   const tail = new TopicTail(end);
   return { ...name, tail, followers: new Set(), waiting: new Set(), reader: undefined, cancelQuery: undefined };
+}
+
+/** How many followers this one counts as. One with a filter can have a shared read to itself, whose key repeats it. */
+function weightOf({ only }: FollowInput): number {
+  const length = only?.reduce((sum, name) => sum + NAME_LENGTH + 4 * name.length, 0) ?? 0;
+  return 1 + Math.ceil(length / FOLLOWER_LENGTH);
 }
 
 function readLengthFor(sharingCount: number): number {

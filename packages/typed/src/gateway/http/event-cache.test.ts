@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+import { decode, encode } from '@aeron/services/internal';
+import { encodeRecord } from '@aeron/services/wire/records';
+import fc from 'fast-check';
+import { EventCache, type Events } from './event-cache.ts';
+import { toJson } from './json.ts';
+import { packedToJson } from './packed-json.ts';
+
+const newUser = () => ({ onDropped: jest.fn() });
+
+function runOf(value: unknown, offset = 0) {
+  const record = { key: undefined, id: undefined, headers: {}, value: encode(value).slice(), isPacked: true };
+  return { offset, timeMs: 0, fingerprint: 0, records: encodeRecord(record) };
+}
+
+function finish(cache: EventCache, events: Events) {
+  for (let stepCount = 1; ; stepCount++) {
+    const bytes = cache.advance(events);
+    if (bytes !== undefined) {
+      return { stepCount, value: JSON.parse(String(bytes).split('data: ')[1] ?? '').value };
+    }
+  }
+}
+
+it('encodes a long message in many steps for its first stream, and not again for the next', () => {
+  const cache = new EventCache();
+  const value = { list: Array(20_000).fill(0) };
+  const send = () => finish(cache, cache.acquire('chat', runOf(value), newUser()));
+  expect(send().stepCount).toBeGreaterThan(20);
+  expect(send()).toEqual({ stepCount: 1, value });
+});
+
+it('gives no stream the events of other records at the same place', () => {
+  const cache = new EventCache();
+  const values = ['secret', 'public'];
+  expect(values.map((each) => finish(cache, cache.acquire('chat', runOf(each), newUser())).value)).toEqual(values);
+});
+
+it('lets the slowest streams pay for their events when it is full, but first drops those that nobody needs', () => {
+  const cache = new EventCache();
+  const [slow, other] = [newUser(), newUser()];
+  const run = runOf(new Uint8Array(400_000));
+  cache.acquire('chat', run, slow);
+  for (let offset = 1; offset < 40; offset++) {
+    const events = cache.acquire('chat', { ...run, offset }, other);
+    cache.trim();
+    if (offset < 20) {
+      cache.release(events, other);
+      expect(slow.onDropped).not.toHaveBeenCalled();
+    }
+  }
+  expect(slow.onDropped).toHaveBeenCalledTimes(1);
+});
+
+it('a value that is converted in steps is the same as one that is decoded at once, also if it is damaged', () => {
+  const leaf = fc.constantFrom<unknown>(
+    null,
+    1.5,
+    7n,
+    new Date(0),
+    Buffer.of(1),
+    'é'.repeat(600),
+    Array(700).fill(200),
+  );
+  const key = fc.constantFrom('a', '1', '"', '$bytes', '$$date', 'k'.repeat(1100));
+  const value = fc.anything({ key, values: [leaf], maxDepth: 3, maxKeys: 3 });
+  const parsed = (make: () => string): unknown => {
+    try {
+      return JSON.parse(make());
+    } catch {
+      return 'refused';
+    }
+  };
+  const property = fc.property(value, fc.option(fc.tuple(fc.nat(8), fc.nat(255)), { freq: 2 }), (given, damage) => {
+    const bytes = Buffer.from(encode(given));
+    if (damage !== null) {
+      bytes[damage[0]] = damage[1];
+    }
+    const inSteps = (): string => {
+      for (const steps = packedToJson(bytes); ; ) {
+        const next = steps.next();
+        if (next.done) {
+          return next.value;
+        }
+      }
+    };
+    expect(parsed(inSteps)).toEqual(parsed(() => JSON.stringify(toJson(decode(bytes)))));
+  });
+  fc.assert(property, { numRuns: 300, seed: 1 });
+});

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Encodes messages as server-sent events, once for all streams. A stream finds only the events of records that the
+ * cluster has given to that stream, so this cache decides nothing about rights.
+ */
+import type { Run } from '@aeron/services/internal';
+import { runToJson } from './messages.ts';
+import { JSON_GROWTH, type Steps } from './packed-json.ts';
+
+/** The memory for all entries, and for those that are only kept for streams that may come later. */
+const MAX_LENGTH = 32 * 1024 ** 2;
+const MAX_UNUSED_LENGTH = 8 * 1024 ** 2;
+const ENTRY_OVERHEAD_LENGTH = 2048;
+
+export interface EventUser {
+  /** The cache has dropped an entry that this stream has yet to send. The stream now pays for that memory. */
+  onDropped(length: number): void;
+}
+
+/** The events for one run of records. */
+export interface Events {
+  readonly key: string;
+  readonly records: Uint8Array;
+  readonly users: Set<EventUser>;
+  /** The encoded events, or else the work that is left to encode them. Any user can go on with it. */
+  value: Uint8Array | Steps<Uint8Array>;
+  length: number;
+}
+
+export class EventCache {
+  /** Both are in the order of their age. */
+  readonly #entries = new Map<string, Events>();
+  readonly #unused = new Set<Events>();
+  #length = 0;
+  #unusedLength = 0;
+
+  /** Call `trim` once the user has noted the entry. */
+  acquire(topic: string, run: Run, user: EventUser): Events {
+    const key = `${run.offset} ${run.timeMs} ${run.fingerprint} ${run.records.length} ${topic}`;
+    let entry = this.#entries.get(key);
+    if (entry === undefined || Buffer.compare(entry.records, run.records) !== 0) {
+      this.#drop(entry);
+      const records = new Uint8Array(run.records);
+      const length = ENTRY_OVERHEAD_LENGTH + (1 + JSON_GROWTH) * records.length;
+      entry = { key, records, users: new Set(), value: encode(topic, { ...run, records }), length };
+      this.#entries.set(key, entry);
+      this.#length += length;
+    }
+    this.#unusedLength -= this.#unused.delete(entry) ? entry.length : 0;
+    entry.users.add(user);
+    return entry;
+  }
+
+  release(entry: Events, user: EventUser): void {
+    if (entry.users.delete(user) && entry.users.size === 0 && this.#entries.get(entry.key) === entry) {
+      this.#unused.add(entry);
+      this.#unusedLength += entry.length;
+    }
+  }
+
+  /** Does one step of the encoding, if any is left. @returns undefined while the events are incomplete. */
+  advance(entry: Events): Uint8Array | undefined {
+    if (ArrayBuffer.isView(entry.value)) {
+      return entry.value;
+    }
+    const next = entry.value.next();
+    if (!next.done) {
+      return undefined;
+    }
+    const length = ENTRY_OVERHEAD_LENGTH + entry.records.length + next.value.length;
+    this.#length += this.#entries.get(entry.key) === entry ? length - entry.length : 0;
+    entry.length = length;
+    entry.value = next.value;
+    return next.value;
+  }
+
+  /** Drops the oldest entries until the rest fits, first those that no stream needs. */
+  trim(): void {
+    if (this.#unusedLength > MAX_UNUSED_LENGTH || this.#length > MAX_LENGTH) {
+      this.#dropWhile(this.#unused, () => this.#unusedLength > MAX_UNUSED_LENGTH / 2 || this.#length > MAX_LENGTH);
+      this.#dropWhile(this.#entries.values(), () => this.#length > MAX_LENGTH);
+    }
+  }
+
+  #dropWhile(entries: Iterable<Events>, isTooFull: () => boolean): void {
+    for (const entry of entries) {
+      if (!isTooFull()) {
+        return;
+      }
+      this.#drop(entry);
+    }
+  }
+
+  #drop(entry: Events | undefined): void {
+    if (entry !== undefined) {
+      this.#entries.delete(entry.key);
+      this.#length -= entry.length;
+      this.#unusedLength -= this.#unused.delete(entry) ? entry.length : 0;
+      entry.users.forEach((user) => void user.onDropped(entry.length));
+    }
+  }
+}
+
+function* encode(topic: string, run: Run): Steps<Uint8Array> {
+  const messages = yield* runToJson(topic, run);
+  const text = messages.map(({ checkpoint, json }) => `id: ${checkpoint}\ndata: ${json}\n\n`).join('');
+  yield;
+  // The buffer is not from Node's pool, where it would keep its neighbours in memory.
+  const bytes = Buffer.allocUnsafeSlow(Buffer.byteLength(text));
+  bytes.write(text);
+  return bytes;
+}

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Converts MessagePack to the text of JSON in short steps. A long value is never decoded at once: that can take a second
+ * of the thread's time, and fifty times the value's length of its heap.
+ */
+import { skipPackedValues } from '@aeron/base/internal';
+import { decode } from '@aeron/services/internal';
+import { isTag, requireDepth, toJson } from './json.ts';
+
+/** One step decodes about this many bytes, or one longer text. */
+const STEP_LENGTH = 1024;
+const [FIXED_MAP, FIXED_ARRAY, ARRAY_16, MAP_16] = [0x80, 0x90, 0xdc, 0xde];
+const [TEXT_16, TEXT_32] = [0xda, 0xdb];
+const NIL = 0xc0;
+const MALFORMED = 'the stored value is not valid MessagePack';
+
+/** JSON takes at most about this many times the length of a long record. */
+export const JSON_GROWTH = 8;
+
+/** Work that can be interrupted at each `yield`. */
+export type Steps<Result> = Generator<void, Result, void>;
+
+/** @throws if the value is malformed, or `toJson` refuses it. */
+export function* packedToJson(bytes: Uint8Array, depth = 0): Steps<string> {
+  const marker = bytes[0] ?? NIL;
+  const isArray = (marker & 0xf0) === FIXED_ARRAY || (marker & 0xfe) === ARRAY_16;
+  const isMap = (marker & 0xf0) === FIXED_MAP || (marker & 0xfe) === MAP_16;
+  if (bytes.length <= STEP_LENGTH || !(isArray || isMap)) {
+    return JSON.stringify(toJson(decoded(bytes), depth));
+  }
+  requireDepth(depth);
+  if (depth === 0 && endOf(bytes, 0) !== bytes.length) {
+    throw new Error(MALFORMED);
+  }
+  yield;
+  const items = bytes.subarray(marker < ARRAY_16 ? 1 : marker % 2 === 0 ? 3 : 5);
+  return yield* isArray ? arrayToJson(items, depth) : mapToJson(items, depth);
+}
+
+function* arrayToJson(items: Uint8Array, depth: number): Steps<string> {
+  const parts: string[] = [];
+  for (let start = 0, end = 0; start < items.length; start = end) {
+    const window = items.subarray(0, start + STEP_LENGTH);
+    let count = 0;
+    for (let next = endOf(window, end); next <= window.length; next = endOf(window, end)) {
+      end = next;
+      count++;
+    }
+    if (count === 0) {
+      end = endOf(items, start);
+      parts.push(yield* packedToJson(items.subarray(start, end), depth + 1));
+    } else {
+      const part = Buffer.concat([Uint8Array.of(ARRAY_16, count >> 8, count), items.subarray(start, end)]);
+      parts.push(JSON.stringify(toJson(decoded(part), depth)).slice(1, -1));
+    }
+    yield;
+  }
+  return `[${parts.join()}]`;
+}
+
+function* mapToJson(items: Uint8Array, depth: number): Steps<string> {
+  const fields = new Map<string, string>();
+  for (let start = 0, end = 0; start < items.length; start = end) {
+    const keyEnd = endOf(items, start);
+    const name = nameOf(items.subarray(start, keyEnd));
+    end = endOf(items, keyEnd);
+    fields.set(name, `${JSON.stringify(name)}:${yield* packedToJson(items.subarray(keyEnd, end), depth + 1)}`);
+    yield;
+  }
+  const [first = ''] = fields.keys();
+  const text = [...fields.values()].join();
+  return fields.size === 1 && isTag(first) ? `{"$${text.slice(1)}}` : `{${text}}`;
+}
+
+/** Accepts the same keys as `decode`. A long key that is no text is refused unread. */
+function nameOf(key: Uint8Array): string {
+  const isLongText = key[0] === TEXT_16 || key[0] === TEXT_32;
+  const name = key.length <= STEP_LENGTH || isLongText ? decode(key) : undefined;
+  if ((typeof name !== 'string' && typeof name !== 'number') || name === '__proto__') {
+    throw new Error(MALFORMED);
+  }
+  return String(name);
+}
+
+function endOf(bytes: Uint8Array, start: number): number {
+  return skipPackedValues(bytes, start, bytes.length, 1);
+}
+
+function decoded(bytes: Uint8Array): unknown {
+  const value = decode(bytes);
+  if (value === undefined) {
+    throw new Error(MALFORMED);
+  }
+  return value;
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A queue in which the callers take turns. The items of one caller keep their order, and any item can leave early. */
+
+export class FairQueue<Item> {
+  readonly #byCaller = new Map<string, Set<Item>>();
+
+  get isEmpty(): boolean {
+    return this.#byCaller.size === 0;
+  }
+
+  has(caller: string): boolean {
+    return this.#byCaller.has(caller);
+  }
+
+  /** An item that is queued already keeps its place. */
+  add(caller: string, item: Item): void {
+    this.#byCaller.set(caller, (this.#byCaller.get(caller) ?? new Set<Item>()).add(item));
+  }
+
+  delete(caller: string, item: Item): void {
+    const items = this.#byCaller.get(caller);
+    if (items?.delete(item) && items.size === 0) {
+      this.#byCaller.delete(caller);
+    }
+  }
+
+  clear(): void {
+    this.#byCaller.clear();
+  }
+
+  /** Returns the caller whose turn it is, and its items, which stay queued. That caller's next turn comes last. */
+  nextTurn(): readonly [caller: string, items: Iterable<Item>] {
+    for (const [caller, items] of this.#byCaller) {
+      this.#byCaller.delete(caller);
+      this.#byCaller.set(caller, items);
+      return [caller, items];
+    }
+    return ['', []];
+  }
+}

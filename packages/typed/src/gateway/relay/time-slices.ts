@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Shares the time of the gateway's thread among the callers. Work is measured in time, because its length in bytes says
+ * little about its cost. See ADR 284.
+ */
+import { portableHost } from '@aeron/services/internal';
+import { FairQueue } from './fair-queue.ts';
+import type { RelayHost } from './relay-dependencies.ts';
+
+/** After queued work has run for this long, the thread reads its sockets. */
+export const TURN_MS = 1;
+/** After a caller's queued work has run for this long, the next caller's runs. */
+const SLICE_MS = 0.25;
+/** In each period, a caller may work for `TURN_MS` without queueing. */
+const PERIOD_MS = 4;
+
+export interface Task {
+  readonly caller: string;
+  /** Does a short piece of the work. @returns whether work is left. */
+  step(): boolean;
+}
+
+/** The host for a real thread. A delay of 0 lets the thread read its sockets once, where a timer would sleep. */
+export function threadHost(report: (error: Error) => void): RelayHost {
+  const host = portableHost(report);
+  const soon = (run: () => void) => {
+    const immediate = setImmediate(run);
+    return () => clearImmediate(immediate);
+  };
+  return { ...host, after: (delayMs, run) => (delayMs === 0 ? soon(run) : host.after(delayMs, run)) };
+}
+
+export class TimeSlices {
+  readonly #host: RelayHost;
+  readonly #queue = new FairQueue<Task>();
+  /** The time that each caller has worked without queueing in this period. */
+  readonly #spentMs = new Map<string, number>();
+  #periodEndMs = 0;
+  #hasNextTurn = false;
+
+  constructor(host: RelayHost) {
+    this.#host = host;
+  }
+
+  /** Runs a task at once as far as its caller has time left, and queues the rest. */
+  run(task: Task): void {
+    const { caller } = task;
+    let isLeft = true;
+    if (!this.#queue.has(caller)) {
+      const startMs = this.#host.nowMs();
+      if (startMs >= this.#periodEndMs) {
+        this.#periodEndMs = startMs + PERIOD_MS;
+        this.#spentMs.clear();
+      }
+      const earlierMs = this.#spentMs.get(caller) ?? 0;
+      let spentMs = earlierMs;
+      while (isLeft && spentMs < TURN_MS) {
+        isLeft = task.step();
+        spentMs = earlierMs + this.#host.nowMs() - startMs;
+      }
+      this.#spentMs.set(caller, spentMs);
+      if (spentMs >= TURN_MS) {
+        // One step can outlast the period, which must not give its caller new time.
+        this.#periodEndMs += spentMs - earlierMs;
+      }
+    }
+    if (isLeft) {
+      this.queue(task);
+    }
+  }
+
+  /** Runs a task in a later turn. A task is queued at most once. */
+  queue(task: Task): void {
+    this.#queue.add(task.caller, task);
+    this.#planTurn();
+  }
+
+  cancel(task: Task): void {
+    this.#queue.delete(task.caller, task);
+  }
+
+  #planTurn(): void {
+    if (!(this.#hasNextTurn || this.#queue.isEmpty)) {
+      this.#hasNextTurn = true;
+      this.#host.after(0, () => {
+        for (const endMs = this.#host.nowMs() + TURN_MS; !this.#queue.isEmpty && this.#host.nowMs() < endMs; ) {
+          this.#runSlice();
+        }
+        this.#hasNextTurn = false;
+        this.#planTurn();
+      });
+    }
+  }
+
+  #runSlice(): void {
+    const endMs = this.#host.nowMs() + SLICE_MS;
+    const [caller, tasks] = this.#queue.nextTurn();
+    for (const task of tasks) {
+      this.#queue.delete(caller, task);
+      while (task.step()) {
+        if (this.#host.nowMs() >= endMs) {
+          this.#queue.add(caller, task);
+          return;
+        }
+      }
+      if (this.#host.nowMs() >= endMs) {
+        return;
+      }
+    }
+  }
+}
