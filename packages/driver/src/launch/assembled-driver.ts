@@ -258,6 +258,7 @@ function createSender(resources: AgentResources, queues: DriverQueues): Sender {
       ...networkPorts(resources),
       endpointLoss: suppliers.sendEndpointLoss ?? sendEndpointLoss(config, () => platform.host.randomInt32()),
       security: createAgentSecurity(resources),
+      randomInt32: () => platform.host.randomInt32(),
       flowControlSupplier: suppliers.flowControl,
       inbox: queues.inbox('to-sender'),
       conductor: queues.proxy('from-sender'),

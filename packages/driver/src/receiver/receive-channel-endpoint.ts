@@ -419,7 +419,10 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
     const low = datagram.buffer.getInt32(at);
     const high = datagram.buffer.getInt32(at + 4);
     const isForAll = low === 0 && high === 0;
-    if (isForAll || (low === this.#receiverIdLow && high === this.#receiverIdHigh)) {
+    const { streamId, sessionId, replyFlag } = this.#rtt.wrap(datagram.buffer, datagram.offset);
+    if (this.channel.path !== undefined && streamId === 0 && sessionId === 0 && replyFlag) {
+      this.replyToRttMeasurement(datagram); // a sender validates the path; see sender/reply-paths.ts
+    } else if (isForAll || (low === this.#receiverIdLow && high === this.#receiverIdHigh)) {
       this.#noteActivity(datagram);
       this.dispatcher.onRttMeasurement(datagram);
     }

@@ -198,6 +198,11 @@ export class SecureSocket implements DatagramSocket {
     return session?.canEncrypt(this.runLimit) ? session.info.peer.name : undefined;
   }
 
+  /** Where a datagram for this address goes now. That changes when the peer's datagrams come from elsewhere. */
+  destinationOf(address: SocketAddress): SocketAddress {
+    return this.#linkOf(address).address;
+  }
+
   /** Ends the pause between two attempts at a handshake, because the peer is about to listen. @cold */
   hastenHandshake(address: SocketAddress): void {
     this.#linkOf(address).nextAttemptMs = 0;

@@ -128,6 +128,9 @@ export class ControlTransportPoller {
   }
 
   #route({ paths, sockets }: SendChannelEndpoint, type: number, buffer: AtomicBuffer, offset: number) {
+    if (type === FrameType.RTTM) {
+      paths.onEcho(this.#sourceAddress, this.#sourcePort, this.#rtt.wrap(buffer, offset));
+    }
     const status = type === FrameType.SM ? this.#statusMessage.wrap(buffer, offset) : undefined;
     return paths.route(sockets.control, this.#sourceAddress, this.#sourcePort, status);
   }

@@ -17,8 +17,9 @@ const probe = (id: bigint, sessionId = BALANCED) =>
 
 function open() {
   const clock = new CachedClock();
-  const socket = { localAddress: OWN } as DatagramSocket;
-  return { clock, paths: new ReplyPaths<string>(clock.now), socket };
+  const socket = { localAddress: OWN, send: () => 0 } as unknown as DatagramSocket;
+  let lastNumber = 0;
+  return { clock, paths: new ReplyPaths<string>(clock.now, () => ++lastNumber), socket };
 }
 
 it('prefers the direct route until a stream runs, and then changes only for a new mapping or after silence', () => {
@@ -37,6 +38,21 @@ it('prefers the direct route until a stream runs, and then changes only for a ne
   clock.updateNanoTime(3e9);
   expect(portAfter(1, probe(7n))).toBe(1);
   expect(portAfter(1, probe(8n))).toBeUndefined();
+});
+
+it('validates an address only by the number that was sent to that address', () => {
+  const { paths, socket } = open();
+  const path = paths.take('', 7n, 'egress');
+  const maySendAfter = (port: number, echoTimestampNs: bigint, replyFlag = false) => {
+    paths.onEcho(NAT, port, Object.assign(new ControlFrames(1n, 7n).rtt, { echoTimestampNs, replyFlag }));
+    return path.spend(1000);
+  };
+  paths.route(socket, NAT, 1, probe(7n));
+  const { nonce } = path;
+  expect([path.spend(90), path.spend(10)]).toEqual([true, false]);
+  expect([maySendAfter(1, nonce, true), maySendAfter(1, nonce)]).toEqual([false, true]);
+  paths.route(socket, NAT, 2, status(7n));
+  expect([maySendAfter(2, nonce), maySendAfter(2, path.nonce)]).toEqual([false, true]);
 });
 
 it('keeps a bounded number of paths for strangers, and all that are in use', () => {

@@ -4,10 +4,23 @@
  * that id arrived, to the address from which the id came. So its datagrams pass every NAT and firewall that the
  * receiver's probes have passed. The receiver's half is receiver/path-keeper.ts. Runs in the sender. See ADR 276.
  *
+ * A source address can be forged. So a path is validated as in QUIC: its address gets little until it has echoed a
+ * random number. That challenge is an RTT measurement for stream 0 and session 0.
+ *
  * @hot
  */
-import { isGroupTagValid, STATUS_MESSAGE_GROUP_TAG_OFFSET, type StatusMessageFlyweight } from '@aeron/codecs/internal';
-import type { CycleTime, DatagramSocket, SocketAddress } from '@aeron/core/internal';
+import {
+  FRAME_PROTOCOL_VERSION,
+  FrameType,
+  isGroupTagValid,
+  RTT_MEASUREMENT_BLOCK_LENGTH,
+  RTT_MEASUREMENT_REPLY_FLAG,
+  RttMeasurementFlyweight,
+  STATUS_MESSAGE_BLOCK_LENGTH,
+  STATUS_MESSAGE_GROUP_TAG_OFFSET,
+  type StatusMessageFlyweight,
+} from '@aeron/codecs/internal';
+import { AtomicBuffer, type CycleTime, type DatagramSocket, type SocketAddress } from '@aeron/core/internal';
 import { PATH_PROBE_INTERVAL_NS, routeIdOf } from '../channels/udp-channel.ts';
 import { socketAddress } from '../security/link.ts';
 import { SecureSocket } from '../security/secure-socket.ts';
@@ -27,6 +40,10 @@ export const MAX_UNUSED_PATHS = 16_384;
  * added.
  */
 const SWEEP_COUNT = 2;
+/** An address that has not answered gets at most this many bytes for each byte of its status messages. */
+const AMPLIFICATION = 3;
+/** Such an address can't save up more than this many bytes. */
+const MAX_CREDIT_LENGTH = 4096;
 
 /** The path to one receiver. `User` is the endpoint whose publications send along it. */
 export class ReplyPath<User> {
@@ -49,6 +66,12 @@ export class ReplyPath<User> {
    */
   routeId = 0;
   heardNs = Number.NEGATIVE_INFINITY;
+  /** The random number of the challenge, and the only destination that was told it. */
+  nonce = 0n;
+  challenged: SocketAddress | undefined = undefined;
+  hasAnswered = false;
+  /** The bytes that may still be sent while the path is not validated. */
+  creditLength = 0;
 
   constructor(name: string, keyName: string, id: bigint) {
     this.name = name;
@@ -67,6 +90,29 @@ export class ReplyPath<User> {
     return isForeign ? undefined : address;
   }
 
+  /**
+   * Where datagrams really go. A socket with keys follows its peer to a new address, and hides that change. Each change
+   * gives a new object.
+   */
+  get destination(): SocketAddress | undefined {
+    const { socket, address } = this;
+    return socket instanceof SecureSocket && address ? socket.destinationOf(address) : address;
+  }
+
+  get isValidated(): boolean {
+    return this.hasAnswered && this.challenged === this.destination;
+  }
+
+  /** Whether a datagram may be sent. If the path is not validated, this uses up its credit. */
+  spend(length: number): boolean {
+    if (this.isValidated) {
+      return true;
+    }
+    const hasCredit = length <= this.creditLength;
+    this.creditLength -= hasCredit ? length : 0;
+    return hasCredit;
+  }
+
   isNamedBy({ buffer, offset }: StatusMessageFlyweight): boolean {
     const at = offset + STATUS_MESSAGE_GROUP_TAG_OFFSET;
     return buffer.getInt32(at) === this.idLow && buffer.getInt32(at + 4) === this.idHigh;
@@ -80,8 +126,11 @@ export class ReplyPaths<User> {
   readonly #bySource = new Map<string, Map<number, ReplyPath<User>>>();
   /** The paths that no endpoint uses, in the order in which `#sweep` checks them. */
   readonly #unused = new Set<ReplyPath<User>>();
+  readonly #randomInt32: () => number;
+  readonly #challengeFrame = new RttMeasurementFlyweight().wrap(AtomicBuffer.allocate(RTT_MEASUREMENT_BLOCK_LENGTH), 0);
 
-  constructor(now: CycleTime) {
+  constructor(now: CycleTime, randomInt32: () => number) {
+    this.#randomInt32 = randomInt32;
     this.#now = now;
   }
 
@@ -140,7 +189,44 @@ export class ReplyPaths<User> {
     if (isProbe) {
       path.routeId = status.sessionId;
     }
+    if (!path.isValidated) {
+      this.#challenge(path, socket);
+    }
     return isProbe ? undefined : path.user;
+  }
+
+  /** Validates the path at this address, if the frame answers its challenge. @cold */
+  onEcho(address: string, port: number, frame: RttMeasurementFlyweight): void {
+    const path = this.#bySource.get(address)?.get(port);
+    // A host that sends each datagram back unchanged does not count as answering.
+    if (path !== undefined && !path.hasAnswered && !frame.replyFlag) {
+      path.hasAnswered = frame.echoTimestampNs === path.nonce;
+    }
+  }
+
+  /** @cold */
+  #challenge(path: ReplyPath<User>, socket: DatagramSocket): void {
+    const { destination, target } = path;
+    if (path.challenged !== destination) {
+      path.challenged = destination;
+      path.hasAnswered = false;
+      path.nonce = (BigInt(this.#randomInt32()) << 32n) | BigInt(this.#randomInt32() >>> 0);
+    }
+    path.creditLength = Math.min(path.creditLength + AMPLIFICATION * STATUS_MESSAGE_BLOCK_LENGTH, MAX_CREDIT_LENGTH);
+    if (target !== undefined && path.spend(RTT_MEASUREMENT_BLOCK_LENGTH)) {
+      const { buffer } = Object.assign(this.#challengeFrame, {
+        frameLength: RTT_MEASUREMENT_BLOCK_LENGTH,
+        version: FRAME_PROTOCOL_VERSION,
+        type: FrameType.RTTM,
+        flags: RTT_MEASUREMENT_REPLY_FLAG,
+        echoTimestampNs: path.nonce,
+      });
+      try {
+        socket.send(buffer.bytes, 0, RTT_MEASUREMENT_BLOCK_LENGTH, target);
+      } catch {
+        // A forged address may have no route. The next status message repeats the challenge, as after any other loss.
+      }
+    }
   }
 
   /**

@@ -166,8 +166,8 @@ export class SendChannelEndpoint implements DestinationSocket {
   sendDatagrams(buffer: AtomicBuffer, offset: number, run: TermRun, named: SocketAddress): number {
     const path = this.#path;
     const address = path?.socket === undefined ? named : path.target;
-    if (address === undefined) {
-      return run.count; // There is no address to send to. Count the datagrams as sent, as if the network had lost them.
+    if (address === undefined || (path?.socket !== undefined && !path.isValidated)) {
+      return run.count; // No address may get this much. Count the datagrams as sent, as if the network had lost them.
     }
     if (this.#events.isOn.FRAME_OUT) {
       this.#logRun(buffer, offset, run, address);
@@ -183,7 +183,7 @@ export class SendChannelEndpoint implements DestinationSocket {
   sendDatagram(buffer: AtomicBuffer, offset: number, length: number, named: SocketAddress): number {
     const path = this.#path;
     const address = path?.socket === undefined ? named : path.target;
-    if (address === undefined) {
+    if (address === undefined || (path?.socket !== undefined && !path.spend(length))) {
       return length;
     }
     if (this.#events.isOn.FRAME_OUT) {

@@ -54,7 +54,7 @@ export class SenderCommands {
     this.#poll = poll;
     this.#resources = resources;
     this.#shared = shared;
-    this.#paths = new ReplyPaths(shared.clock.now);
+    this.#paths = new ReplyPaths(shared.clock.now, resources.randomInt32);
     this.#ports = new WildcardPortManager(resources.config.wildcardPortRange, true);
   }
 

@@ -40,6 +40,8 @@ interface NetworkResources<Command, Config> extends ScheduleDependencies {
 }
 
 export interface SenderResources extends NetworkResources<SenderCommand, SenderConfig> {
+  /** Returns a number that no peer can guess. */
+  readonly randomInt32: () => number;
   readonly flowControlSupplier?: FlowControlSupplier | undefined;
 }
 

@@ -199,6 +199,7 @@ export class SenderHarness {
       clock: this.platform.clock,
       datagrams: this.platform.datagrams,
       mapper: this.platform.mapper,
+      randomInt32: () => this.platform.host.randomInt32(),
       inbox: this.commands,
       conductor: this.answers,
       config: { ...SENDER_CONFIG, ...config },

@@ -44,6 +44,11 @@ const CLIENT_PARAMETERS = ['endpoint', 'mtu', 'term-length', 'session-id', 'alia
  */
 const OWN_PARAMETERS = ['security', OWNER_PARAMETER, GATEWAY_PARAMETER, 'accepts-paths'];
 const MEMORY_PARAMETERS = ['sparse', 'linger', 'so-sndbuf', 'so-rcvbuf'];
+/**
+ * Nor may a remote client choose where the replies begin. The random term id is what proves that a status message comes
+ * from the address that the client has named.
+ */
+const POSITION_PARAMETERS = ['init-term-id', 'term-id', 'term-offset'];
 
 const writer = new MessageWriter();
 
@@ -170,7 +175,8 @@ function requestedChannel(channel: string, isRestricted: boolean, isRemote: bool
   const uri = ChannelUri.parse(channel);
   const removed: string[] = [];
   uri.forEachParameter((key) => {
-    const isForbidden = OWN_PARAMETERS.includes(key) || (isRemote && MEMORY_PARAMETERS.includes(key));
+    const isForbidden =
+      OWN_PARAMETERS.includes(key) || (isRemote && [...MEMORY_PARAMETERS, ...POSITION_PARAMETERS].includes(key));
     if (isForbidden || (isRestricted && !CLIENT_PARAMETERS.includes(key))) {
       removed.push(key);
     }
