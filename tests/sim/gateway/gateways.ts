@@ -20,6 +20,12 @@ import { GatewayUpstream } from '@aeron/typed/launcher/gateway-upstream';
 
 const CONNECT_TIMEOUT_MS = 60_000;
 const DELAY_MS = 2;
+/** The promises of the guides. Of the 15 s for a spare, one is left for the cluster. */
+const LEAVE_GATEWAY_MS = 5000;
+const NOTICE_DEAD_CLIENT_MS = 14_000;
+const MAX_PROVIDER_OUTAGE_MS = 20_000;
+/** The token of a client whose caller has no name. */
+const ANYBODY = '-';
 
 type SocketListener = Parameters<OpenFrameSocket>[0];
 
@@ -90,25 +96,25 @@ class SimulatedSocket {
   readonly toGateway: Pipe;
   readonly toClient: Pipe;
   #connection: Connection | undefined;
-  #isClosedAtGateway = false;
-  #isClosedAtClient = false;
+  isClosedAtGateway = false;
+  isClosedAtClient = false;
 
   constructor(gateway: SimulatedGateway, client: SimulatedPlatform, listener: SocketListener) {
     this.client = client;
     this.toGateway = new Pipe(gateway.platform, (frame) => this.#onFrame(gateway, frame));
     this.toClient = new Pipe(client, (frame) => {
-      if (this.#isClosedAtClient) {
+      if (this.isClosedAtClient) {
         return;
       }
       if (frame === null) {
-        this.#isClosedAtClient = true;
+        this.isClosedAtClient = true;
         listener.onClose(new Error('the connection has ended'));
       } else {
         listener.onFrame(frame);
       }
     });
     gateway.sockets.add(this);
-    client.scheduler.after(DELAY_MS, () => this.#isClosedAtClient || listener.onOpen(), false);
+    client.scheduler.after(DELAY_MS, () => this.isClosedAtClient || listener.onOpen(), false);
   }
 
   get bufferedLength(): number {
@@ -120,7 +126,7 @@ class SimulatedSocket {
   }
 
   close(): void {
-    this.#isClosedAtClient = true;
+    this.isClosedAtClient = true;
     this.toGateway.write(null);
   }
 
@@ -129,15 +135,18 @@ class SimulatedSocket {
     this.toClient.reset();
   }
 
-  #onFrame({ relay, sockets }: SimulatedGateway, frame: Uint8Array | null): void {
+  #onFrame({ relay, sockets, refusesUntilMs, host }: SimulatedGateway, frame: Uint8Array | null): void {
     const { toClient, toGateway } = this;
     const control = frame === null ? undefined : decodeControlFrame(frame);
-    if (frame === null || this.#isClosedAtGateway) {
-      this.#isClosedAtGateway = true;
+    if (frame === null || this.isClosedAtGateway) {
+      this.isClosedAtGateway = true;
       this.#connection?.close();
       sockets.delete(this);
+    } else if (control?.type === 'open' && host.nowMs() < refusesUntilMs) {
+      const message = 'the provider has issued no new token yet';
+      toClient.write(encodeControlFrame({ type: 'refused', code: 'UNAUTHENTICATED', message, reason: 'expired' }));
     } else if (control?.type === 'open') {
-      const caller = control.token ?? '';
+      const caller = control.token === ANYBODY ? '' : (control.token ?? '');
       toClient.write(encodeControlFrame({ type: 'accepted', caller, expiresInMs: null }));
       this.#connection ??= relay.accept(caller, {
         get bufferedLength() {
@@ -162,12 +171,16 @@ class SimulatedGateway {
   readonly relay: Relay;
   readonly sockets = new Set<SimulatedSocket>();
   readonly reports: string[] = [];
+  readonly host: ClientHost;
+  /** Until then, all tokens count as expired. */
+  refusesUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(cluster: SimulatedCluster, options: ClusterConnectOptions = {}) {
     const platform = cluster.world.platform('clients', { minTimerMs: () => DELAY_MS });
     const host = hostOf(platform, ({ message }) => this.reports.push(message));
     const connect = (signal: AbortSignal) => cluster.connect({ platform, ...options, signal });
     this.platform = platform;
+    this.host = host;
     this.relay = new Relay(host, (listener) => new GatewayUpstream(host, listener, connect));
   }
 
@@ -187,6 +200,13 @@ export class Gateways {
   readonly platforms = new WeakMap<object, SimulatedPlatform>();
   readonly #cluster: SimulatedCluster;
   #connectCount = 0;
+  /** When the event loop of a client has last run again after a block. */
+  readonly #unblockedMs = new WeakMap<SimulatedPlatform, number>();
+  #fail: (error: Error) => void = () => undefined;
+  /** Rejects when a client or a gateway notices a silent peer too late. */
+  readonly failed = new Promise<never>((_, reject) => {
+    this.#fail = reject;
+  });
 
   constructor(cluster: SimulatedCluster, count: number, options?: ClusterConnectOptions) {
     this.#cluster = cluster;
@@ -207,7 +227,7 @@ export class Gateways {
     const transport = await openGatewayTransport({
       open: (listener) => this.open(listener, platform),
       host: hostOf(platform, ({ message }) => this.#cluster.note(`a thin client: ${message}`)),
-      token: caller,
+      token: () => caller ?? ANYBODY,
       timeoutMs,
     });
     const client = await createClient<S>(rules, transport, { timeoutMs });
@@ -215,26 +235,66 @@ export class Gateways {
     return client;
   }
 
-  /** Kills the process of a client. Its kernel resets the connection. */
+  /** Kills a client. Either its kernel resets the connection, or its whole machine has gone. */
   crash(platform: SimulatedPlatform): void {
     platform.crash();
-    for (const socket of this.sockets.filter(({ client }) => client === platform)) {
-      socket.reset();
+    for (const gateway of this.all) {
+      for (const socket of [...gateway.sockets].filter(({ client }) => client === platform)) {
+        if (this.#cluster.random.chance(0.7)) {
+          socket.reset();
+        } else {
+          this.#cluster.note('client-vanished');
+          const isNoticed = () => socket.isClosedAtGateway;
+          this.#expect(gateway.platform, NOTICE_DEAD_CLIENT_MS, isNoticed, 'a gateway keeps a dead client');
+        }
+      }
     }
+  }
+
+  /** Blocks the event loop of a client. @returns a function that lets it run again. */
+  block(platform: SimulatedPlatform): () => void {
+    const goOn = platform.block();
+    return () => {
+      this.#unblockedMs.set(platform, this.#cluster.nowMs);
+      goOn();
+    };
   }
 
   /** Causes one fault, which heals by itself. @returns its name. */
   strike(): string {
     const { random } = this.#cluster;
-    const kind = random.pick(['gateway-killed', 'gateway-vanished', 'connections-reset']);
+    const kind = random.pick(['gateway-killed', 'gateway-vanished', 'connections-reset', 'provider-away']);
     const index = random.nextInt(this.all.length);
+    const gateway = this.all[index] as SimulatedGateway;
     this.#cluster.note(kind);
-    if (kind === 'connections-reset') {
-      this.all[index]?.sockets.forEach((socket) => void socket.reset());
+    if (kind === 'provider-away') {
+      const durationMs = random.nextInt(MAX_PROVIDER_OUTAGE_MS);
+      for (const each of this.all) {
+        each.refusesUntilMs = each.host.nowMs() + durationMs;
+      }
+    }
+    if (kind === 'connections-reset' || kind === 'provider-away') {
+      gateway.sockets.forEach((socket) => void socket.reset());
     } else {
-      this.all[index]?.kill({ isSilent: kind === 'gateway-vanished' });
+      gateway.kill({ isSilent: kind === 'gateway-vanished' });
       this.all[index] = new SimulatedGateway(this.#cluster);
+      for (const socket of gateway.sockets) {
+        this.#expect(socket.client, LEAVE_GATEWAY_MS, () => socket.isClosedAtClient, 'a client keeps a dead gateway');
+      }
     }
     return kind;
+  }
+
+  /** Fails the run unless the condition holds after the delay. A process that dies or is blocked is excused. */
+  #expect(platform: SimulatedPlatform, delayMs: number, holds: () => boolean, problem: string): void {
+    const sinceMs = this.#cluster.nowMs;
+    const check = (): void => {
+      if (!holds() && (this.#unblockedMs.get(platform) ?? -1) < sinceMs) {
+        this.#fail(new Error(`${problem}: sinceMs=${sinceMs} waitedMs=${delayMs}`));
+      }
+    };
+    if (platform.process.isAlive) {
+      platform.scheduler.after(delayMs, check, false);
+    }
   }
 }

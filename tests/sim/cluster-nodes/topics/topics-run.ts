@@ -116,14 +116,14 @@ export class TopicsRun implements SimulatedRun {
           plan.hasGateways ? gateways.connect(topicService) : connect(reach?.(cluster.nodes.slice(0, plan.nodes))),
         connectStandby: standby && (() => connectStandby(standby, reach?.([standby]))),
         crash: (client: WorkloadClient) => gateways.crash(platformOf(client)),
-        block: (client: WorkloadClient) => platformOf(client).block(),
+        block: (client: WorkloadClient) => gateways.block(platformOf(client)),
       };
       const workload = new TopicWorkload(dependencies, plan);
       this.world = cluster.world;
       this.history = workload.history;
       script = new TopicsScript(cluster, plan, workload);
       script.strikeGateways = plan.hasGateways ? () => gateways.strike() : undefined;
-      return Promise.race([workload.failed, script.run()]);
+      return Promise.race([workload.failed, gateways.failed, script.run()]);
     }).catch((error) => {
       throw error instanceof SimulationFailure ? error.cause : error;
     });
