@@ -191,6 +191,21 @@ describe('shared work', () => {
       expect(reports).toEqual([expect.stringMatching(/offset=0 delivery=1\/5.*Raise deadline/)]);
     }));
 
+  it('resolves an extend that is on its way when its handler ends', () =>
+    run(async ({ client, cluster }) => {
+      const topic = await client.topic('t');
+      await Promise.all(range(4).map((n) => topic.publish(`${n}`)));
+      const results: unknown[] = [];
+      void topic.work('w', { onError: () => undefined }, ({ extend, fail, offset }) => {
+        void extend()
+          .catch(String)
+          .then((result) => results.push(result));
+        return offset < 2 ? undefined : fail('no');
+      });
+      await cluster.until(() => results.length === 4);
+      expect(results.filter(Boolean)).toEqual([]);
+    }));
+
   it('gives back at once what a worker that stops has not begun, and ends when retention has passed it @nightly', () =>
     run(async ({ client, cluster }) => {
       const topic = await client.topic('t');

@@ -37,7 +37,8 @@ export interface Delivered {
    */
   readonly signal: AbortSignal;
   /**
-   * Extends the deadline until `duration` from now. The default duration is the worker's option `deadline`.
+   * Extends the deadline until `duration` from now. The default duration is the worker's option `deadline`. A call
+   * that is still on its way when the handler ends resolves.
    *
    * @throws CallError FENCED if the deadline has passed already.
    */

@@ -220,7 +220,11 @@ export class Worker implements WorkerListener, DeliveryHost {
 
   async extend(holding: Holding, duration: Duration = this.#plan.deadlineMs): Promise<void> {
     const durationMs = boundedMs('duration', duration, 1);
-    const sentMs = holding.state === 'running' ? await this.#extend(holding, durationMs, false) : undefined;
+    const { state } = holding;
+    const sentMs = state === 'running' ? await this.#extend(holding, durationMs, false) : undefined;
+    if (state === 'running' && holding.state === 'ended') {
+      return; // the handler has ended meanwhile, so it needs no more time, and nobody may be left to catch an error
+    }
     if (sentMs === undefined || holding.state === 'overdue') {
       this.#loseLease(holding);
       throw this.#lostError(holding, 'its deadline has passed, or its handler has ended');
