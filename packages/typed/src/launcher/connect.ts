@@ -3,6 +3,7 @@
 import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { ClusterClient, type ClusterConnectOptions, clusterClientSettings } from '@aeron/cluster/client';
 import { DEFAULT_ADDRESS, formatIngressEndpoints, membersOf, replyEndpointsOf } from '@aeron/cluster/internal';
 import { AeronError, ConfigurationError, isAeronError } from '@aeron/core';
@@ -17,6 +18,8 @@ import {
 import { BATCH_LENGTH, DEFAULT_TIMEOUT_MS, type Definition, type Shape } from '@aeron/services/internal';
 import { openClient, type ServiceClient, type StandbyClient } from '../client/open-client.ts';
 import { leaseDriver } from './client-drivers.ts';
+
+const ROUTE_RETRY_MS = 250;
 
 /** The settings for which `connect` has its own defaults. The environment and `properties` override those defaults. */
 const addressSettings = settingsTable({
@@ -113,7 +116,8 @@ async function connectByUdp(
     given.replyEndpoints ??
     ((ownIngress ?? ownEgress) === undefined ? replyEndpointsOf(peers ?? [DEFAULT_ADDRESS]) : set.replyEndpoints);
   const endpoints = ingressEndpoints.split(',').map((member) => member.slice(member.indexOf('=') + 1).trim());
-  const egressChannel = ownEgress ?? `aeron:udp?endpoint=${await ownAddress(endpoints)}:0`;
+  const route = ownEgress === undefined ? await awaitRoute(endpoints, timeoutMs, signal) : undefined;
+  const egressChannel = ownEgress ?? `aeron:udp?endpoint=${route?.address}:0`;
   const needsDriver = aeron === undefined && aeronDirectoryName === undefined;
   if (!needsDriver && (securityKeyFile ?? securityPeersFile) !== undefined) {
     const files = `securityKeyFile=${securityKeyFile} securityPeersFile=${securityPeersFile}`;
@@ -137,7 +141,7 @@ async function connectByUdp(
         Promise.reject(driver === undefined ? error : explainSilence(error, driver, peers ?? endpoints)),
       ),
     nowMs: () => performance.now(),
-    timeoutMs,
+    timeoutMs: route?.leftMs ?? timeoutMs,
     signal,
     batchLength: BATCH_LENGTH,
     outages: { onConnectionChange },
@@ -161,18 +165,38 @@ function explainSilence(error: unknown, { config }: MediaDriver, peers: readonly
   return new AeronError('TIMEOUT', `${text}\nIn detail: ${error.message}`, { cause: error });
 }
 
+/**
+ * Waits until this machine has a route to a member. A client may start before its network is up, or before the names of
+ * the members resolve.
+ */
+async function awaitRoute(endpoints: readonly string[], timeoutMs: number, signal: AbortSignal | undefined) {
+  const deadlineMs = performance.now() + timeoutMs;
+  for (let leftMs = timeoutMs; ; ) {
+    signal?.throwIfAborted();
+    const found = await ownAddress(endpoints);
+    if (typeof found === 'string') {
+      return { address: found, leftMs };
+    }
+    const problem = `there is no route to any member: members=${endpoints.join()}: ${found.message}`;
+    if (found.syscall === undefined) {
+      throw new ConfigurationError(problem, { cause: found });
+    }
+    leftMs = Math.floor(deadlineMs - performance.now() - ROUTE_RETRY_MS);
+    if (leftMs <= 0) {
+      throw new AeronError('TIMEOUT', `timed out connecting: timeoutMs=${timeoutMs}; ${problem}`, { cause: found });
+    }
+    await sleep(ROUTE_RETRY_MS);
+  }
+}
+
 /** The address from which this machine reaches the members. A connected socket tells that without sending anything. */
-async function ownAddress(endpoints: readonly string[]): Promise<string> {
+async function ownAddress(endpoints: readonly string[]): Promise<string | NodeJS.ErrnoException> {
   const results = await Promise.allSettled(endpoints.map(sourceAddress));
   const found = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
   // Prefer an address that is not loopback, so that all members can reach this client. A loopback address can be among
   // the results if this client runs on a member's machine, where that member's host name can resolve to loopback.
   const address = found.find((each) => !/^(127\.|\[::1\])/.test(each)) ?? found[0];
-  if (address === undefined) {
-    const { reason: cause } = results[0] as PromiseRejectedResult;
-    throw new ConfigurationError(`there is no route to any member: members=${endpoints.join()}: ${cause}`, { cause });
-  }
-  return address;
+  return address ?? (results[0] as PromiseRejectedResult).reason;
 }
 
 async function sourceAddress(endpoint: string): Promise<string> {
