@@ -73,6 +73,21 @@ it('a thin client names the URL that it cannot reach, with the error class of th
   expect(error).toMatchObject({ code: 'TIMEOUT', message: expect.stringContaining(url) });
 });
 
+it('a client over UDP waits for a name that does not resolve yet, until its timeout', async () => {
+  const script = `const dns = require('node:dns/promises');
+    const { lookup } = dns;
+    const unknown = Object.assign(new Error('ENOTFOUND'), { syscall: 'getaddrinfo' });
+    let failureCount = 3;
+    dns.lookup = (...values) => (failureCount-- > 0 ? Promise.reject(unknown) : lookup(...values));
+    import('@aeron/topics').then(async ({ connect }) => {
+      const peers = ['${nodes.addresses[0]}'];
+      console.log(await connect({ peers, connectTimeoutMs: 1 }).catch(({ code, message }) => code + message));
+      await (await connect({ peers, connectTimeoutMs: '100s' })).close();
+    });`;
+  const ended = await new Child('--eval', [script], { cwd: __dirname }).ended;
+  expect(ended).toMatchObject({ code: 0, stdout: expect.stringMatching(/^TIMEOUT.*ENOTFOUND/) });
+});
+
 it('a process ends by itself when its thin client waits for nothing, and aeron-topics takes a URL', async () => {
   const url = leaderUrl();
   const script = `const client = await (await import('@aeron/services')).connect({ url: '${url}' });
@@ -108,9 +123,14 @@ it('aeron-topics takes its token from a file or a variable, and a revoked token 
     { code: 1, stderr: expect.stringContaining('code=UNAUTHENTICATED') },
   ]);
 
+  // Linux takes 0.0.0.0 for this machine, but the client does not count it as loopback.
+  const far = ['list', '--url', url.replace('localhost', '0.0.0.0'), '--token-file', pathOf('app.token')];
+  expect(await new Child(TOOL, far).ended).toMatchObject({ code: 2, stderr: expect.stringContaining('without TLS') });
+  expect((await new Child(TOOL, [...far, '--allow-insecure-token']).ended).stderr).not.toContain('without TLS');
+
   const grant = ['grant', 'app', 'create,publish,read,consume', 'jobs', '--peers', self, '--timeout', '100s'];
   expect(await new Child(TOOL, grant).ended).toMatchObject({ code: 0 });
-  const client = await connectThin({ url, token: () => token, errorHandler: () => undefined });
+  const client = await connectThin({ url, token, errorHandler: () => undefined });
   const topic = await client.topic('jobs');
   const loops = [take(1, topic.read()), take(1, topic.consume('c')), topic.work('w', {}, () => undefined)];
   const codes = Promise.all(loops.map((loop) => loop.catch(({ code }) => code)));

@@ -41,7 +41,8 @@ describe('packed packages', () => {
       if (each.folder === 'services') {
         // The thin client brings no native code.
         const all = readdirSync(join(alone.path, 'node_modules')).filter((one) => !/^[.@]/.test(one));
-        expect([...installed, ...all]).toEqual(['@aeron/base', '@aeron/services', 'ws']);
+        const forProxies = ['agent-base', 'debug', 'https-proxy-agent', 'ms', 'proxy-from-env'];
+        expect([...installed, ...all]).toEqual(['@aeron/base', '@aeron/services', ...forProxies, 'ws']);
       }
       if (each.folder === 'cluster') {
         // Aeron's cluster brings neither our additions nor the libraries of the gateway.

@@ -29,7 +29,8 @@ const root = mkdtempSync(join(tmpdir(), 'aeron-listener-'));
 const closers: (() => unknown)[] = [];
 const [shop, eve] = [newKey('shop'), newKey('eve')];
 const peersFile = write('peers', shop.line + eve.line);
-const refused = (code: string, words = '') => ({ type: 'refused', code, message: expect.stringContaining(words) });
+const refused = (code: string, words = '') =>
+  expect.objectContaining({ type: 'refused', code, message: expect.stringContaining(words) });
 const onLinux = process.platform === 'linux' ? it : it.skip;
 
 function write(name: string, text: string): string {
@@ -56,7 +57,7 @@ async function start(options: GatewayOptions = {}, member: Partial<Parameters<ty
     const socket = new WebSocket(url, GATEWAY_PROTOCOL, more);
     const frames: Buffer[] = [];
     const closed = new Promise((resolve) => socket.on('close', resolve));
-    socket.on('message', (frame: Buffer) => frames.push(frame));
+    socket.on('message', (frame: Buffer) => decodeControlFrame(frame)?.type === 'pong' || frames.push(frame));
     await once(socket, 'open');
     const next = async () => decodeControlFrame(await until(() => frames.shift(), 'a frame'));
     const show = (token: string | null) => {
@@ -182,10 +183,12 @@ describe('tokens', () => {
       new SignJWT(own.claims).setProtectedHeader({ alg: 'HS256' }).sign(Buffer.from(own.keys)),
       ...[...claims, ...names].map(own.sign),
     ]);
-    for (const [index, token] of tokens.entries()) {
-      const found = [index, (await open(token)).first, (await http(page, { token })).status];
-      expect(found).toEqual([index, refused('UNAUTHENTICATED'), 401]);
-    }
+    await Promise.all(
+      tokens.map(async (token, index) => {
+        const found = [index, (await open(token)).first, (await http(page, { token })).status];
+        expect(found).toEqual([index, refused('UNAUTHENTICATED'), 401]);
+      }),
+    );
     expect((await http(`${page}?access_token=${shop.token}`)).status).toBe(401);
     expect([sessions.size, errors]).toEqual([0, []]);
     expect((await open(await own.sign())).first).toMatchObject({ caller: 'user:shop' });
@@ -219,7 +222,7 @@ describe('tokens', () => {
     const { now } = Date;
     const clock = jest.spyOn(Date, 'now').mockImplementation(() => now() + 2 * HOUR_MS);
     await expiring.closed.finally(() => clock.mockRestore());
-    expect(await expiring.next()).toEqual(refused('UNAUTHENTICATED', 'expired'));
+    expect(await expiring.next()).toMatchObject({ code: 'UNAUTHENTICATED', reason: 'expired' });
     expect([await renewed.ping(), sessions.size]).toEqual([{ type: 'ping' }, 1]);
   });
 
@@ -298,7 +301,7 @@ it('a gateway without tokens refuses foreign pages and undeclared proxies', asyn
 });
 
 it('without TLS it serves only its proxies, but tells anybody whether it is ready', async () => {
-  const { url, page, entrance } = await start({ peersFile, proxies: ['10.0.0.0/8'] });
+  const { url, page, entrance } = await start({ peersFile, proxies: ['10.0.0.0/8', '127.0.0.9'] });
   const options = { token: shop.token, headers: { 'x-forwarded-for': '10.0.0.1' } };
   expect((await http(page, options)).status).toBe(403);
   expect((await http((await start({ peersFile, proxies: ['127.0.0.1'] })).page, options)).status).toBe(200);

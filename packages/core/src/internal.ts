@@ -94,6 +94,7 @@ export { preferArenas } from './platform/node/mapping/arenas.ts';
 export * from './platform/node/mapping/choose-mapper.ts';
 export * from './platform/node/native/bind-koffi.ts';
 export * from './platform/node/node-platform.ts';
+export * from './platform/node/tcp-segments.ts';
 export * from './platform/node/threads.ts';
 export { nodeThreadContext } from './platform/node/threads.ts';
 export * from './platform/platform.ts';

@@ -152,6 +152,7 @@ export { FrozenCopier } from './wire/frozen-copier.ts';
 export {
   ANSWER_FRAME,
   type ControlFrame,
+  DROPPED_UPGRADE,
   decodeControlFrame,
   encodeControlFrame,
   frameOf,
@@ -159,6 +160,8 @@ export {
   MAX_FRAME_LENGTH,
   MAX_TOKEN_LENGTH,
   MESSAGE_FRAME,
+  PART_FRAME,
+  type PassingReason,
   QUERY_FRAME,
 } from './wire/gateway-frames.ts';
 export {

@@ -14,6 +14,7 @@ import {
   type ServiceCalls,
   type Shape,
 } from '@aeron/services/internal';
+import { LIVENESS_INTERVAL_MS, Liveness } from '@aeron/typed/gateway/listener/liveness';
 import { Relay } from '@aeron/typed/gateway/relay/relay';
 import type { Connection } from '@aeron/typed/gateway/relay/relay-dependencies';
 import { GatewayUpstream } from '@aeron/typed/launcher/gateway-upstream';
@@ -48,7 +49,7 @@ function hostOf({ clock, host, scheduler }: SimulatedPlatform, report: (error: E
 /** One direction of a connection. The receiver's own timers deliver, so a blocked or dead process gets nothing. */
 class Pipe {
   length = 0;
-  #isPaused = false;
+  isPaused = false;
   #isPlanned = false;
   /** Null is the end of the connection. */
   readonly #frames: (Uint8Array | null)[] = [];
@@ -63,7 +64,7 @@ class Pipe {
   write(frame: Uint8Array | null): void {
     this.#frames.push(frame && Buffer.from(frame));
     this.length += frame?.length ?? 0;
-    this.setPaused(this.#isPaused);
+    this.setPaused(this.isPaused);
   }
 
   /** Loses what is on its way. */
@@ -73,7 +74,7 @@ class Pipe {
   }
 
   setPaused(isPaused: boolean): void {
-    this.#isPaused = isPaused;
+    this.isPaused = isPaused;
     if (!isPaused && !this.#isPlanned && this.#receiver.process.isAlive) {
       this.#isPlanned = true;
       this.#receiver.scheduler.after(DELAY_MS, () => this.#read(), false);
@@ -82,7 +83,7 @@ class Pipe {
 
   #read(): void {
     this.#isPlanned = false;
-    while (!this.#isPaused && this.#frames.length > 0) {
+    while (!this.isPaused && this.#frames.length > 0) {
       const frame = this.#frames.shift() ?? null;
       this.length -= frame?.length ?? 0;
       this.#deliver(frame);
@@ -98,6 +99,14 @@ class SimulatedSocket {
   #connection: Connection | undefined;
   isClosedAtGateway = false;
   isClosedAtClient = false;
+  #segmentCount = 0;
+  /** The kernel of a living client sends a keep-alive between any two reviews. */
+  readonly #liveness = new Liveness({
+    isProxied: false,
+    isPaused: () => this.toGateway.isPaused,
+    segmentCount: () => (this.client.process.isAlive ? ++this.#segmentCount : this.#segmentCount),
+    ping: () => undefined,
+  });
 
   constructor(gateway: SimulatedGateway, client: SimulatedPlatform, listener: SocketListener) {
     this.client = client;
@@ -114,6 +123,7 @@ class SimulatedSocket {
       }
     });
     gateway.sockets.add(this);
+    this.#review(gateway);
     client.scheduler.after(DELAY_MS, () => this.isClosedAtClient || listener.onOpen(), false);
   }
 
@@ -135,8 +145,17 @@ class SimulatedSocket {
     this.toClient.reset();
   }
 
+  #review(gateway: SimulatedGateway): void {
+    if (!this.#liveness.review()) {
+      this.reset();
+    } else if (!this.isClosedAtGateway && gateway.platform.process.isAlive) {
+      gateway.host.after(LIVENESS_INTERVAL_MS, () => this.#review(gateway));
+    }
+  }
+
   #onFrame({ relay, sockets, refusesUntilMs, host }: SimulatedGateway, frame: Uint8Array | null): void {
     const { toClient, toGateway } = this;
+    this.#liveness.onData();
     const control = frame === null ? undefined : decodeControlFrame(frame);
     if (frame === null || this.isClosedAtGateway) {
       this.isClosedAtGateway = true;

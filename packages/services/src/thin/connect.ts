@@ -10,7 +10,7 @@ import { type OutageOptions, OutageReport } from '../session/outage-report.ts';
 import { type TokenSource, tokenProblem } from './gateway-link.ts';
 import { openGatewayTransport } from './gateway-transport.ts';
 import { portableHost } from './portable-host.ts';
-import { socketUrlOf, webSocketsTo } from './web-sockets.ts';
+import { isLoopback, socketUrlOf, webSocketsTo } from './web-sockets.ts';
 
 /** The registration gets at least this much time, even if connecting to the gateway has used up the connect timeout. */
 const MIN_REGISTRATION_MS = 5000;
@@ -27,6 +27,11 @@ export interface UrlConnectOptions extends OutageOptions {
    * after a token expires.
    */
   readonly token?: TokenSource | undefined;
+  /**
+   * Lets the client send its token without TLS to another machine, so that anybody on the way can read and use it.
+   * Default: false.
+   */
+  readonly allowInsecureToken?: boolean | undefined;
   /** The time to keep trying while no gateway answers or the cluster elects a leader; default 30 s. */
   readonly connectTimeoutMs?: Duration | undefined;
   /** Ends the wait for the first connection. */
@@ -42,6 +47,7 @@ export type TopicServerCalls = Omit<ClientBase<Shape>, 'activate' | 'events'>;
 const OPTION_TYPES: Record<keyof UrlConnectOptions, string | undefined> = {
   url: undefined,
   token: undefined,
+  allowInsecureToken: 'boolean',
   connectTimeoutMs: undefined,
   signal: 'object',
   errorHandler: 'function',
@@ -70,11 +76,25 @@ export async function connect(first: Definition | UrlConnectOptions, second?: Ur
   checkOptions(options);
   const { url, token, signal, connectTimeoutMs = DEFAULT_TIMEOUT_MS, errorHandler = print } = options;
   const timeoutMs = millisecondsOf('connectTimeoutMs', connectTimeoutMs);
-  const open = await webSocketsTo([url].flat().map(socketUrlOf));
+  const urls = [url].flat().map(socketUrlOf);
+  const insecure = urls.find((each) => each.protocol === 'ws:' && !isLoopback(each));
+  if (token !== undefined && insecure !== undefined && !options.allowInsecureToken) {
+    const advice = 'Use https://. On a network that you trust, set allowInsecureToken (--allow-insecure-token)';
+    throw new ConfigurationError(`the token would leave this machine without TLS: host=${insecure.host}. ${advice}`);
+  }
+  const open = await webSocketsTo(urls);
   const host = portableHost(errorHandler);
   const deadlineMs = host.nowMs() + timeoutMs;
   const outages = new OutageReport(host, options);
-  const transport = await openGatewayTransport({ open, host, token, timeoutMs, signal, outages });
+  const transport = await openGatewayTransport({
+    open,
+    urlCount: urls.length,
+    host,
+    token,
+    timeoutMs,
+    signal,
+    outages,
+  });
   try {
     const leftMs = Math.max(deadlineMs - host.nowMs(), MIN_REGISTRATION_MS);
     return await createClient(rules ?? NO_RULES, transport, { signal, timeoutMs: leftMs });

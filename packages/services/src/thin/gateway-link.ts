@@ -2,6 +2,7 @@
 /** Keeps a connection to a gateway: it presents and renews the token, notices silence, and connects again. */
 import { AeronError, toError } from '@aeron/base/internal';
 import type { ClientHost } from '../session/call-transport.ts';
+import { BYTES } from '../wire/bytes.ts';
 import { messageOf } from '../wire/call-error.ts';
 import {
   ANSWER_FRAME,
@@ -9,27 +10,27 @@ import {
   decodeControlFrame,
   encodeControlFrame,
   MAX_TOKEN_LENGTH,
+  PART_FRAME,
+  type PassingReason,
 } from '../wire/gateway-frames.ts';
 
 /**
  * The link measures a gateway's silence in ticks of this length. A blocked event loop misses ticks, so its pause does
  * not count as silence.
  */
-export const TICK_MS = 2000;
-const PING_AFTER_TICKS = 2;
-const DEAD_AFTER_TICKS = 5;
-/**
- * On a slow network, the transfer of one long frame looks like silence. So each time that a connection is closed for
- * silence, the allowed number of silent ticks doubles, up to this maximum.
- */
-const MAX_DEAD_AFTER_TICKS = 40;
+export const TICK_MS = 900;
+/** The link pings even while answers arrive, because the gateway needs signs of life too. */
+const PING_EVERY_TICKS = 2;
+/** The link leaves a silent gateway after 3.6 to 4.5 s. */
+const SILENT_TICKS = 5;
+/** The limit for the token function, and for those attempts to connect that allow for a slow network. */
+const PATIENT_TICKS = 17;
+/** While no attempt to connect gets an answer in time, each third pass through the URLs has the longer limit. */
+const PATIENT_PASS = 3;
 const FIRST_BACK_OFF_MS = 50;
 const LONGEST_BACK_OFF_MS = 3000;
-/**
- * How many times the link asks the token function again after a token was refused. A retry can help, because the
- * function may have returned a cached token that was just expiring.
- */
-const MAX_TOKEN_REFUSALS = 3;
+/** How long refusals must last before they count as final. A new key needs some time to reach all gateways. */
+const REFUSAL_PATIENCE_MS = 10_000;
 const RENEW_AHEAD_MS = 60_000;
 const MIN_RENEW_PAUSE_MS = 250;
 
@@ -37,6 +38,8 @@ const MIN_RENEW_PAUSE_MS = 250;
 interface FrameSocket {
   /** Names the other end in errors. */
   readonly url?: string;
+  /** True if the socket can't call `onProgress` although its network may be slow. */
+  readonly needsParts?: boolean;
   /** The bytes that `send` has taken, and that have not left this process. */
   readonly bufferedLength: number;
   /**
@@ -54,6 +57,8 @@ interface FrameSocket {
 export type OpenFrameSocket = (listener: {
   onOpen(): void;
   onFrame(frame: Uint8Array): void;
+  /** Bytes have arrived, which need not complete a frame. */
+  onProgress?(): void;
   onClose(cause: Error): void;
 }) => FrameSocket;
 
@@ -65,6 +70,8 @@ export type TokenSource = string | (() => string | Promise<string>);
 
 export interface LinkPlan {
   readonly open: OpenFrameSocket;
+  /** How many URLs `open` takes in turn; default 1. */
+  readonly urlCount?: number;
   readonly host: ClientHost;
   readonly token?: TokenSource | undefined;
 }
@@ -92,6 +99,8 @@ interface Attempt {
   wasReady: boolean;
   tickCount: number;
   silentTickCount: number;
+  /** The parts of the next answer. */
+  readonly parts: Uint8Array[];
 }
 
 export class GatewayLink {
@@ -101,8 +110,11 @@ export class GatewayLink {
   /** Cancels the next attempt, or the renewal of the token. */
   #cancelTimer: (() => void) | undefined;
   #backOffMs = FIRST_BACK_OFF_MS;
-  #deadAfterTicks = DEAD_AFTER_TICKS;
-  #refusalCount = 0;
+  /** How many attempts to connect have timed out since a gateway has last answered. */
+  #timeoutCount = 0;
+  /** The time of the first refusal that may be final, since a gateway was last ready. */
+  #refusedSinceMs: number | undefined;
+  #hasBeenReady = false;
   #caller = '';
 
   constructor(plan: LinkPlan, listener: LinkListener) {
@@ -120,7 +132,7 @@ export class GatewayLink {
   }
 
   connect(): void {
-    const attempt: Attempt = { isOpen: false, wasReady: false, tickCount: 0, silentTickCount: 0 };
+    const attempt: Attempt = { isOpen: false, wasReady: false, tickCount: 0, silentTickCount: 0, parts: [] };
     this.#attempt = attempt;
     const ifCurrent =
       <Value = void>(run: (value: Value) => void) =>
@@ -130,12 +142,19 @@ export class GatewayLink {
     const open = (token: string | null): void => {
       const onOpen = ifCurrent(() => {
         attempt.isOpen = true;
+        attempt.silentTickCount = 0;
         this.send({ type: 'open', token });
+        if (this.socket?.needsParts) {
+          this.send({ type: 'split' });
+        }
       });
       attempt.silentTickCount = 0;
       attempt.socket = this.#plan.open({
         onOpen: () => (attempt.socket === undefined ? queueMicrotask(onOpen) : onOpen()),
         onFrame: ifCurrent((frame: Uint8Array) => this.#onFrame(attempt, frame)),
+        onProgress: () => {
+          attempt.silentTickCount = 0;
+        },
         onClose,
       });
     };
@@ -154,18 +173,18 @@ export class GatewayLink {
     }
     // The back-off is reset only when a connection has lasted, because a gateway may drop each connection right after
     // accepting it.
-    if (attempt.wasReady && ++attempt.tickCount > 1) {
+    if (++attempt.tickCount > SILENT_TICKS && attempt.wasReady) {
       this.#backOffMs = FIRST_BACK_OFF_MS;
     }
-    if (attempt.tickCount > 2 * MAX_DEAD_AFTER_TICKS) {
-      this.#deadAfterTicks = DEAD_AFTER_TICKS;
-    }
+    const pass = 1 + Math.floor(this.#timeoutCount / (this.#plan.urlCount ?? 1));
+    const isPatient = attempt.socket === undefined || pass % PATIENT_PASS === 0;
     const silentCount = ++attempt.silentTickCount;
-    if (silentCount >= (attempt.wasReady ? this.#deadAfterTicks : DEAD_AFTER_TICKS)) {
-      this.#deadAfterTicks = Math.min((attempt.wasReady ? 2 : 1) * this.#deadAfterTicks, MAX_DEAD_AFTER_TICKS);
+    if (silentCount >= (isPatient ? PATIENT_TICKS : SILENT_TICKS)) {
+      this.#timeoutCount += attempt.wasReady || attempt.socket === undefined ? 0 : 1;
+      this.#backOffMs = FIRST_BACK_OFF_MS; // the silence has been pause enough
       const text = `${this.awaitedName} does not answer: waitedMs=${(silentCount - 1) * TICK_MS}`;
       this.#onLost(new AeronError('TIMEOUT', text), 'TIMEOUT');
-    } else if (silentCount >= PING_AFTER_TICKS && attempt.isOpen) {
+    } else if (attempt.isOpen && attempt.tickCount % PING_EVERY_TICKS === 0) {
       this.send({ type: 'ping' });
     }
   }
@@ -183,8 +202,16 @@ export class GatewayLink {
 
   #onFrame(attempt: Attempt, bytes: Uint8Array): void {
     attempt.silentTickCount = 0;
+    this.#timeoutCount = 0;
+    const { parts } = attempt;
+    if (bytes[0] === PART_FRAME) {
+      parts.push(bytes.subarray(1));
+      return;
+    }
     if (bytes[0] === ANSWER_FRAME) {
-      this.#listener.onAnswer(bytes);
+      this.#listener.onAnswer(
+        parts.length === 0 ? bytes : BYTES.concat([bytes.subarray(0, 1), ...parts.splice(0), bytes.subarray(1)]),
+      );
       return;
     }
     const frame = decodeControlFrame(bytes);
@@ -194,14 +221,15 @@ export class GatewayLink {
         break;
       case 'ready':
         attempt.wasReady = true;
-        this.#refusalCount = 0;
+        this.#hasBeenReady = true;
+        this.#refusedSinceMs = undefined;
         this.#listener.onReady(frame);
         break;
       case 'away':
         this.#listener.onAway(new AeronError('CLUSTER', `${this.#name} reaches no leader: ${frame.cause}`));
         break;
       case 'refused':
-        this.#onRefused(frame.code, `${this.#name} does not serve this client: ${frame.message}`);
+        this.#onRefused(frame.code, frame.reason, `${this.#name} does not serve this client: ${frame.message}`);
         break;
     }
   }
@@ -238,9 +266,22 @@ export class GatewayLink {
     this.#cancelTimer = host.after(Math.max(leftMs - RENEW_AHEAD_MS, leftMs / 2, MIN_RENEW_PAUSE_MS), renew);
   }
 
-  #onRefused(code: string, problem: string): void {
+  /** Decides whether a refused token ends the client. */
+  #isFinal(reason: PassingReason | undefined): boolean {
     const hasOtherTokens = typeof this.#plan.token === 'function';
-    if (code === 'UNAUTHENTICATED' && (!hasOtherTokens || ++this.#refusalCount > MAX_TOKEN_REFUSALS)) {
+    if (hasOtherTokens && reason !== undefined) {
+      // The function may return its last token for as long as the identity provider is away.
+      this.#refusedSinceMs = undefined;
+      return false;
+    }
+    const nowMs = this.#plan.host.nowMs();
+    this.#refusedSinceMs ??= nowMs;
+    const mayPass = hasOtherTokens ? this.#hasBeenReady : reason === 'unknown-key';
+    return !mayPass || nowMs >= this.#refusedSinceMs + REFUSAL_PATIENCE_MS;
+  }
+
+  #onRefused(code: string, reason: PassingReason | undefined, problem: string): void {
+    if (code === 'UNAUTHENTICATED' && this.#isFinal(reason)) {
       this.#reject(problem);
     } else {
       this.#onLost(new AeronError('CLUSTER', problem), code);

@@ -14,7 +14,9 @@ import {
 import type { OpenFrameSocket, Ready, TokenSource } from './gateway-link.ts';
 import { openGatewayTransport } from './gateway-transport.ts';
 
-const EXPIRED: ControlFrame = { type: 'refused', code: 'UNAUTHENTICATED', message: 'expired' };
+const REVOKED = { type: 'refused', code: 'UNAUTHENTICATED', message: 'refused' } as const;
+const EXPIRED: ControlFrame = { ...REVOKED, reason: 'expired' };
+const UNKNOWN_KEY: ControlFrame = { ...REVOKED, reason: 'unknown-key' };
 const READY: Ready = { type: 'ready', round: 1, isNewSession: true, incarnationId: 'h', maxRequestBytes: 20_000 };
 
 class Scene {
@@ -144,21 +146,36 @@ it('a long outage has growing and uneven pauses, and is reported once', async ()
   ]);
 });
 
-it('a gateway is left only if it answers no ping', async () => {
+it('a gateway is left only if it answers no ping, and then within 5 s each time', async () => {
   await scene.connect();
   await scene.pass(60_000);
   expect(scene.attemptsMs).toHaveLength(1);
   scene.replies.ping = [];
-  await scene.pass(11_000);
-  expect(scene.attemptsMs).toHaveLength(2);
-  expect(scene.socket.close).toHaveBeenCalledTimes(1);
+  for (let count = 1; count <= 6; count++) {
+    await scene.pass(4550);
+    expect(scene.attemptsMs).toHaveLength(1 + count);
+    expect(scene.socket.close).toHaveBeenCalledTimes(count);
+  }
+});
+
+it('a frame that arrives slowly is no silence, and each third attempt to connect allows for a slow network', async () => {
+  await scene.connect();
+  Object.assign(scene.replies, { open: [], ping: [] });
+  for (let count = 0; count < 20; count++) {
+    await scene.pass(3000);
+    scene.listener?.onProgress?.();
+  }
+  expect(scene.attemptsMs).toHaveLength(1);
+  await scene.pass(35_000);
+  const pausesMs = scene.attemptsMs.slice(2).map((atMs, index) => atMs - (scene.attemptsMs[index + 1] ?? 0));
+  expect(pausesMs.map((pauseMs) => pauseMs > 5000)).toEqual([false, false, true, false]);
 });
 
 it('a blocked event loop ends neither the connection nor a call whose answer has arrived', async () => {
   const { command } = await scene.connect();
   scene.replies.ping = [];
   const results = Promise.all([command('answered'), command('lost', { timeoutMs: 9000 })]);
-  await scene.pass(4000);
+  await scene.pass(2000);
   scene.nowMs += 100_000;
   await scene.pass(); // timers run before sockets are read
   scene.answer(0);
@@ -241,7 +258,7 @@ describe('a token', () => {
 
   it.each<[string, TokenSource, ControlFrame, number]>([
     ['a refused string', 't', EXPIRED, 1],
-    ['a function whose tokens are all refused', () => 't', EXPIRED, 4],
+    ['a function whose tokens are all revoked', () => 't', REVOKED, expect.any(Number)],
     ['that of another caller', () => 't', accepted('bank'), 2],
   ])('ends all calls if it is %s', async (_, token, reply, attemptCount) => {
     const { command } = await scene.connect(token);
@@ -250,9 +267,35 @@ describe('a token', () => {
     await scene.pass();
     scene.replies.open = [reply, READY];
     scene.say(EXPIRED);
-    await scene.pass(10_000);
+    await scene.pass(14_000);
     expect([await sent, await command('b')]).toEqual(['UNAUTHENTICATED unknown', 'UNAUTHENTICATED not-applied']);
     expect([scene.attemptsMs.length, scene.reports.length, scene.timers.size]).toEqual([attemptCount, 1, 0]);
+  });
+
+  it.each<[string, TokenSource, ControlFrame, number]>([
+    ['a function has no new one', () => 't', EXPIRED, 600_000],
+    ['a function still has one of the old key', () => 't', UNKNOWN_KEY, 600_000],
+    ['the peers file is being replaced', () => 't', REVOKED, 8000],
+    ['the key of a string is published late', 't', UNKNOWN_KEY, 8000],
+  ])('ends nothing while %s', async (_, token, reply, durationMs) => {
+    const { command } = await scene.connect(token);
+    for (const id of [0, 1]) {
+      scene.replies.open = [reply];
+      scene.drop();
+      await scene.pass(durationMs);
+      scene.replies.open = [READY];
+      const result = command('a');
+      await scene.pass(3000);
+      scene.answer(id);
+      expect(await result).toBe('done');
+    }
+  });
+
+  it('that stays expired makes connecting fail as UNAUTHENTICATED', async () => {
+    scene.replies.open = [EXPIRED];
+    const code = scene.connect(() => 't').catch((error) => error.code);
+    await scene.pass(5000);
+    expect(await code).toBe('UNAUTHENTICATED');
   });
 
   it('that is refused at first makes connecting fail at once', async () => {

@@ -76,6 +76,8 @@ class GatewayTransport implements CallTransport {
   #hasSession = false;
   #leaderSeenNs = Number.NEGATIVE_INFINITY;
   #obstacle: Error | undefined;
+  /** Whether the obstacle is a refused token. */
+  #isTokenRefused = false;
   /** Why the transport has ended. Once this is set, all requests fail with this error. */
   #endReason: Error | undefined;
   #nextTickMs: number;
@@ -120,7 +122,11 @@ class GatewayTransport implements CallTransport {
       const cause = this.#obstacle;
       const reason = cause?.message ?? `no answer has come from ${this.#link.awaitedName}`;
       const text = `timed out connecting through a gateway: timeoutMs=${timeoutMs}; ${reason}`;
-      this.#opening?.reject(new AeronError('TIMEOUT', text, { cause }));
+      this.#opening?.reject(
+        this.#isTokenRefused
+          ? new CallError('UNAUTHENTICATED', reason, { outcome: 'not-applied' })
+          : new AeronError('TIMEOUT', text, { cause }),
+      );
     };
     const cancel = Number.isFinite(timeoutMs) ? this.host.after(timeoutMs, onTimeout) : undefined;
     const removeListener = onAbort(signal, () => this.#opening?.reject(signal?.reason));
@@ -258,7 +264,7 @@ class GatewayTransport implements CallTransport {
   #onLost(cause: Error, code: string | undefined): void {
     this.#endRound(code === 'TIMEOUT');
     this.#endSession(cause, code === 'SESSION_LOST' || code === 'INVALID_MESSAGE');
-    this.#onObstacle(cause);
+    this.#onObstacle(cause, code);
     if (code === 'FORBIDDEN') {
       this.#opening?.reject(new CallError(code, cause.message, { outcome: 'not-applied' }));
     }
@@ -272,7 +278,8 @@ class GatewayTransport implements CallTransport {
     this.#outages?.reportNow();
   }
 
-  #onObstacle(cause: Error): void {
+  #onObstacle(cause: Error, code?: string): void {
+    this.#isTokenRefused = code === 'UNAUTHENTICATED';
     this.#obstacle = cause;
     if (this.#opening === undefined) {
       this.#outages?.onLost(cause);

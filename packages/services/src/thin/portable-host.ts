@@ -36,6 +36,10 @@ function soon(run: () => void): void {
     globalThis.setImmediate(run);
     return;
   }
+  if (globalThis.MessageChannel === undefined) {
+    setTimeout(run); // some edge runtimes have only timers
+    return;
+  }
   // A browser has no `setImmediate`. A MessageChannel is used instead of a timer, because browsers delay timers by 4
   // ms, and by up to a minute in a hidden tab.
   const { port1, port2 } = new MessageChannel();

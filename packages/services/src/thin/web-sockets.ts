@@ -3,9 +3,10 @@
  * Opens the WebSockets of the gateway transport. Node uses the package `ws`, and all other runtimes use the global
  * WebSocket.
  */
-import { AeronError, ConfigurationError } from '@aeron/base/internal';
-import type { WebSocket as NodeWebSocket } from 'ws';
-import { GATEWAY_PROTOCOL } from '../wire/gateway-frames.ts';
+import type { IncomingMessage } from 'node:http';
+import { AeronError, ConfigurationError, fail, nodeModule } from '@aeron/base/internal';
+import type { ClientOptions, WebSocket as NodeWebSocket } from 'ws';
+import { DROPPED_UPGRADE, GATEWAY_PROTOCOL } from '../wire/gateway-frames.ts';
 import type { OpenFrameSocket } from './gateway-link.ts';
 
 /**
@@ -14,9 +15,26 @@ import type { OpenFrameSocket } from './gateway-link.ts';
  */
 const CLOSE_LINGER_MS = 1000;
 const NORMAL_CLOSURE = 1000;
+/** The kernel sends keep-alives even while the event loop is blocked. They tell the gateway that this machine lives. */
+const KEEP_ALIVE_MS = 1000;
+const MAX_ERROR_BODY_LENGTH = 2048;
 
 /** The methods and properties that a socket of the package `ws` shares with a standard WebSocket. */
 type StandardSocket = Pick<NodeWebSocket, 'addEventListener' | 'binaryType' | 'bufferedAmount' | 'close' | 'send'>;
+
+interface SocketHooks {
+  onProgress(): void;
+  /** Names the cause before the socket closes. */
+  onError(cause: Error): void;
+}
+
+type CreateSocket = (url: URL, hooks: SocketHooks) => { socket: StandardSocket; needsParts: boolean; close(): void };
+type Libraries = typeof import('./load-ws.cjs');
+
+/** No other name than `localhost` counts, because the owner of a name can change its address. */
+export function isLoopback({ hostname }: URL): boolean {
+  return /^(localhost|\[::1\]|127(\.\d+){3})$/.test(hostname);
+}
 
 /** @returns the URL with the scheme `ws` or `wss`. @throws ConfigurationError. */
 export function socketUrlOf(given: string | URL): URL {
@@ -45,15 +63,16 @@ export function socketUrlOf(given: string | URL): URL {
 
 /** Returns a function that opens WebSockets. Each new connection goes to the next URL in the list. */
 export async function webSocketsTo(urls: readonly URL[]): Promise<OpenFrameSocket> {
-  const versions = globalThis.process?.versions;
-  const isNode = versions?.node !== undefined && !('bun' in versions || 'deno' in versions || 'document' in globalThis);
-  const create = isNode ? await nodeSockets() : standardSocket;
+  const create = (await nodeSockets(urls)) ?? standardSockets();
   let count = 0;
   return (listener) => {
-    const { href, origin, pathname } = urls[count++ % urls.length] as URL;
-    const url = origin + pathname; // for errors; without the query, which may hold a secret for a proxy
-    const { socket, close } = create(href);
+    const target = urls[count++ % urls.length] as URL;
+    const url = target.origin + target.pathname; // for errors; without the query, which may hold a secret for a proxy
     let cause: (Error & { code?: string }) | undefined;
+    const onError = (error: Error): void => {
+      cause ??= error; // undefined in a browser, which prints the cause only to its console
+    };
+    const { socket, needsParts, close } = create(target, { onError, onProgress: () => listener.onProgress?.() });
     let problem = 'no connection to the gateway is possible';
     socket.addEventListener('open', () => {
       problem = 'the connection to the gateway has ended';
@@ -64,15 +83,14 @@ export async function webSocketsTo(urls: readonly URL[]): Promise<OpenFrameSocke
         listener.onFrame(ArrayBuffer.isView(data) ? data : new Uint8Array(data as ArrayBuffer));
       }
     });
-    socket.addEventListener('error', ({ error }) => {
-      cause = error; // undefined in a browser, which prints the cause only to its console
-    });
+    socket.addEventListener('error', ({ error }) => onError(error));
     socket.addEventListener('close', ({ code, reason }) => {
       const detail = cause?.message || cause?.code || `closeCode=${code} ${reason}`.trim();
       listener.onClose(new AeronError('CLUSTER', `${problem}: url=${url}: ${detail}`, { cause }));
     });
     return {
       url,
+      needsParts,
       get bufferedLength() {
         return socket.bufferedAmount;
       },
@@ -82,27 +100,127 @@ export async function webSocketsTo(urls: readonly URL[]): Promise<OpenFrameSocke
   };
 }
 
-function standardSocket(url: string): { socket: StandardSocket; close(): void } {
-  const { WebSocket } = globalThis as unknown as { WebSocket: new (url: string, protocol: string) => StandardSocket };
-  const socket = new WebSocket(url, GATEWAY_PROTOCOL);
-  socket.binaryType = 'arraybuffer';
-  return { socket, close: () => socket.close(NORMAL_CLOSURE) };
+function standardSockets(): CreateSocket {
+  const { WebSocket } = globalThis as unknown as { WebSocket?: new (url: string, protocol: string) => StandardSocket };
+  if (WebSocket === undefined) {
+    const advice = 'If the program is bundled and runs in Node, bundle it for Node';
+    throw new ConfigurationError(`this platform has no WebSocket, and can't use the package ws. ${advice}`);
+  }
+  return ({ href }) => {
+    const socket = new WebSocket(href, GATEWAY_PROTOCOL);
+    socket.binaryType = 'arraybuffer';
+    return { socket, needsParts: true, close: () => socket.close(NORMAL_CLOSURE) };
+  };
+}
+
+/**
+ * Whether the platform has a WebSocket other than Node's, or lacks the sockets that `ws` needs. `process.versions`
+ * can't tell, because many runtimes imitate it.
+ */
+function prefersOwnWebSocket(): boolean {
+  const { WebSocket, navigator } = globalThis as { WebSocket?: unknown; navigator?: { userAgent?: string } };
+  const isForeign = navigator?.userAgent?.startsWith('Node.js') === false;
+  return WebSocket !== undefined && (isForeign || nodeModule('node:net') === undefined);
 }
 
 /**
  * Creates sockets with the package `ws`. Unlike the built-in WebSocket of newer Node versions, they report the cause of
- * an error, and need not keep the process alive.
+ * an error, take a proxy, and need not keep the process alive.
+ *
+ * @returns undefined if the platform's own WebSocket must be used.
  */
-async function nodeSockets(): Promise<typeof standardSocket> {
-  // In a bundle for browsers, this import gives the empty stub that `ws` provides.
-  const { WebSocket } = (await import('./load-ws.cjs')).default;
-  return (url) => {
-    const socket = new WebSocket(url, GATEWAY_PROTOCOL, { perMessageDeflate: false });
-    socket.once('upgrade', (response) => response.socket.unref());
+async function nodeSockets(urls: readonly URL[]): Promise<CreateSocket | undefined> {
+  const libraries = prefersOwnWebSocket() ? undefined : (await import('./load-ws.cjs')).default;
+  // A bundle for browsers or edge runtimes has only a stub of `ws`.
+  if (libraries?.WebSocket?.prototype?.terminate === undefined) {
+    return undefined;
+  }
+  const proxies = new Map(urls.map((url) => [url, proxyFor(url, libraries)]));
+  return (url, { onError, onProgress }) => {
+    const proxy = proxies.get(url);
+    const ending = new AbortController();
+    const options = { perMessageDeflate: false, ...(proxy && tunnelTo(url, proxy, libraries, ending.signal)) };
+    const socket = new libraries.WebSocket(url.href, GATEWAY_PROTOCOL, options);
+    const via = proxy === undefined ? '' : ` proxy=${proxy.host}`; // the whole URL may hold a password
+    socket.once('upgrade', ({ socket: stream }) => {
+      stream.unref().setKeepAlive(true, KEEP_ALIVE_MS);
+      socket.once('open', () => stream.on('data', onProgress));
+    });
+    socket.once('unexpected-response', (_, response) =>
+      explainResponse(response, via, (text) => {
+        onError(new Error(text));
+        socket.terminate();
+      }),
+    );
+    if (proxy !== undefined) {
+      socket.once('error', (cause: NodeJS.ErrnoException) =>
+        onError(new Error(`${cause.message || cause.code}${via}`, { cause })),
+      );
+    }
     const close = (): void => {
       socket.close(NORMAL_CLOSURE);
-      setTimeout(() => socket.terminate(), CLOSE_LINGER_MS).unref();
+      setTimeout(() => {
+        socket.terminate();
+        ending.abort();
+      }, CLOSE_LINGER_MS).unref();
     };
-    return { socket, close };
+    return { socket, needsParts: false, close };
   };
+}
+
+/** @returns the forward proxy that HTTPS_PROXY and its relatives name. @throws ConfigurationError. */
+function proxyFor(url: URL, libraries: Libraries): URL | undefined {
+  const found = isLoopback(url) ? '' : libraries.getProxyForUrl(url.href.replace(/^ws/, 'http'));
+  if (found === '') {
+    return undefined;
+  }
+  // The library gives a bare `host:port` the scheme of the gateway, but curl and most other programs take `http`.
+  const text = Object.values(globalThis.process.env).includes(found) ? found : found.replace(/^https/, 'http');
+  if (!/^https?:/i.test(text) || !URL.canParse(text)) {
+    throw new ConfigurationError(
+      `the proxy in HTTPS_PROXY, HTTP_PROXY or ALL_PROXY must be an http or https URL: proxy=${text.replace(/\/\/.*@/, '//')}. To connect directly, add ${url.hostname} to NO_PROXY`,
+    );
+  }
+  return new URL(text);
+}
+
+/** @param signal ends the connection to a proxy that has not answered, which the WebSocket does not know yet. */
+function tunnelTo({ hostname }: URL, proxy: URL, libraries: Libraries, signal: AbortSignal): ClientOptions {
+  const tls = nodeModule<typeof import('node:tls')>('node:tls') ?? fail('a proxy needs process.getBuiltinModule');
+  // If the gateway's host is an IP address, the agent would compare the certificate with the name of the proxy.
+  const checkServerIdentity: typeof tls.checkServerIdentity = (_, certificate) =>
+    tls.checkServerIdentity(hostname.replace(/^\[|\]$/g, ''), certificate);
+  // The declarations of `ws` have a wrong type for this function.
+  return {
+    agent: new (libraries.loadProxyAgent())(proxy, { signal }),
+    checkServerIdentity: checkServerIdentity as never,
+  };
+}
+
+/** Says why a request for a WebSocket has got an ordinary HTTP response. */
+function explainResponse(response: IncomingMessage, via: string, onText: (text: string) => void): void {
+  const { statusCode: status = 0 } = response;
+  let body = '';
+  const end = (): void => {
+    const [, code, message] =
+      /^\{"code":"(\w+)","outcome":"[\w-]+","message":"((?:[^"\\\p{Cc}]|\\.)*)/u.exec(body) ?? [];
+    // Only the gateway's HTTP routes answer with these codes, so the request has lost all headers of a WebSocket.
+    const isDropped = code === 'UNAUTHENTICATED' || code === 'UNKNOWN_CALL';
+    const advice =
+      status === 407
+        ? 'Put the user and the password of the proxy into its URL'
+        : status >= 500
+          ? 'A proxy may not reach the gateway'
+          : 'Check the URL, and that each proxy passes WebSockets on';
+    onText(
+      `the upgrade to a WebSocket was refused: status=${status}${via}${message === undefined ? `. ${advice}` : `: ${isDropped ? DROPPED_UPGRADE : message}`}`,
+    );
+  };
+  response.on('data', (chunk) => {
+    body += chunk;
+    if (body.length > MAX_ERROR_BODY_LENGTH) {
+      end();
+    }
+  });
+  response.on('end', end).on('error', end);
 }

@@ -18,11 +18,15 @@ import { COUNT, type Fields, FLAG, orNull, textUpTo, type ValuesOf } from './fie
 export const GATEWAY_PROTOCOL = 'aeron.v1';
 export const MAX_FRAME_LENGTH = 1 + MAX_MESSAGE_LENGTH;
 export const MAX_TOKEN_LENGTH = 8192;
+export const DROPPED_UPGRADE =
+  'a proxy in front of the gateway does not pass WebSockets on. It must use HTTP/1.1, and forward the headers Upgrade and Connection';
 
 /** The values of a frame's first byte, for the frames that carry a request or an answer (see `envelope.ts`). */
 export const MESSAGE_FRAME = 1;
 export const QUERY_FRAME = 2;
 export const ANSWER_FRAME = 3;
+/** Carries leading bytes of the next answer. Only a client that has sent `split` gets such frames. */
+export const PART_FRAME = 4;
 
 const TEXT = textUpTo(4096);
 
@@ -54,16 +58,28 @@ const CONTROL_FRAMES = {
   away: { kind: 20, fields: { cause: TEXT } },
   /** The client asks for a sign of life. Browsers have no access to the pings of WebSocket. */
   ping: { kind: 21, fields: {} },
-  /** The answer to `ping`. While the gateway is not reading from the client, it also sends this frame once a second. */
+  /**
+   * The answer to `ping`. The gateway also sends it once a second while pings can't reach it, because it is not reading
+   * from the client, or is still receiving a long frame.
+   */
   pong: { kind: 22, fields: {} },
   /** The gateway refuses the client, and sends nothing after this frame. `code` is the code of a `CallError`. */
   refused: { kind: 23, fields: { code: TEXT, message: TEXT } },
+  /**
+   * The client asks for long answers in parts. A standard WebSocket reports only complete frames, so on a slow network
+   * one long frame would look like silence.
+   */
+  split: { kind: 24, fields: {} },
 } as const satisfies Record<string, { kind: number; fields: Fields }>;
 
 type Rows = typeof CONTROL_FRAMES;
 
+/** The reasons to refuse a token that an outage of its issuer, or the rotation of a key, can cause. */
+export type PassingReason = 'expired' | 'unknown-key';
+
 export type ControlFrame = {
-  [Type in keyof Rows]: { readonly type: Type } & ValuesOf<Rows[Type]['fields']>;
+  [Type in keyof Rows]: { readonly type: Type } & ValuesOf<Rows[Type]['fields']> &
+    (Type extends 'refused' ? { readonly reason?: PassingReason } : unknown);
 }[keyof Rows];
 
 /** @returns a new array. */

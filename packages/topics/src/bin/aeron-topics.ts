@@ -51,7 +51,11 @@ const ALL: Readonly<
     ]),
     ...Object.entries(COMMANDS).map(([name, { options = [], ...row }]) => [
       name,
-      { ...row, options: [...options, ...CONNECTION_OPTIONS, 'url', 'tokenFile', 'timeoutMs'], run: runClient },
+      {
+        ...row,
+        options: [...options, ...CONNECTION_OPTIONS, 'url', 'tokenFile', 'allowInsecureToken', 'timeoutMs'],
+        run: runClient,
+      },
     ]),
     ...Object.entries(BACKUP_COMMANDS).map(([name, row]) => [name, { ...row, run: runOnBackup }]),
   ]),
@@ -185,7 +189,12 @@ async function runClient({ resolve, signal, sources, has }: Call, name: string, 
   const options = { ...wait, securityKeyFile, securityPeersFile, properties: sources.properties };
   const connectTo = (places: readonly string[] | undefined, areUrls = places?.[0]?.includes('://')) =>
     areUrls
-      ? connect({ ...wait, url: places ?? [], token: tokenOf(settings) })
+      ? connect({
+          ...wait,
+          url: places ?? [],
+          token: tokenOf(settings),
+          allowInsecureToken: settings.allowInsecureToken,
+        })
       : connect({ ...options, peers: places });
   const connecting = standby
     ? connect({ ...options, standby: peers?.[0] as string })

@@ -20,7 +20,7 @@ export const gatewaySettings = settingsTable({
   gatewayPeersFile: text(named('.peers.file', 'The keys whose tokens count. Default: --security-peers-file.')),
   gatewayJwks: text(named('.jwks', 'The keys of an identity provider whose tokens count: a URL or a file.')),
   gatewayIssuer: text(named('.issuer', 'The iss that its tokens must have.')),
-  gatewayAudience: text(named('.audience', 'The aud that its tokens must have.')),
+  gatewayAudience: text(named('.audience', 'The aud that its tokens must have, or else their client_id or azp.')),
   gatewayClaim: text(named('.claim', 'The claim that names the user. Default: sub.')),
   gatewayRevokedFile: text(named('.revoked.file', 'Each line is a caller, a token or its id, which is refused.')),
   gatewayMaxConnections: integer(named('.max.connections', 'The most connections of the gateway. Default: 10000.')),

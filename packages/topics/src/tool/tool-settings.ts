@@ -28,6 +28,11 @@ export const toolSettings = settingsTable({
     property: 'aeron.topics.token.file',
     doc: 'Has the token for --url, and is read again before that expires. Default: the token in the variable AERON_TOKEN.',
   }),
+  allowInsecureToken: boolean({
+    property: 'aeron.topics.allow.insecure.token',
+    default: false,
+    doc: 'Sends the token to another machine even without TLS, so that anybody on the way can read it.',
+  }),
   self: text({
     property: 'aeron.topics.self',
     isBasic: true,
@@ -92,6 +97,7 @@ export const TOOL_OPTIONS: Readonly<Record<OptionName, string>> = {
   peers: '--peers <addresses>',
   url: '--url <urls>',
   tokenFile: '--token-file <path>',
+  allowInsecureToken: '--allow-insecure-token',
   self: '--self <host:port>',
   directory: '--directory <path>',
   join: '--join <addresses>',

@@ -81,6 +81,11 @@ export class Gate {
     return isIP(client) !== 0 && this.#isProxy(socket.remoteAddress) ? networkOf(client) : line.network;
   }
 
+  /** Whether a request is known to come through a proxy. Anybody can claim that, so it must grant nothing. */
+  isProxied({ headers }: IncomingMessage): boolean {
+    return PROXY_HEADERS.some((name) => name in headers);
+  }
+
   #isProxy(address = ''): boolean {
     return this.#proxies.check(address, familyOf(address));
   }

@@ -1,10 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The public keys of an identity provider, from a file or a URL. */
-import { AeronError } from '@aeron/base/internal';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { AeronError, ConfigurationError } from '@aeron/base/internal';
 import { messageOf } from '@aeron/services/internal';
-import { createLocalJWKSet, createRemoteJWKSet, errors, type JWTVerifyGetKey } from 'jose';
+import {
+  createLocalJWKSet,
+  createRemoteJWKSet,
+  errors,
+  type JWTPayload,
+  type JWTVerifyGetKey,
+  type JWTVerifyOptions,
+  jwtVerify,
+} from 'jose';
 import { isUrl } from '../plan/plan.ts';
-import { type OnError, refusal } from './refusal.ts';
+import { type OnError, PassingRefusal } from './refusal.ts';
 import { Watched } from './watched.ts';
 
 const REFRESH_MS = 60_000;
@@ -12,77 +21,131 @@ const REFRESH_MS = 60_000;
  * The shortest time between two fetches of the keys. Anybody can cause a fetch with a token that names an unknown key,
  * and must not be able to flood the provider that way.
  */
-const COOLDOWN_MS = 5000;
+const COOLDOWN_MS = 2000;
+/** A token waits at most this long for a fetch, because a thin client soon leaves a gateway that is silent. */
+const MAX_WAIT_MS = 3000;
 
 export interface ProviderKeys {
+  /** Looks among the known keys, and never waits for the provider. */
   readonly find: JWTVerifyGetKey;
+  /**
+   * Waits for a fetch that begins after this call. A file has no such method, because each `check` reads it.
+   *
+   * @returns false if the provider has not answered in time.
+   */
+  refresh?(): Promise<boolean>;
   /** @returns whether the keys have changed since the last call. */
   check(): boolean;
 }
 
+/** @throws ConfigurationError. */
 export function providerKeys(jwks: string, onError: OnError): ProviderKeys {
   if (isUrl(jwks)) {
-    return fetchedKeys(jwks, onError);
+    return new FetchedKeys(jwks, onError);
   }
   const file = new Watched([jwks], (text) => createLocalJWKSet(JSON.parse(text)));
+  if (!file.value.jwks().keys.some(({ kty, use = 'sig', d }) => kty !== 'oct' && use === 'sig' && d === undefined)) {
+    throw new ConfigurationError(`the key set has no public key for signatures, so no token can match: jwks=${jwks}`);
+  }
   return { find: (header, token) => file.value(header, token), check: () => file.check(onError) };
 }
 
 /**
- * Fetches the keys from a URL. The library's own cache never expires, and only this function triggers a reload. So the
- * known keys stay in use while the provider is down.
+ * Verifies a token with each key that fits its header. Several keys fit if the token has no `kid`.
+ *
+ * @throws PassingRefusal if none of them has signed it; the errors of the library.
  */
-function fetchedKeys(url: string, onError: OnError): ProviderKeys {
-  const never = Number.POSITIVE_INFINITY;
-  const keys = createRemoteJWKSet(new URL(url), { cacheMaxAge: never, cooldownDuration: never });
-  let fetchedMs = -never;
-  let fetching = Promise.resolve();
-  let isDown = false;
-  let checkedText: string | undefined;
-  const refresh = (maxAgeMs: number): Promise<void> => {
-    if (performance.now() >= fetchedMs + maxAgeMs) {
-      fetchedMs = performance.now();
-      fetching = keys.reload().then(
-        () => {
-          isDown = false;
-        },
-        (error) => {
-          if (!isDown) {
-            const cause = messageOf(error.cause ?? error);
-            onError(
-              new AeronError(
-                'GATEWAY_KEYS',
-                `the gateway can't fetch the keys of the identity provider: jwks=${url}: ${cause}`,
-              ),
-            );
-          }
-          isDown = true;
-        },
-      );
-    }
-    return fetching;
-  };
-  return {
-    async find(header, token) {
-      const known = async () =>
-        keys.fresh
-          ? keys(header, token).catch((error) =>
-              error instanceof errors.JWKSNoMatchingKey ? undefined : Promise.reject(error),
-            )
-          : undefined;
-      const key = (await known()) ?? (await refresh(COOLDOWN_MS).then(known));
-      if (key !== undefined) {
-        return key;
+export async function verifyWithAny(
+  token: string,
+  find: JWTVerifyGetKey,
+  options: JWTVerifyOptions,
+): Promise<JWTPayload> {
+  const candidates = [find];
+  for (const candidate of candidates) {
+    try {
+      return (await jwtVerify(token, candidate, options)).payload;
+    } catch (error) {
+      if (error instanceof errors.JWKSMultipleMatchingKeys) {
+        for await (const key of error) {
+          candidates.push(() => key);
+        }
+      } else if (
+        !(error instanceof errors.JWKSNoMatchingKey || error instanceof errors.JWSSignatureVerificationFailed)
+      ) {
+        throw error;
       }
-      throw isDown
-        ? refusal('UNAVAILABLE', "the gateway can't fetch the keys of the identity provider")
-        : new errors.JWKSNoMatchingKey();
-    },
-    check() {
-      void refresh(REFRESH_MS);
-      const before = checkedText;
-      checkedText = JSON.stringify(keys.jwks());
-      return checkedText !== before;
-    },
-  };
+    }
+  }
+  throw new PassingRefusal('unknown-key', 'the token is invalid: no key of the identity provider has signed it');
+}
+
+/**
+ * The keys at a URL. The library's own cache never expires, and only this class triggers a reload. So the known keys
+ * stay in use while the provider is down.
+ */
+class FetchedKeys implements ProviderKeys {
+  readonly #url: string;
+  readonly #onError: OnError;
+  readonly #keys: ReturnType<typeof createRemoteJWKSet>;
+  #fetchedMs = Number.NEGATIVE_INFINITY;
+  #fetching: Promise<boolean> | undefined;
+  /** The result of the fetch that has not begun yet. All tokens that wait share it. */
+  #next: Promise<boolean> | undefined;
+  #isDown = false;
+  #checkedText: string | undefined;
+
+  constructor(url: string, onError: OnError) {
+    const never = Number.POSITIVE_INFINITY;
+    this.#url = url;
+    this.#onError = onError;
+    this.#keys = createRemoteJWKSet(new URL(url), { cacheMaxAge: never, cooldownDuration: never });
+  }
+
+  readonly find: JWTVerifyGetKey = (header, token) =>
+    this.#keys.fresh ? this.#keys(header, token) : Promise.reject(new errors.JWKSNoMatchingKey());
+
+  refresh(): Promise<boolean> {
+    const timeout = () => sleep(MAX_WAIT_MS, false, { ref: false });
+    // At the start, all clients come at once. The first fetch serves them all, so that none waits for the cool-down.
+    if (!this.#keys.fresh && this.#fetching !== undefined) {
+      return Promise.race([this.#fetching, timeout()]);
+    }
+    this.#next ??= Promise.race([this.#fetchInTurn(), timeout()]);
+    return this.#next;
+  }
+
+  check(): boolean {
+    if (performance.now() >= this.#fetchedMs + REFRESH_MS) {
+      void this.refresh();
+    }
+    const before = this.#checkedText;
+    this.#checkedText = JSON.stringify(this.#keys.jwks());
+    return this.#checkedText !== before;
+  }
+
+  async #fetchInTurn(): Promise<boolean> {
+    await this.#fetching;
+    await sleep(Math.max(0, this.#fetchedMs + COOLDOWN_MS - performance.now()), undefined, { ref: false });
+    this.#next = undefined;
+    this.#fetchedMs = performance.now();
+    this.#fetching = this.#fetch();
+    return this.#fetching;
+  }
+
+  async #fetch(): Promise<boolean> {
+    try {
+      await this.#keys.reload();
+      this.#isDown = false;
+    } catch (error) {
+      if (!this.#isDown) {
+        const details = `jwks=${this.#url}: ${messageOf((error as Error).cause ?? error)}`;
+        this.#onError(
+          new AeronError('GATEWAY_KEYS', `the gateway can't fetch the keys of the identity provider: ${details}`),
+        );
+      }
+      this.#isDown = true;
+    }
+    this.#fetching = undefined;
+    return !this.#isDown;
+  }
 }

@@ -1,12 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The errors that the gateway itself answers with. */
 import { type Format, newerVersion } from '@aeron/core/internal';
-import { CallError, type CallErrorCode } from '@aeron/services/internal';
+import { CallError, type CallErrorCode, type PassingReason } from '@aeron/services/internal';
 
 export type OnError = (error: Error) => void;
 
 export function refusal(code: CallErrorCode, text: string): CallError {
   return new CallError(code, text, { outcome: 'not-applied' });
+}
+
+/** Refuses a token for a reason that says nothing against its caller. A thin client keeps trying. */
+export class PassingRefusal extends CallError {
+  readonly reason: PassingReason;
+
+  constructor(reason: PassingReason, text: string) {
+    super('UNAUTHENTICATED', text, { outcome: 'not-applied' });
+    this.reason = reason;
+  }
 }
 
 /**

@@ -22,8 +22,8 @@ import { CallError, MAX_TOKEN_LENGTH, messageOf } from '@aeron/services/internal
 import { decodeJwt, decodeProtectedHeader, type JWTPayload, jwtVerify } from 'jose';
 import { type GatewayPlan, TOKEN_ADVICE } from '../plan/plan.ts';
 import { Queues } from './gateway-quotas.ts';
-import { type ProviderKeys, providerKeys } from './provider-keys.ts';
-import { asCallError, type OnError, refusal } from './refusal.ts';
+import { type ProviderKeys, providerKeys, verifyWithAny } from './provider-keys.ts';
+import { asCallError, type OnError, PassingRefusal, refusal } from './refusal.ts';
 import { Watched } from './watched.ts';
 
 /**
@@ -43,6 +43,10 @@ const CLOCK_TOLERANCE_S = 60;
  */
 const CHECKS_PER_NETWORK = 8;
 const MAX_CACHED_COUNT = 1024;
+/** The most tokens that wait for new keys. Anybody can send such a token, and leave. */
+const MAX_WAITING_COUNT = 256;
+/** The first of these claims that a token has names its audience. The access tokens of some providers lack `aud`. */
+const AUDIENCE_CLAIMS = ['aud', 'client_id', 'azp'];
 
 /** A token whose signature is valid. */
 export interface Pass {
@@ -69,7 +73,11 @@ export interface Bearer {
 
 const ANYBODY: Pass = { token: '', caller: '', expiresMs: Number.POSITIVE_INFINITY };
 
-const unauthenticated = (text: string): CallError => refusal('UNAUTHENTICATED', text);
+const UNKNOWN_PEER = 'the key of the token is revoked, or was never in the peers file of the gateway';
+const EXPIRED = 'the token has expired';
+
+const unauthenticated = (text: string): CallError =>
+  text.startsWith(EXPIRED) ? new PassingRefusal('expired', text) : refusal('UNAUTHENTICATED', text);
 export const familyOf = (address: string) => (isIPv6(address) ? 'ipv6' : 'ipv4');
 
 export class Tokens {
@@ -85,6 +93,9 @@ export class Tokens {
    */
   readonly #turns = new Queues();
   #checkCount = 0;
+  #waitingCount = 0;
+  /** The tokens that wait until `check` has read the files again. */
+  readonly #awaitingFiles: (() => void)[] = [];
   /** The cluster of the member's key. If the member has none, the first keys in the peers file decide. */
   #cluster: string | undefined;
   /** The tokens whose signatures have been verified. A new map replaces this one when the keys change. */
@@ -131,7 +142,7 @@ export class Tokens {
       const advice = 'Get one with `aeron-key token`, or from the identity provider';
       throw unauthenticated(`the gateway needs a token of at most ${MAX_TOKEN_LENGTH} characters. ${advice}`);
     }
-    const pass = this.#cache.get(token) ?? (await this.#inTurn(bearer, token));
+    const pass = this.#cache.get(token) ?? (await this.#withCurrentKeys(bearer, token));
     const { caller } = this.#bearers.get(bearer) ?? pass;
     const problem = caller === pass.caller ? this.#problemOf(pass, bearer) : 'the new token names another caller';
     if (problem !== undefined) {
@@ -156,6 +167,7 @@ export class Tokens {
     if (this.#peers?.check(this.#onError) || hasNewProviderKeys) {
       this.#cache = new Map();
     }
+    this.#awaitingFiles.splice(0).forEach((resolve) => void resolve());
     for (const [bearer, pass] of this.#bearers) {
       const problem = this.#problemOf(pass, bearer);
       if (problem !== undefined) {
@@ -173,7 +185,7 @@ export class Tokens {
   /** Checks everything that can change after the signature was verified, such as expiry and revocation. */
   #problemOf({ token, caller, expiresMs, id = '', key }: Pass, { address }: Bearer): string | undefined {
     if (Date.now() >= expiresMs) {
-      return 'the token has expired';
+      return EXPIRED;
     }
     if ([caller, id, signedPartOf(token)].some((name) => this.#revoked?.value.has(name))) {
       return 'the token or its caller is revoked';
@@ -194,6 +206,36 @@ export class Tokens {
     return entry.addresses.length === 0 || isAmong(entry.addresses, address)
       ? undefined
       : `the peers file does not list the key of the token for ${address}`;
+  }
+
+  /**
+   * Verifies a token. If its key is unknown, the key may be new, so the token is refused only after the keys were read
+   * again. It waits for that outside the queues, where it would delay the valid tokens of its network.
+   */
+  async #withCurrentKeys(bearer: Bearer, token: string): Promise<Pass> {
+    let refresh: (() => Promise<boolean>) | undefined;
+    try {
+      return await this.#inTurn(bearer, token);
+    } catch (error) {
+      if (error instanceof PassingRefusal && error.reason === 'unknown-key') {
+        refresh = this.#providerKeys?.refresh?.bind(this.#providerKeys);
+      } else if (!messageOf(error).startsWith(UNKNOWN_PEER)) {
+        throw error;
+      }
+    }
+    if (this.#waitingCount >= MAX_WAITING_COUNT) {
+      throw refusal(
+        'UNAVAILABLE',
+        `too many tokens with unknown keys wait for their check: count=${this.#waitingCount}`,
+      );
+    }
+    this.#waitingCount++;
+    const isCurrent = await (refresh?.() ?? new Promise((resolve) => this.#awaitingFiles.push(() => resolve(true))));
+    this.#waitingCount--;
+    if (!isCurrent) {
+      throw refusal('UNAVAILABLE', "the gateway can't fetch the keys of the identity provider");
+    }
+    return this.#inTurn(bearer, token);
   }
 
   #inTurn(bearer: Bearer, token: string, network = bearer.network): Promise<Pass> {
@@ -225,9 +267,7 @@ export class Tokens {
         throw error;
       }
       const hasExpired = (error as { code?: string }).code === 'ERR_JWT_EXPIRED';
-      throw unauthenticated(
-        `the token ${hasExpired ? 'has expired' : `is invalid: ${messageOf(error).slice(0, 200)}`}`,
-      );
+      throw unauthenticated(hasExpired ? EXPIRED : `the token is invalid: ${messageOf(error).slice(0, 200)}`);
     }
   }
 
@@ -238,7 +278,7 @@ export class Tokens {
   async #verifyByKey(token: string, key: string): Promise<Pass> {
     const entry = this.#peers?.value.get(key);
     if (entry === undefined) {
-      throw unauthenticated('the key of the token is revoked, or was never in the peers file of the gateway');
+      throw unauthenticated(UNKNOWN_PEER);
     }
     entry.verifyingKey ??= createPublicKey({
       format: 'jwk',
@@ -254,8 +294,13 @@ export class Tokens {
       throw unauthenticated('the token is not from `aeron-key token`, and the gateway has no identity provider');
     }
     const { issuer, audience, claim = 'sub' } = this.#plan.provider;
-    const expected = { issuer, audience, algorithms: ALGORITHMS, clockTolerance: CLOCK_TOLERANCE_S };
-    const { payload } = await jwtVerify(token, this.#providerKeys.find, expected);
+    const expected = { issuer, algorithms: ALGORITHMS, clockTolerance: CLOCK_TOLERANCE_S };
+    const payload = await verifyWithAny(token, this.#providerKeys.find, expected);
+    const audienceClaim = AUDIENCE_CLAIMS.find((each) => payload[each] !== undefined) ?? 'aud';
+    if (![payload[audienceClaim]].flat().includes(audience)) {
+      const found = `${audienceClaim}=${JSON.stringify(payload[audienceClaim])}`.slice(0, 200);
+      throw unauthenticated(`the token is meant for another audience: ${found} audience=${audience}`);
+    }
     const name = payload[claim];
     // A name must be usable within one line of the revocation file, and of a log.
     if (typeof name !== 'string' || !isName(USER_PREFIX + name) || /^$|\p{Cc}|\s$/u.test(name)) {

@@ -3,6 +3,7 @@
 import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { FORMATS } from '@aeron/core/internal';
+import { DROPPED_UPGRADE } from '@aeron/services/internal';
 import { TrieRouter } from 'hono/router/trie-router';
 import type { Gate } from '../access/gate.ts';
 import { refusal, versionRefusal } from '../access/refusal.ts';
@@ -74,6 +75,9 @@ export class HttpApi {
     const refused = this.#gate.refusalOf(request);
     if (refused !== undefined) {
       throw refused;
+    }
+    if ('sec-websocket-key' in request.headers) {
+      throw new RequestError(426, DROPPED_UPGRADE);
     }
     if (allowOrigin(exchange) === 'preflight') {
       return exchange.answer(200, '{}');

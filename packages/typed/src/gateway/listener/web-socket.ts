@@ -2,21 +2,32 @@
 /** The WebSocket of a thin client. This file checks its tokens and bounds its frames. The relay does the rest. */
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
+import { receivedSegmentCount } from '@aeron/core/internal';
 import {
+  ANSWER_FRAME,
   type CallError,
   decodeControlFrame,
   encodeControlFrame,
+  frameOf,
   MAX_FRAME_LENGTH,
   MAX_TOKEN_LENGTH,
+  PART_FRAME,
 } from '@aeron/services/internal';
 import type { WebSocket } from 'ws';
 import { type Gate, Visit } from '../access/gate.ts';
-import { asCallError, refusal, textOf } from '../access/refusal.ts';
+import { asCallError, PassingRefusal, refusal, textOf } from '../access/refusal.ts';
 import type { Line } from '../access/sockets.ts';
 import { GATEWAY_LIMITS } from '../plan/limits.ts';
 import type { Connection, Entrance, Peer } from '../relay/relay-dependencies.ts';
+import { DEAD_REVIEW_COUNT, LIVENESS_INTERVAL_MS, Liveness } from './liveness.ts';
 
 const [OPEN_KIND] = encodeControlFrame({ type: 'open', token: null });
+const [SPLIT_KIND] = encodeControlFrame({ type: 'split' });
+const PONG = encodeControlFrame({ type: 'pong' });
+/** A part of this length crosses a network of 40 kbit/s before the client gives the gateway up. */
+const ANSWER_PART_LENGTH = 16 * 1024;
+/** The longest ping or pong of the WebSocket protocol, on the wire. */
+const MAX_PING_LENGTH = 131;
 /** The most bytes that a client may send before its token is accepted. */
 const MAX_STRANGER_LENGTH = 2 * MAX_TOKEN_LENGTH;
 /** The time for a client to read why it was refused. */
@@ -57,6 +68,11 @@ export class WebSocketPeer extends Visit implements Peer {
   /** The total length on the wire of the messages that ended in the current chunk from the socket. */
   #completedLength = 0;
   #unsentCount = 0;
+  #wantsParts = false;
+  /** Whether a chunk of a long frame has arrived since the last review, and nothing was sent after it. */
+  #owesPong = false;
+  readonly #liveness: Liveness;
+  #reviews: NodeJS.Timeout | undefined;
   readonly #onSent = (): unknown => this.#unsentCount--;
 
   constructor(gate: Gate, line: Line, request: IncomingMessage, webSocket: WebSocket, entrance: Entrance) {
@@ -64,6 +80,12 @@ export class WebSocketPeer extends Visit implements Peer {
     this.#webSocket = webSocket;
     this.#socket = request.socket;
     this.#entrance = entrance;
+    this.#liveness = new Liveness({
+      isProxied: gate.isProxied(request),
+      isPaused: () => webSocket.isPaused,
+      segmentCount: () => receivedSegmentCount(this.#socket),
+      ping: () => webSocket.ping(),
+    });
     webSocket.on('message', (frame: Buffer, isBinary) => this.#onMessage(frame, isBinary));
     webSocket.on('ping', (data) => this.#onPing(data));
     // The client has violated the WebSocket protocol. The library has already sent it the reason.
@@ -76,6 +98,18 @@ export class WebSocketPeer extends Visit implements Peer {
   }
 
   send(frame: Uint8Array): void {
+    this.#owesPong = false;
+    if (!this.#wantsParts || frame[0] !== ANSWER_FRAME || frame.length <= ANSWER_PART_LENGTH) {
+      this.#write(frame);
+      return;
+    }
+    for (let start = 1; start < frame.length; start += ANSWER_PART_LENGTH) {
+      const end = start + ANSWER_PART_LENGTH;
+      this.#write(frameOf(end < frame.length ? PART_FRAME : ANSWER_FRAME, frame.subarray(start, end)));
+    }
+  }
+
+  #write(frame: Uint8Array): void {
     // Cork the socket, so that all frames of this turn of the event loop share one system call.
     if (this.#socket.writableCorked === 0) {
       this.#socket.cork();
@@ -109,14 +143,25 @@ export class WebSocketPeer extends Visit implements Peer {
   end(reason: CallError): void {
     if (!this.hasEnded) {
       this.#connection?.close();
-      this.send(encodeControlFrame({ type: 'refused', code: reason.code, message: textOf(reason) }));
+      const passing = reason instanceof PassingRefusal && { reason: reason.reason };
+      this.send(encodeControlFrame({ type: 'refused', code: reason.code, message: textOf(reason), ...passing }));
       this.close();
     }
   }
 
   override onClose(): void {
     super.onClose();
+    clearInterval(this.#reviews);
     this.#connection?.close();
+  }
+
+  #review(): void {
+    if (!this.#liveness.review()) {
+      const durationMs = DEAD_REVIEW_COUNT * LIVENESS_INTERVAL_MS;
+      this.end(refusal('UNAVAILABLE', `the client was blocked or cut off: durationMs=${durationMs}`));
+    } else if (this.#owesPong && !this.hasEnded && this.#webSocket.bufferedAmount === 0) {
+      this.send(PONG); // the client's pings wait behind its long frame
+    }
   }
 
   #onMessage(frame: Buffer, isBinary: boolean): void {
@@ -127,6 +172,8 @@ export class WebSocketPeer extends Visit implements Peer {
     try {
       if (!isBinary || frame[0] === OPEN_KIND || this.#opening === undefined) {
         this.#onOpen(frame, isBinary);
+      } else if (frame[0] === SPLIT_KIND) {
+        this.#wantsParts = true;
       } else {
         // A frame that arrives before the token is accepted is dropped. Nothing is lost, because the client sends all
         // unanswered requests again once it gets `ready`.
@@ -156,6 +203,7 @@ export class WebSocketPeer extends Visit implements Peer {
     const expiresInMs = Number.isFinite(expiresMs) ? Math.max(0, expiresMs - Date.now()) : null;
     this.#webSocket.send(encodeControlFrame({ type: 'accepted', caller, expiresInMs }), () => this.#openCount--);
     this.#connection ??= this.#entrance.accept(caller, this);
+    this.#reviews ??= setInterval(() => this.#review(), LIVENESS_INTERVAL_MS);
   }
 
   /**
@@ -178,6 +226,8 @@ export class WebSocketPeer extends Visit implements Peer {
     // capped at the chunk's length, so that the error does not add up over many messages.
     const partLength = this.#completedLength > 0 ? Math.min(leftLength, length) : leftLength;
     this.#completedLength = 0;
+    this.#liveness.onData();
+    this.#owesPong ||= partLength > 0 && length > MAX_PING_LENGTH;
     if (this.#connection === undefined || this.hasEnded) {
       this.#strangerLength += length;
       if (this.#strangerLength > MAX_STRANGER_LENGTH) {

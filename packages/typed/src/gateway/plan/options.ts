@@ -18,8 +18,8 @@ export interface GatewayOptions {
    */
   readonly proxies?: readonly string[] | undefined;
   /**
-   * The origins of the web pages that may use the gateway, such as `https://app.example.com`. The wildcard `*` is
-   * allowed only if the gateway requires tokens. Default: none.
+   * The origins of the web pages that may use the gateway, such as `https://app.example.com` or
+   * `capacitor://localhost`. `*` alone allows all, but only if the gateway requires tokens. Default: none.
    */
   readonly origins?: readonly string[] | undefined;
   /**
@@ -47,7 +47,7 @@ export interface IdentityProvider {
   readonly jwks: string;
   /** The `iss` that a token must have. */
   readonly issuer: string;
-  /** The `aud` that a token must have. */
+  /** The `aud` that a token must have. In a token without `aud`, `client_id` counts, or else `azp`. */
   readonly audience: string;
   /**
    * The claim that names the user; default `sub`. The caller's name is `user:` followed by the claim's value, so it

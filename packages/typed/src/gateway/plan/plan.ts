@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Checks the options of a gateway before anything starts, and refuses those that are unsafe. See ADR 283. */
 import { randomUUID } from 'node:crypto';
-import { isIP } from 'node:net';
+import { BlockList, isIP } from 'node:net';
 import { ConfigurationError } from '@aeron/base/internal';
 import { PORT_MAX } from '@aeron/core/internal';
 import type { Rules } from '@aeron/services/internal';
@@ -98,11 +98,14 @@ export function planGateway(option: true | string | GatewayOptions, info: Member
   check(hasIssuer || revokedFile === undefined, `the gateway has no tokens to revoke: revokedFile=${revokedFile}`);
   for (const origin of origins) {
     check(origin !== '*' || needsTokens, `without tokens, every web page could use the gateway: origins=*`);
-    check(
-      origin === '*' || (URL.canParse(origin) && new URL(origin).origin === origin),
-      `expected an origin without a path, such as https://app.example.com: origin=${origin}`,
-    );
+    if (origin !== '*') {
+      checkOrigin(origin);
+    }
   }
+  check(
+    !isLoopback(host) || proxies.length === 0 || proxies.map(networkOf).some(hasLoopback),
+    `no proxy can reach a gateway that listens on loopback: address=${address} proxies=${proxies}. Give it another address (--gateway)`,
+  );
   return {
     host,
     port: Number(port),
@@ -133,9 +136,31 @@ export function isUrl(text: string): boolean {
   return text.includes('://');
 }
 
+/** The gate compares origins as texts, so an origin must be spelt as a browser sends it. */
+function checkOrigin(origin: string): void {
+  check(!origin.includes('*'), `an origin can't be a pattern: origin=${origin}. List each origin, or allow all with *`);
+  const { protocol = '', host = '' } = URL.canParse(origin) ? new URL(origin) : {};
+  check(
+    /^[\w.:[\]-]+$/.test(host) && !/^(wss?|file):/.test(protocol) && origin === `${protocol}//${host}`,
+    `expected the origin of a page, in lower case and without a path or a default port, such as https://app.example.com or capacitor://localhost: origin=${origin}`,
+  );
+}
+
+function hasLoopback(network: Network): boolean {
+  const list = new BlockList();
+  list.addSubnet(...network);
+  return isLoopback(network[0]) || list.check('127.0.0.1') || list.check('::1', 'ipv6');
+}
+
 function checkProvider(provider: IdentityProvider): void {
   checkOptions('gateway.provider', provider, { jwks: TEXT, issuer: TEXT, audience: TEXT, claim: optional(TEXT) });
-  const { jwks } = provider;
+  const { jwks, issuer, audience, claim = 'sub' } = provider;
+  for (const [name, value] of Object.entries({ issuer, audience, claim })) {
+    check(
+      !/^\s|\s$|\*/.test(value),
+      `a token must match exactly, so a star or white space at an end matches nothing: gateway.provider.${name}=${JSON.stringify(value)}`,
+    );
+  }
   const url = URL.canParse(jwks) ? new URL(jwks) : undefined;
   check(
     !isUrl(jwks) || url?.protocol === 'https:' || (url?.protocol === 'http:' && isLoopback(url.hostname)),
@@ -150,6 +175,10 @@ function networkOf(text: string): Network {
   check(
     isIP(address) !== 0 && prefixLength <= bitCount,
     `a proxy must be an IP address, or a network such as 10.0.0.0/8: proxy=${text}`,
+  );
+  check(
+    prefixLength < bitCount || /[^0.:]/.test(address),
+    `no proxy has this address: proxy=${text}. Name the address or the network from which the proxy connects`,
   );
   return [address, prefixLength, family];
 }

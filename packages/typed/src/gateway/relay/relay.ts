@@ -40,7 +40,7 @@ const AWAY_REVIEW_COUNT = 3;
 const GIVE_UP_REVIEW_COUNT = 10;
 /**
  * A silent client is disconnected after this many reviews. So a client whose event loop is blocked stays connected for
- * as long as it would over UDP (ADR 271).
+ * as long as it would over UDP (ADR 271). The listener notices a dead machine much sooner.
  */
 const SILENT_REVIEW_COUNT = 300;
 /** The relay stops reading a client's requests while more than this many bytes of its answers are unread. */

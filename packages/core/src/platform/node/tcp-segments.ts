@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Asks Linux how many segments a TCP socket has received. Node does not show those without data. */
+import { NativeBlock } from './datagram/native-block.ts';
+import { nativeSockets } from './native/native-sockets.ts';
+
+const IPPROTO_TCP = 6;
+const TCP_INFO = 11;
+/** The offset of `tcpi_segs_in` in `struct tcp_info`, and the length of the struct up to its end. */
+const SEGMENTS_OFFSET = 140;
+const INFO_LENGTH = 144;
+
+let scratch: NativeBlock | undefined;
+
+/**
+ * @param socket a TCP or TLS socket of Node.
+ * @returns a count that wraps around, or undefined if this system does not tell it.
+ */
+export function receivedSegmentCount(socket: object): number | undefined {
+  const native = nativeSockets();
+  const descriptor: unknown = Reflect.get(socket, '_handle')?.fd;
+  if (native instanceof Error || typeof descriptor !== 'number') {
+    return undefined;
+  }
+  scratch ??= new NativeBlock(native, INFO_LENGTH + Int32Array.BYTES_PER_ELEMENT);
+  scratch.putInt32(INFO_LENGTH, INFO_LENGTH);
+  const result = native.getsockopt(descriptor, IPPROTO_TCP, TCP_INFO, scratch.address, scratch.address + INFO_LENGTH);
+  const isKnown = result === 0 && scratch.getInt32(INFO_LENGTH) === INFO_LENGTH;
+  // Sandboxes that imitate Linux leave the field at 0.
+  return (isKnown && scratch.getInt32(SEGMENTS_OFFSET)) || undefined;
+}
