@@ -59,13 +59,15 @@ networkPolicy:
 storage:
   size: 10Gi
   className: ''
-# The heap gets what the other two leave of the limit: 2048 MiB by default.
+# The heap gets what the others leave of the limit: 2048 MiB by default, and 1280 MiB with a gateway.
 memory:
   limitMiB: 5120
   # The size of /dev/shm, which counts against the limit. `aeron-cluster config doctor` estimates the need.
   sharedMiB: 2048
   # For buffers, the other threads, and the tools that the pod runs.
   otherMiB: 1024
+  # Counts only with gateway.enabled. The gateway's thread has a heap of 384 MiB, and its buffers lie outside that heap.
+  gatewayMiB: 768
 # There is no CPU limit, because a throttled member misses heartbeats. The request for memory is the limit, unless it is set here.
 resources:
   requests: { cpu: '1' }

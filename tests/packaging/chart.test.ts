@@ -90,6 +90,8 @@ function render(...settings: string[]) {
     expect(heapOf(larger('StatefulSet').spec.template.spec.containers[0])).toEqual([
       '--max-old-space-size=5120 --trace-gc',
     ]);
+    const withGateway = render('keys.secretName=keys', 'gateway.enabled=true', 'gateway.tlsSecretName=tls');
+    expect(heapOf(withGateway('StatefulSet').spec.template.spec.containers[0])).toEqual(['--max-old-space-size=1280']);
     expect(() => render('keys.secretName=keys', 'memory.limitMiB=3072')).toThrow('heapMiB=0');
     expect(() => render('keys.secretName=keys', 'resources.limits.memory=1Gi')).toThrow('set memory.limitMiB');
 

@@ -425,9 +425,9 @@ describe('a hostile peer', () => {
 
   it('pays for the objects in its JSON, which take far more memory than their text', async () => {
     const { url } = await start();
-    const json = Array(150_000).fill({});
+    const json = Array(65_000).fill({});
     // This relay opens no session, so the requests wait.
-    const answers = Array.from({ length: 12 }, () => http(`${url}/topics/a/messages`, { json }));
+    const answers = Array.from({ length: 17 }, () => http(`${url}/topics/a/messages`, { json }));
     expect((await Promise.race(answers)).status).toBe(429);
   });
 
@@ -449,6 +449,39 @@ describe('a hostile peer', () => {
   it('is cut off for a flood of pipelined requests', async () => {
     const socket = await (await start()).raw('GET /openapi.json HTTP/1.1\r\nhost: localhost\r\n\r\n'.repeat(500));
     await until(() => socket.closed, 'the end of the connection');
+  });
+
+  it('without a caller holds one small head, whatever it pipelines', async () => {
+    const { raw, page } = await start({ peersFile });
+    const headers = Object.fromEntries(Array.from({ length: 990 }, (_, index) => [`x${index}`, 'v']));
+    expect((await http(page, { token: eve.token, headers })).status).toBe(431);
+    const answerCountOf = async (padding: string) => {
+      const head = `GET /none HTTP/1.1\r\nhost: a\r\nauthorization: Bearer ${shop.issue(HOUR_MS, `${padding.length}`)}\r\nx: ${padding}\r\n`;
+      const socket = await raw(`${head}\r\n${head}\r\n${head}connection: close\r\n\r\n`);
+      let text = '';
+      socket.on('data', (data) => (text += data));
+      await until(() => socket.closed, 'the end of the connection');
+      return text.split('HTTP/1.1 404').length - 1;
+    };
+    expect([await answerCountOf('a'), await answerCountOf('a'.repeat(9000))]).toEqual([3, 0]);
+  });
+
+  onLinux('without a caller holds only so many connections, and all that stay are served', async () => {
+    const { raw, dial, errors } = await start({ peersFile });
+    const early = await dial();
+    const flood = await Promise.all(Array.from({ length: 2100 }, () => raw('GET /ready HTTP/1.0\r\n', '127.0.0.2')));
+    await until(() => errors[0]?.includes('unauthenticatedBytes'), 'a warning');
+    expect(await early.show(shop.token)).toMatchObject({ type: 'accepted' });
+    const last = flood.slice(-50);
+    last.forEach((socket) => void socket.write('\r\n'));
+    await until(() => last.every(({ bytesRead }) => bytesRead > 0), 'the answers');
+    flood.forEach((socket) => void socket.destroy());
+  });
+
+  it('is cut off for a control frame with many values', async () => {
+    const { socket, next } = await (await start()).dial();
+    socket.send(encodeControlFrame({ type: 'open', token: null, more: Array(100).fill({}) } as never));
+    expect(await next()).toEqual(refused('INVALID_MESSAGE', 'too many values'));
   });
 
   it('that shows no token in time is cut off', async () => {

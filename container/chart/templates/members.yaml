@@ -5,9 +5,10 @@
 {{- fail "set memory.limitMiB instead of resources.limits.memory, so that the heap matches the limit" }}
 {{- end }}
 {{- $memory := .Values.memory }}
-{{- $heapMiB := sub (sub $memory.limitMiB $memory.sharedMiB) $memory.otherMiB }}
+{{- $gatewayMiB := .Values.gateway.enabled | ternary $memory.gatewayMiB 0 }}
+{{- $heapMiB := sub $memory.limitMiB (add $memory.sharedMiB $memory.otherMiB $gatewayMiB) }}
 {{- if lt $heapMiB 256 }}
-{{- fail (printf "memory.limitMiB must exceed memory.sharedMiB plus memory.otherMiB by at least 256: heapMiB=%d" $heapMiB) }}
+{{- fail (printf "memory.limitMiB must exceed the sum of memory.sharedMiB, memory.otherMiB and, with a gateway, memory.gatewayMiB by at least 256: heapMiB=%d" $heapMiB) }}
 {{- end }}
 {{- $limit := dict "memory" (printf "%dMi" (int $memory.limitMiB)) }}
 {{- $resources := merge (deepCopy .Values.resources) (dict "limits" $limit "requests" $limit) }}

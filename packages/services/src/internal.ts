@@ -8,6 +8,7 @@ export {
   type StandbyCalls,
   setLimit,
 } from './client/service-client.ts';
+export { inputSizeProblem, requireBoundedValidation, UNDECODED_INPUT } from './definition/input-limits.ts';
 export {
   diskLimitsOf,
   heapProblem,
@@ -22,6 +23,7 @@ export {
 export {
   type Handler,
   type HandlerKind,
+  ignoresValue,
   NO_RULES,
   type Permission,
   type Rules,
@@ -148,7 +150,7 @@ export {
   textUpTo,
   type ValueOf,
 } from './wire/fields.ts';
-export { FrozenCopier } from './wire/frozen-copier.ts';
+export { FrozenCopier, indexCapacityAfter } from './wire/frozen-copier.ts';
 export {
   ANSWER_FRAME,
   type ControlFrame,
@@ -224,6 +226,7 @@ export {
   type TopicSettings,
 } from './wire/topic-values.ts';
 export { currentTracer, hasContext, parentOf, SPAN } from './wire/tracing.ts';
+export { hasTooManyValues, MAX_DECODED_DEPTH, SLOTS_PER_VALUE } from './wire/value-counts.ts';
 export {
   type Credit,
   type ExtendedMessage,

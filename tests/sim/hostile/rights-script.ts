@@ -30,7 +30,7 @@ const WAIT = { timeoutMs: 5000 };
 /** A key can have 1000 counters. A driver closes one in each duty cycle, which takes several steps if it lags. */
 const CLOSING_MS = 1000 * 4 * STEP_MS;
 /** Both lists are written by hand, so that a wrong right in the table does not excuse itself. */
-const FREE_CALLS: readonly BuiltInName[] = ['hello', 'status', 'aeron.topics', 'aeron.stop'];
+const FREE_CALLS: readonly BuiltInName[] = ['hello', 'status', 'aeron.topics', 'aeron.precheck', 'aeron.stop'];
 const READING_CALLS: readonly BuiltInName[] = ['aeron.topic', 'aeron.consumers', 'aeron.locate', 'aeron.read'];
 
 export interface RightsPlan {

@@ -452,8 +452,11 @@ export interface ThreadContext {
 
 /** Starts threads and blocks the calling one. */
 export interface Threads {
-  /** @param module absolute path or file URL of a script, which gets `data` in its ThreadContext. */
-  spawn(name: string, module: string, data: unknown): ThreadHandle;
+  /**
+   * @param module absolute path or file URL of a script, which gets `data` in its ThreadContext.
+   * @param heapMiB the limit of the thread's heap. By default, it is that of the main thread.
+   */
+  spawn(name: string, module: string, data: unknown, heapMiB?: number): ThreadHandle;
   /** Whether this thread may be blocked. False on a main thread, whose event loop belongs to the application. */
   readonly mayBlock: boolean;
   /** Blocks the calling thread. */

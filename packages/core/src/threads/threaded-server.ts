@@ -20,6 +20,8 @@ export interface ThreadPlan {
   readonly module: string;
   /** Everything that the thread needs: plain data and SharedArrayBuffers. */
   readonly data: unknown;
+  /** The limit of the thread's heap. A thread that exceeds it fails, and the process goes on. */
+  readonly heapMiB?: number;
 }
 
 export interface ThreadHandlers {
@@ -73,8 +75,8 @@ export class ThreadedServer {
   #hasExited = false;
   #closeTimer: unknown;
 
-  constructor(platform: AgentPlatform, role: ThreadRole, { name, module, data }: ThreadPlan, handlers: ThreadHandlers) {
-    const thread = platform.threads.spawn(name, module, data);
+  constructor(platform: AgentPlatform, role: ThreadRole, plan: ThreadPlan, handlers: ThreadHandlers) {
+    const thread = platform.threads.spawn(plan.name, plan.module, plan.data, plan.heapMiB);
     this.#role = role;
     this.#platform = platform;
     this.#thread = thread;

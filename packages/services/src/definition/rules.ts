@@ -74,6 +74,7 @@ export const NO_RULES: Rules = {
   timers: new Map(),
   limits: {
     maxWork: 4_000_000,
+    maxInputValues: 10_000,
     keyTtlMs: 120_000,
     keyMaxTtlMs: 3_600_000,
     tableMemoryBytes: Number.MAX_SAFE_INTEGER,
@@ -191,6 +192,24 @@ export function withPermission(rules: Rules, name: string, permission: Permissio
   const isNew = rules.permissions.get(name) === rules.previous?.permissions.get(name);
   check(isNew, `a version has two permissions for a name: name=${name}`);
   return { ...rules, permissions: new Map(rules.permissions).set(name, permission) };
+}
+
+/** The start of a function whose only parameter, if it has any, is a name or a pattern without default values. */
+const ONE_PARAMETER = /^(?:[\w$]+\s*=>|[\w$\s]*\(\s*(?:[\w$]*|\{[\w$\s,:{}]*\}),?\s*\))/;
+const ignoringPermissions = new WeakMap<Permission, boolean>();
+
+/**
+ * Whether a permission certainly can't see its second argument. `length` alone does not tell, because it leaves out
+ * default and rest parameters, so the source of the function must show it too.
+ */
+export function ignoresValue(permission: Permission): boolean {
+  let ignores = ignoringPermissions.get(permission);
+  if (ignores === undefined) {
+    const source = Function.prototype.toString.call(permission);
+    ignores = permission.length < 2 && ONE_PARAMETER.test(source) && !/\barguments\b|\[native code]/.test(source);
+    ignoringPermissions.set(permission, ignores);
+  }
+  return ignores;
 }
 
 function namesOf({ commands, queries, events }: Rules): string[] {

@@ -2,6 +2,7 @@
 /** The types that follow from a definition: what handlers get, and what clients can call. */
 import { AeronError, type Duration, type Size } from '@aeron/base/internal';
 import type { MessageHeaders } from '../wire/records.ts';
+import { valueCountOf } from '../wire/value-counts.ts';
 
 /** The types that a table can have as keys. */
 export type TableKey = string | number | bigint;
@@ -245,6 +246,11 @@ export interface ServiceLimits extends MemoryLimits, DiskLimits {
    * LIMIT_REACHED.
    */
   readonly maxWork: number;
+  /**
+   * The most values in the input of a command or a query; default 10,000. Each array, object, text, number and byte
+   * array is one value. Beyond the limit, the call fails with INVALID_INPUT before its schema runs.
+   */
+  readonly maxInputValues: number;
   /** The minimum time for which the service remembers an idempotency key; default 2 minutes. */
   readonly keyTtlMs: number;
   /**
@@ -350,6 +356,9 @@ export interface UpgradeOptions<MigrationContext> {
 // The interface that Valibot, Zod, ArkType and others share: version 1 of Standard Schema.
 
 const SHOWN_ISSUES = 3;
+/** An issue can quote a text of the input, which may be long. */
+const SHOWN_ISSUE_LENGTH = 300;
+const [SMALL_VALUE_COUNT, SMALL_DEPTH] = [64, 4];
 
 /** The reason why a schema rejects a value. */
 export interface SchemaIssue {
@@ -381,9 +390,46 @@ export function isSchema(value: unknown): value is Schema {
   return typeof (value as Schema | undefined)?.['~standard']?.validate === 'function';
 }
 
-/** @returns the output. @throws AeronError INVALID_ARGUMENT that names `what`, and has the issues as its `cause`. */
-export function validate(schema: Schema, value: unknown, what: string): unknown {
-  const result = schema['~standard'].validate(value);
+/** Whether a value is so small that a schema may collect all its issues. */
+export function isSmall(value: unknown): boolean {
+  return valueCountOf(value, SMALL_VALUE_COUNT, SMALL_DEPTH) <= SMALL_VALUE_COUNT;
+}
+
+/** The methods by which Valibot and Zod take options. */
+interface VendorSchema {
+  readonly '~standard': Schema['~standard'] & { readonly vendor?: string };
+  '~run'?(dataset: { value: unknown }, options: object): SchemaResult<unknown>;
+  safeParse?(value: unknown, options: object): { data?: unknown; error?: { issues: SchemaIssue[] } };
+}
+
+/**
+ * Runs a schema, and asks it to stop at the first issue. An issue takes about 700 bytes, and an empty object causes one
+ * for each missing field. Standard Schema has no option for this, so other libraries still collect all issues.
+ */
+function runUntilIssue(schema: VendorSchema, value: unknown): ReturnType<Schema['~standard']['validate']> {
+  const standard = schema['~standard'];
+  if (standard.vendor === 'valibot' && schema['~run'] !== undefined) {
+    return schema['~run']({ value }, { abortEarly: true });
+  }
+  if (standard.vendor === 'zod' && schema.safeParse !== undefined) {
+    const { data, error } = schema.safeParse(value, { abortEarly: true });
+    return error ?? { value: data };
+  }
+  return standard.validate(value);
+}
+
+/**
+ * @param hasFewValues give this if `value` observes its reads, because counting its values would read all of them.
+ * @returns the output.
+ * @throws AeronError INVALID_ARGUMENT that names `what`, and has the issues as its `cause`.
+ */
+export function validate(
+  schema: Schema,
+  value: unknown,
+  what: string,
+  hasFewValues = typeof value !== 'object' || isSmall(value),
+): unknown {
+  const result = hasFewValues ? schema['~standard'].validate(value) : runUntilIssue(schema, value);
   if ('then' in result) {
     result.catch(() => undefined); // avoids an unhandled rejection; the error below is more useful
     throw new AeronError('INVALID_ARGUMENT', `the schema of the ${what} is asynchronous, so members could differ`);
@@ -393,7 +439,7 @@ export function validate(schema: Schema, value: unknown, what: string): unknown 
   }
   const issues = result.issues.slice(0, SHOWN_ISSUES).map(({ message, path = [] }) => {
     const keys = Array.from(path, (step) => String(typeof step === 'object' ? step.key : step));
-    return keys.length === 0 ? message : `${keys.join('.')}: ${message}`;
+    return (keys.length === 0 ? `${message}` : `${keys.join('.')}: ${message}`).slice(0, SHOWN_ISSUE_LENGTH);
   });
   throw new AeronError('INVALID_ARGUMENT', `invalid ${what}: ${issues.join('; ')}`, { cause: result.issues });
 }

@@ -8,7 +8,7 @@ import { AeronError } from '@aeron/base/internal';
 import { BYTES } from '../wire/bytes.ts';
 import { MAX_VALUE_LENGTH } from '../wire/envelope.ts';
 import { FrozenCopier, isDate } from '../wire/frozen-copier.ts';
-import { type Schema, validate } from './shape.ts';
+import { isSmall, type Schema, validate } from './shape.ts';
 
 type PlainRecord = Record<string, unknown>;
 
@@ -97,7 +97,7 @@ function isSame(plain: unknown, other: unknown): boolean {
   return true;
 }
 
-function isRecord(value: unknown): value is PlainRecord {
+export function isRecord(value: unknown): value is PlainRecord {
   return (
     typeof value === 'object' && value !== null && Object.getPrototypeOf(Object.getPrototypeOf(value) ?? value) === null
   );
@@ -136,7 +136,7 @@ function withoutIgnoredFields(schema: Schema, input: unknown): unknown {
   };
   // The schema may pass a nested value to its output without reading the value's fields. Copying the output reads those
   // fields, which keeps them from being deleted.
-  copier.copy(validate(schema, watched(input), 'input'), 'input', MAX_VALUE_LENGTH);
+  copier.copy(validate(schema, watched(input), 'input', isSmall(input)), 'input', MAX_VALUE_LENGTH);
   for (const [record, names] of ignored) {
     names.forEach((name) => void Reflect.deleteProperty(record, name));
   }

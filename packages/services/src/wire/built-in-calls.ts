@@ -536,6 +536,15 @@ export const BUILT_IN_CALLS = {
     grows: ['readers'],
     work: 0,
   },
+  'aeron.precheck': {
+    kind: 'query',
+    doc: 'Tells whether a call of the service would be refused with any input. A gateway asks before it runs a schema.',
+    fields: { name: NAME, idempotencyKey: orNull(NAME) },
+    result: plain<{ isForbidden: boolean; version: number }>('`{ isForbidden, version }`, with the running version'),
+    right: 'none',
+    grows: [],
+    work: 0,
+  },
   'aeron.stop': {
     kind: 'query',
     doc: 'Ends the waits of a reader of this session.',

@@ -5,7 +5,7 @@
  */
 import { AeronError, fail, fnv1a, mix, mixText, nodeModule } from '@aeron/base/internal';
 
-const MAX_DEPTH = 64;
+export const MAX_DEPTH = 64;
 /** The longest header of a value in MessagePack. */
 const HEADER_LENGTH = 9;
 export const MAX_BIGINT_DIGITS = 1000;
@@ -73,6 +73,13 @@ function crc32(data: string | Uint8Array): number {
  */
 export function isDate(value: unknown): value is Date {
   return Object.prototype.toString.call(value) === '[object Date]';
+}
+
+/** Estimates how many array slots an object has for its properties with integer names, after it gets one more name. */
+export function indexCapacityAfter(capacity: number, name: string): number {
+  const first = name.charCodeAt(0);
+  const gap = first >= DIGIT_0 && first <= DIGIT_9 ? Number(name) - capacity : -1;
+  return gap >= 0 && gap < MAX_INDEX_GAP ? Math.floor(1.5 * (capacity + gap)) + 18 : capacity;
 }
 
 function shared(text: string, hash: number): string {
@@ -239,9 +246,8 @@ export class FrozenCopier {
         this.#text(key);
         this.heapBytes += HEAP.property - HEAP.text;
         const first = key.charCodeAt(0);
-        const gap = first >= DIGIT_0 && first <= DIGIT_9 ? Number(key) - indexCapacity : -1;
-        if (gap >= 0 && gap < MAX_INDEX_GAP) {
-          indexCapacity = Math.floor(1.5 * (indexCapacity + gap)) + 18;
+        if (first <= DIGIT_9) {
+          indexCapacity = indexCapacityAfter(indexCapacity, key);
         }
         copy[key] = this.#value(item, depth);
         sum = (sum + this.hash) | 0;

@@ -10,6 +10,7 @@ import { nodePlatform, resolveSettings, startServerThread, threadModule } from '
 import { inspectKeys, securitySettings } from '@aeron/driver/internal';
 import { messageOf, type Rules } from '@aeron/services/internal';
 import { serveInputChecks } from '../gateway/plan/input-checks.ts';
+import { gatewayHeapMiB } from '../gateway/plan/limits.ts';
 import type { GatewayOptions } from '../gateway/plan/options.ts';
 import { type GatewayPlan, planGateway } from '../gateway/plan/plan.ts';
 
@@ -57,8 +58,9 @@ export async function startGateway(
 ): Promise<Part & { readonly url: string }> {
   const module = threadModule('gateway-thread', '../bin', import.meta.url);
   const handlers = { onError, onFailure: () => undefined }; // `supervise` gets failures from `thread.closed`
+  const heapMiB = gatewayHeapMiB(data.plan.maxConnections);
   const start = (plan: GatewayPlan) =>
-    startServerThread(nodePlatform(), { name: 'gateway', module, data: { ...data, plan } }, handlers);
+    startServerThread(nodePlatform(), { name: 'gateway', module, heapMiB, data: { ...data, plan } }, handlers);
   const endChecks = serveInputChecks(data.plan, rules);
   const first = await start(data.plan).catch((error) => {
     endChecks();

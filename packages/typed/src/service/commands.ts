@@ -10,6 +10,7 @@ import {
   decodeRequest,
   FrozenCopier,
   idOf,
+  inputSizeProblem,
   isBuiltInCommand,
   isList,
   MAX_LIST_COUNT,
@@ -162,6 +163,10 @@ export class Commands {
     const { executor, state } = this.#dependencies;
     const { keys } = state;
     const { rules, nowMs } = executor;
+    const problem = inputSizeProblem(input, rules.limits.maxInputValues);
+    if (problem !== undefined) {
+      return refusal('INVALID_INPUT', problem);
+    }
     try {
       copier.copy(input, 'input', MAX_VALUE_LENGTH);
     } catch (error) {

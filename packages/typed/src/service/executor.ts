@@ -14,6 +14,8 @@ import {
   FrozenCopier,
   type Handler,
   type HandlerKind,
+  ignoresValue,
+  inputSizeProblem,
   MAX_DURATION_MS,
   MAX_KEY_LENGTH,
   MAX_RECORD_LENGTH,
@@ -24,6 +26,7 @@ import {
   type Permission,
   type Rules,
   type RulesInForce,
+  requireBoundedValidation,
   type Schema,
   storedInputOf,
   validate,
@@ -86,6 +89,7 @@ export class Executor implements TopicHost {
   readonly #callerContext: object;
   readonly #values: ClusterValues;
   #caller = '';
+  #isInLog = false;
   /** Whether the current call has passed the permission check and the validation of its input. */
   #hasRun = false;
   /** The effects that the running handler has requested. Undefined if there are none, which is so for most commands. */
@@ -277,6 +281,11 @@ export class Executor implements TopicHost {
     );
   }
 
+  forbidsAnyInput(caller: string, name: string): boolean {
+    const { commands, queries } = this.rules;
+    return (commands.has(name) || queries.has(name)) && this.#run(caller, () => this.#forbidsAnyInput(name), false);
+  }
+
   #ask(permission: Permission, value: unknown): boolean {
     return permission(this.#callerContext as never, value as never) === true;
   }
@@ -284,13 +293,18 @@ export class Executor implements TopicHost {
   /** @throws Rejection FORBIDDEN. */
   #requirePermission(name: string, permission: Permission | undefined, value: unknown): void {
     if (permission !== undefined && !this.#ask(permission, value)) {
-      reject('FORBIDDEN', `the caller has no permission: name=${name} caller=${this.#caller}`);
+      this.#forbid(name);
     }
+  }
+
+  #forbid(name: string): never {
+    return reject('FORBIDDEN', `the caller has no permission: name=${name} caller=${this.#caller}`);
   }
 
   #run<Result>(caller: string, run: () => Result, isInLog = true): Result {
     const { work } = this.#state;
     this.#caller = caller;
+    this.#isInLog = isInLog;
     work.begin(this.rules.limits.maxWork);
     try {
       const result = isInLog ? runDeterministically(this.#values, run) : run();
@@ -313,20 +327,38 @@ export class Executor implements TopicHost {
   }
 
   /**
-   * Checks the permission and the schema of a call, and returns the validated input. A call's own permission receives
-   * that input, so it runs after the schema. The permission `*` receives no input and runs first, so a caller that it
-   * refuses costs no validation.
+   * Checks a call in the order of cost, and returns the validated input: first the size of the input, then the
+   * permission, and then the schema. Only a permission that needs the validated input runs after the schema.
    */
   #permittedInput(handler: Handler, input: unknown, name: string): unknown {
-    const { permissions } = this.rules;
-    const own = permissions.get(name);
-    if (own === undefined) {
-      this.#requirePermission(name, permissions.get('*'), undefined);
-      return validInputOf(handler, input);
+    const { permissions, limits } = this.rules;
+    const problem = inputSizeProblem(input, limits.maxInputValues);
+    if (problem !== undefined) {
+      reject('INVALID_INPUT', problem);
     }
-    const valid = validInputOf(handler, input);
+    const own = permissions.get(name);
+    if (this.#forbidsAnyInput(name)) {
+      this.#forbid(name);
+    }
+    const valid = validInputOf(handler, input, limits.maxInputValues);
     this.#requirePermission(name, own, valid);
     return valid;
+  }
+
+  /**
+   * A call's own permission is asked early if it ignores the input, but only outside the log. Whether it does is read
+   * from its source, which a minifier can change, and members must not differ in the reason for a refusal. After its
+   * first refusal in the log, a caller's commands are checked before the log (ADR 221).
+   */
+  #forbidsAnyInput(name: string): boolean {
+    const { permissions } = this.rules;
+    const own = permissions.get(name);
+    const permission = own ?? permissions.get('*');
+    return (
+      permission !== undefined &&
+      (own === undefined || (!this.#isInLog && ignoresValue(own))) &&
+      !this.#ask(permission, undefined)
+    );
   }
 
   /** One step of a migration. It needs no undo log, because a migration that fails has changed only a copy. */
@@ -504,11 +536,18 @@ export class Executor implements TopicHost {
   }
 }
 
-/** @throws Rejection INVALID_INPUT. */
-function validInputOf({ schema }: Handler, input: unknown): unknown {
+/**
+ * @param maxInputValues undefined for a timer, whose input comes from the service itself.
+ * @throws Rejection INVALID_INPUT.
+ */
+function validInputOf({ schema }: Handler, input: unknown, maxInputValues?: number): unknown {
   try {
     // The copy also ensures that byte arrays in the input no longer point into the log buffer.
-    return validate(schema, inputCopier.copy(input, 'input', MAX_VALUE_LENGTH), 'input');
+    const copy = inputCopier.copy(input, 'input', MAX_VALUE_LENGTH);
+    if (maxInputValues !== undefined && typeof copy === 'object') {
+      requireBoundedValidation(schema, copy, maxInputValues);
+    }
+    return validate(schema, copy, 'input');
   } catch (error) {
     return reject('INVALID_INPUT', messageOf(error));
   }

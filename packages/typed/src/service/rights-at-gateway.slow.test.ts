@@ -162,3 +162,19 @@ it('version 0 does not pass for one whose migration has failed', async () => {
   const { call, close } = await gatewayTo(new TestService(defineService({ version: 1 })).connect({ name: '' }));
   expect(await call('/calls/activate', { version: 0 }).finally(close)).toMatchObject({ body: { code: 'NOT_READY' } });
 });
+
+it('no schema runs for too many values, or for a caller without permission, unless it repeats a command', async () => {
+  const check = jest.fn(() => true);
+  const open = defineService({ version: 1 }).command('order', v.custom(check), () => 'taken');
+  const service = new TestService(open);
+  const client = service.connect('eve');
+  client.log(client.command('order', [], { idempotencyKey: 'first' }));
+  service.replaceCode(open.allow('*', () => false));
+  check.mockClear();
+  const { url, call, close } = await gatewayTo(client, open.rules);
+  const answers = [await call('/commands/order', Array(349_000).fill({})), await call('/commands/order', [])];
+  const checkCount = check.mock.calls.length;
+  answers.push(await http(`${url}/commands/order`, { json: [], headers: { 'idempotency-key': 'first' } }));
+  await close();
+  expect([checkCount, answers.map(({ status }) => status)]).toEqual([0, [400, 403, 200]]);
+});

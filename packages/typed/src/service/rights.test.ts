@@ -275,7 +275,7 @@ describe('a permission', () => {
     ['forbids', plain.allow('place', ({ caller }, name) => caller === name), 'ann', 'FORBIDDEN'],
     ['returns a promise', plain.allow('place', () => Promise.resolve(true) as never), 'bob', 'FORBIDDEN'],
     ['throws', plain.allow('place', throwing), 'bob', 'HANDLER_FAILED'],
-    ['comes after the schema', plain.allow('place', never), 1, 'INVALID_INPUT'],
+    ['comes after the schema', plain.allow('place', (_, name) => name === 'bob'), 1, 'INVALID_INPUT'],
     ["is '*', and comes before the schema", plain.allow('*', never), 1, 'FORBIDDEN'],
     ["replaces '*'", plain.allow('*', never).allow('place', () => true), 'bob', 'ok'],
   ])('that %s has the same effect in validation and in the log', (_, definition, input, code) => {

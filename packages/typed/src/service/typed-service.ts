@@ -4,6 +4,7 @@
  * local to this member.
  */
 
+import { skipPackedValues } from '@aeron/base/internal';
 import type { Cluster, ClusteredService } from '@aeron/cluster';
 import { directorySettings, type SupportedLevels } from '@aeron/cluster/internal';
 import type { AtomicBuffer } from '@aeron/core';
@@ -13,10 +14,12 @@ import {
   decode,
   encode,
   firstVersionFields,
+  hasTooManyValues,
   MAX_LIST_LENGTH,
   MAX_MESSAGE_LENGTH,
   type Rules,
   schemaHashOf,
+  UNDECODED_INPUT,
 } from '@aeron/services/internal';
 import { ServiceState } from '../state/service-state.ts';
 import type { TableStore } from '../state/tables.ts';
@@ -149,8 +152,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
     onQuery: (session, buffer, offset, length) => requests.onQuery(session, decodeMessage(buffer, offset, length)),
     onValidate: (session, buffer, offset, length, isDiskFull) =>
       requests.validation.validate(session, decodeMessage(buffer, offset, length), length, isDiskFull),
-    onStandbyQuery: (session, query) =>
-      requests.onStandbyQuery(session, query.data.length > MAX_MESSAGE_LENGTH ? undefined : decode(query.data), query),
+    onStandbyQuery: (session, query) => requests.onStandbyQuery(session, decodeBounded(query.data), query),
     onTimerEvent: (timerId) => requests.onTimer(Number(timerId)),
     onSessionClose: (session) => requests.onSessionClose(session),
     onNewLeadershipTerm() {
@@ -199,5 +201,22 @@ function offerFirstVersion(cluster: Cluster, rules: Rules, supportedLevels: Supp
  */
 export function decodeMessage({ bytes }: AtomicBuffer, offset: number, length: number): unknown {
   const isLongList = length > MAX_LIST_LENGTH + LIST_SLACK_LENGTH && batchCallCount(bytes, offset, offset + length) > 1;
-  return isLongList || length > MAX_MESSAGE_LENGTH ? undefined : decode(bytes.subarray(offset, offset + length));
+  return isLongList ? undefined : decodeBounded(bytes.subarray(offset, offset + length));
+}
+
+/** The last field of a call is its input. If that has too many values, only the other fields are decoded. */
+function decodeBounded(bytes: Uint8Array): unknown {
+  if (bytes.length > MAX_MESSAGE_LENGTH) {
+    return undefined;
+  }
+  if (bytes.length <= MAX_LIST_LENGTH + LIST_SLACK_LENGTH || !hasTooManyValues(bytes)) {
+    return decode(bytes);
+  }
+  const marker = bytes[0] as number; // a short array has its length in the four low bits
+  const inputStart = skipPackedValues(bytes, 1, MAX_LIST_LENGTH, (marker & 0x0f) - 1);
+  const others =
+    inputStart > MAX_LIST_LENGTH
+      ? undefined
+      : decode(Buffer.concat([Buffer.of(marker - 1), bytes.subarray(1, inputStart)]));
+  return Array.isArray(others) ? [...others, UNDECODED_INPUT] : undefined;
 }

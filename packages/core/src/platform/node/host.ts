@@ -22,6 +22,12 @@ function runBeforeExitCallbacks(): void {
   }
 }
 
+/** The value of `--max-old-space-size` with which the process was started. */
+export function heapOptionMiB(): number | undefined {
+  const options = `${process.env['NODE_OPTIONS']} ${process.execArgv.join(' ')}`;
+  return Number([...options.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]) || undefined;
+}
+
 /** The real process and machine. `environment` is a copy, so later changes of `process.env` do not affect it. */
 export class NodeHost implements Host {
   readonly pid = process.pid;
@@ -42,9 +48,8 @@ export class NodeHost implements Host {
   get heapBytes(): number {
     // V8's `heap_size_limit` includes the young generation, which matters when the heap is small. So the configured
     // size of the old generation is taken into account, too.
-    const options = `${process.env['NODE_OPTIONS']} ${process.execArgv.join(' ')}`;
-    const givenMiB = Number([...options.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]);
-    const oldLength = (givenMiB || resourceLimits?.maxOldGenerationSizeMb || Number.POSITIVE_INFINITY) * 1024 ** 2;
+    const oldLength =
+      (heapOptionMiB() || resourceLimits?.maxOldGenerationSizeMb || Number.POSITIVE_INFINITY) * 1024 ** 2;
     const memoryLength = Math.min(cgroupMemoryLength(), os.totalmem());
     return Math.floor(Math.min(oldLength, getHeapStatistics().heap_size_limit, memoryLength / 2));
   }

@@ -3,10 +3,11 @@
 
 import { existsSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
+import { setFlagsFromString } from 'node:v8';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 import type { ThreadContext, ThreadHandle, Threads } from '../platform.ts';
 import { NS_PER_MS } from '../time-units.ts';
-import { isDebugged } from './host.ts';
+import { heapOptionMiB, isDebugged } from './host.ts';
 import { bindAllNow } from './native/bind-koffi.ts';
 import { hasLinks, installedUrl } from './native/installed-file.ts';
 
@@ -17,12 +18,17 @@ class NodeThread implements ThreadHandle {
   readonly #early: Error[] = [];
   #onError: ((error: Error) => void) | undefined;
 
-  constructor(name: string, module: string, data: unknown) {
+  constructor(name: string, module: string, data: unknown, heapMiB: number | undefined) {
     this.name = name;
     isDebugged(); // called so that the new thread inherits the result
+    const restoreHeapOption = heapMiB === undefined ? () => undefined : suspendHeapOption();
+    // Each thread gets its size explicitly, because it may start while the option is suspended for another thread.
+    const maxOldGenerationSizeMb = heapMiB ?? heapOptionMiB();
+    const resourceLimits = maxOldGenerationSizeMb === undefined ? undefined : { maxOldGenerationSizeMb };
     // `Reflect.construct` hides this call from Turbopack, which treats the argument of `new Worker` as a pattern of
     // files to bundle, and fails on this argument.
-    this.#worker = Reflect.construct(Worker, [entryOf(module), { name, workerData: data }]);
+    this.#worker = Reflect.construct(Worker, [entryOf(module), { name, workerData: data, resourceLimits }]);
+    this.#worker.once('online', restoreHeapOption).once('exit', restoreHeapOption);
     this.exited = new Promise((resolve) => {
       this.#worker.once('exit', resolve);
     });
@@ -64,6 +70,29 @@ class NodeThread implements ThreadHandle {
       this.#onError(error);
     }
   }
+}
+
+/** One item for each starting thread that has a heap size of its own. */
+const suspensions = new Set<object>();
+
+/**
+ * Turns `--max-old-space-size` off while a thread starts, because V8 prefers that option to the thread's own limit.
+ * Heaps that exist already keep their sizes.
+ *
+ * @returns an idempotent function that turns the option on again.
+ */
+function suspendHeapOption(): () => void {
+  const givenMiB = heapOptionMiB();
+  const suspension = {};
+  if (givenMiB !== undefined && !('deno' in process.versions || 'bun' in process.versions)) {
+    suspensions.add(suspension);
+    setFlagsFromString('--max-old-space-size=0');
+  }
+  return () => {
+    if (suspensions.delete(suspension) && suspensions.size === 0) {
+      setFlagsFromString(`--max-old-space-size=${givenMiB}`);
+    }
+  };
 }
 
 /**
@@ -114,8 +143,8 @@ export class NodeThreads implements Threads {
   readonly mayBlock = !isMainThread;
   readonly #word = new Int32Array(new SharedArrayBuffer(4));
 
-  spawn(name: string, module: string, data: unknown): ThreadHandle {
-    return new NodeThread(name, module, data);
+  spawn(name: string, module: string, data: unknown, heapMiB?: number): ThreadHandle {
+    return new NodeThread(name, module, data, heapMiB);
   }
 
   park(durationNs: number): void {

@@ -2,6 +2,7 @@
 /** The checks and the limits that a WebSocket and an HTTP request have in common. See ADR 283 and ADR 284. */
 import type { IncomingMessage } from 'node:http';
 import { BlockList, isIP } from 'node:net';
+import { AeronError } from '@aeron/base/internal';
 import type { CallError } from '@aeron/services/internal';
 import { GATEWAY_LIMITS } from '../plan/limits.ts';
 import { type GatewayPlan, isLoopback } from '../plan/plan.ts';
@@ -10,7 +11,11 @@ import { GatewayQuotas, type Holder, OpenRate, Queues } from './gateway-quotas.t
 import { type OnError, refusal } from './refusal.ts';
 import { type Line, networkOf, Sockets } from './sockets.ts';
 import { type Bearer, familyOf, type Pass, Tokens } from './tokens.ts';
+import { headBytesOf, Unauthenticated } from './unauthenticated.ts';
 
+const WARNING_INTERVAL_MS = 60_000;
+/** A usual head does not count against the caller's memory, because the number of connections bounds its sum. */
+const FREE_HEAD_BYTES = 4096;
 const PROXY_HEADERS = ['forwarded', 'x-forwarded-for', 'x-forwarded-host', 'x-forwarded-proto', 'x-real-ip'];
 
 export class Gate {
@@ -18,6 +23,7 @@ export class Gate {
   readonly onError: OnError;
   readonly tokens: Tokens;
   readonly sockets: Sockets;
+  readonly unauthenticated: Unauthenticated;
   readonly connections: GatewayQuotas;
   readonly buffers = new GatewayQuotas('bufferLength', GATEWAY_LIMITS.bufferLength);
   readonly opens: OpenRate;
@@ -26,6 +32,7 @@ export class Gate {
   readonly conversions = new Queues();
   readonly visits = new Set<Visit>();
   readonly #proxies = new BlockList();
+  #warnedMs = Number.NEGATIVE_INFINITY;
 
   /** @throws ConfigurationError. */
   constructor(plan: GatewayPlan, onError: OnError) {
@@ -36,6 +43,9 @@ export class Gate {
     this.connections = new GatewayQuotas('maxConnections', plan.maxConnections);
     this.slices = new TimeSlices(threadHost(onError));
     this.opens = new OpenRate(plan.maxConnections);
+    this.unauthenticated = new Unauthenticated(plan.tls !== undefined, (network) =>
+      this.warnOfFull(`unauthenticatedBytes=${GATEWAY_LIMITS.unauthenticatedBytes} network=${network}`),
+    );
     plan.proxies.forEach((network) => void this.#proxies.addSubnet(...network));
   }
 
@@ -43,6 +53,15 @@ export class Gate {
     this.tokens.check();
     this.sockets.expire(performance.now());
     this.opens.onSecond();
+  }
+
+  warnOfFull(details: string): void {
+    if (performance.now() > this.#warnedMs + WARNING_INTERVAL_MS) {
+      this.#warnedMs = performance.now();
+      this.onError(
+        new AeronError('LIMIT_REACHED', `the gateway is full, and ends connections that no caller uses: ${details}`),
+      );
+    }
   }
 
   /** @returns why a request must not be served, whatever token it has. */
@@ -97,6 +116,7 @@ export class Gate {
 export abstract class Visit implements Bearer, Holder {
   readonly address: string;
   readonly network: string;
+  readonly headBytes: number;
   hasEnded = false;
   /** Undefined until a token was accepted. */
   caller: string | undefined;
@@ -110,6 +130,9 @@ export abstract class Visit implements Bearer, Holder {
     this.network = gate.networkOf(request, line);
     line.requests.add(this);
     gate.visits.add(this);
+    this.headBytes = headBytesOf(request);
+    gate.unauthenticated.onArrival(line);
+    gate.unauthenticated.addRequest(this, request);
   }
 
   /** Ends the visit, and tells the client why. */
@@ -125,6 +148,8 @@ export abstract class Visit implements Bearer, Holder {
       this.gate.connections.add(pass.caller, this, 1);
       this.gate.sockets.use(this.#line);
       this.caller = pass.caller;
+      this.gate.unauthenticated.remove(this);
+      this.hold(Math.max(0, this.headBytes - FREE_HEAD_BYTES));
     }
     return pass;
   }
@@ -152,6 +177,7 @@ export abstract class Visit implements Bearer, Holder {
     this.hasEnded = true;
     this.gate.tokens.release(this);
     this.gate.visits.delete(this);
+    this.gate.unauthenticated.remove(this);
     if (this.#line.requests.delete(this) && this.caller !== undefined) {
       this.gate.connections.release(this.caller, this);
       this.gate.buffers.release(this.caller, this);

@@ -19,7 +19,7 @@ export interface Line {
   readonly socket: Socket;
   readonly network: string;
   /** The requests on this connection that have no answer yet, whether or not their caller is known. */
-  readonly requests: Set<{ onClose(): void }>;
+  readonly requests: Set<{ readonly caller: string | undefined; readonly headBytes: number; onClose(): void }>;
   useCount: number;
   deadlineMs: number;
 }

@@ -11,9 +11,10 @@ import {
   NEEDED_RIGHTS,
   type Request,
   SET_LIMIT,
-  type ServiceStatus,
   STATUS,
+  type TopicLink,
 } from '@aeron/services/internal';
+import { refusal } from '../access/refusal.ts';
 import type { CallDescription, ServiceDescription } from '../plan/service-description.ts';
 import { JSON_TYPE } from './exchange.ts';
 import type { InputChecker } from './input-checker.ts';
@@ -50,6 +51,11 @@ const DEFAULTS: Readonly<Record<string, unknown>> = {
   isSentBack: false,
   isForced: false,
 };
+/** How long the gateway remembers that a caller has passed a precheck. The service still checks each call. */
+const PRECHECK_MS = 1000;
+/** A shorter input of a query costs less to parse than a precheck does. */
+const MIN_PRECHECKED_LENGTH = 1024;
+const prechecks = new WeakMap<TopicLink, Map<string, { readonly version: number; readonly untilMs: number }>>();
 const KEY = idempotencyKey('Commands of this caller with the same key run once, and all get the first result.');
 
 export const BUILT_IN_ROUTES = Object.entries<CallRow>(BUILT_IN_CALLS)
@@ -84,17 +90,18 @@ function builtInRoute(name: BuiltInName, { kind, doc, fields, result, right }: C
 }
 
 export function serviceRoutes(
-  { commands, queries, version: newest }: ServiceDescription,
+  { commands, queries, maxInputValues }: ServiceDescription,
   checker: InputChecker,
 ): Route[] {
   const commandRoute = (described: CallDescription) =>
     route({
       ...infoOf('commands', described),
       parameters: KEY,
+      maxInputValues,
       async run(call, { 'idempotency-key': idempotencyKey }) {
         const { link, signal, exchange } = call;
-        const { name, hasChanged } = described;
-        const version = hasChanged ? await runningVersionOf(call) : newest;
+        const { name } = described;
+        const version = await precheck(call, described, idempotencyKey);
         const ask = () => ({ version, name, input: inputOf(call), hasKey: idempotencyKey !== undefined });
         const stored = await checker.check(exchange, ask);
         return toJson(await link.calls.command(name, undefined, stored, { signal, idempotencyKey }));
@@ -104,8 +111,13 @@ export function serviceRoutes(
     route({
       ...infoOf('queries', described),
       parameters: {},
-      run: (call) =>
-        call.link.calls.query(described.name, ANY_VALUE, inputOf(call), { signal: call.signal }).then(toJson),
+      maxInputValues,
+      async run(call) {
+        if (call.body.length >= MIN_PRECHECKED_LENGTH) {
+          await precheck(call, described);
+        }
+        return toJson(await call.link.calls.query(described.name, ANY_VALUE, inputOf(call), { signal: call.signal }));
+      },
     });
   return [...commands.map(commandRoute), ...queries.map(queryRoute)];
 }
@@ -134,6 +146,29 @@ function inputOf({ body }: RouteCall): unknown {
   return body.length === 0 ? undefined : parseJson(body);
 }
 
-async function runningVersionOf({ link, signal }: RouteCall): Promise<number> {
-  return ((await link.calls.ask((id) => ({ type: STATUS, id }), 'status', { signal })) as ServiceStatus).version;
+/**
+ * Asks the leader for the caller's permission, before the body is parsed and a schema runs.
+ *
+ * @returns the version whose schema applies.
+ * @throws CallError FORBIDDEN.
+ */
+async function precheck(
+  { link, signal, exchange }: RouteCall,
+  { name, hasChanged }: CallDescription,
+  key?: string,
+): Promise<number> {
+  const passed = prechecks.get(link)?.get(name);
+  if (passed !== undefined && !hasChanged && link.nowMs() < passed.untilMs) {
+    return passed.version;
+  }
+  const { isForbidden, version } = await link.query(
+    'aeron.precheck',
+    { name, idempotencyKey: key ?? null },
+    { signal },
+  );
+  if (isForbidden) {
+    throw refusal('FORBIDDEN', `${name}: the caller has no permission: name=${name} caller=${exchange.caller}`);
+  }
+  prechecks.set(link, (prechecks.get(link) ?? new Map()).set(name, { version, untilMs: link.nowMs() + PRECHECK_MS }));
+  return version;
 }

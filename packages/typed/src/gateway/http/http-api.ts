@@ -7,7 +7,6 @@ import { DROPPED_UPGRADE } from '@aeron/services/internal';
 import { TrieRouter } from 'hono/router/trie-router';
 import type { Gate } from '../access/gate.ts';
 import { refusal, versionRefusal } from '../access/refusal.ts';
-import { GATEWAY_LIMITS } from '../plan/limits.ts';
 import type { Entrance } from '../relay/relay-dependencies.ts';
 import { BUILT_IN_ROUTES, encodeSegment, serviceRoutes } from './call-routes.ts';
 import { Clients } from './clients.ts';
@@ -16,8 +15,9 @@ import { EventCache } from './event-cache.ts';
 import { EventStream, type StreamDependencies } from './event-stream.ts';
 import { Exchange, JSON_TYPE, STREAM_TYPE } from './exchange.ts';
 import { InputChecker } from './input-checker.ts';
-import { objectsLengthOf, parseJson } from './json.ts';
+import { parsedBytesOf, parseJson } from './json.ts';
 import { openApiOf } from './openapi.ts';
+import { hasRoomFor, headRefusalOf } from './request.ts';
 import { type Route, valuesOf } from './route.ts';
 import { TOPIC_ROUTES } from './topic-routes.ts';
 import { WORK_ROUTES } from './work-routes.ts';
@@ -55,7 +55,7 @@ export class HttpApi {
 
   onRequest(request: IncomingMessage, response: ServerResponse): void {
     const line = this.#gate.sockets.find(request.socket);
-    if (line === undefined || line.requests.size >= GATEWAY_LIMITS.pipelinedCount) {
+    if (line === undefined || !hasRoomFor(line, request)) {
       request.socket.destroy();
       return;
     }
@@ -72,7 +72,7 @@ export class HttpApi {
       const isReady = this.#entrance.obstacle === undefined;
       return exchange.answer(isReady ? 200 : 503, JSON.stringify({ isReady }));
     }
-    const refused = this.#gate.refusalOf(request);
+    const refused = headRefusalOf(request) ?? this.#gate.refusalOf(request);
     if (refused !== undefined) {
       throw refused;
     }
@@ -91,7 +91,7 @@ export class HttpApi {
     const [found, names] = this.#find(exchange, path);
     const body = found.method === 'POST' ? await exchange.body() : NO_BODY;
     const mediaType = mediaTypeOf(found, request, body);
-    exchange.hold(mediaType === JSON_TYPE ? objectsLengthOf(body) : 0);
+    exchange.hold(mediaType === JSON_TYPE ? parsedBytesOf(body, found.maxInputValues) : 0);
     const input = {
       ...valuesOf(found.parameters, 'path', names),
       ...valuesOf(found.parameters, 'query', queryValuesOf(found, query)),

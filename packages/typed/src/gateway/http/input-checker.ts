@@ -11,7 +11,7 @@ import type { Exchange } from './exchange.ts';
 
 /**
  * After a check, the checker rests three times as long as the check took. So input checks use at most a quarter of the
- * time of the service's thread. The limit is needed because they run before the caller's permission is checked.
+ * time of the service's thread. The limit is needed because they run outside the cluster's admission.
  */
 const REST_PER_WORK = 3;
 const MIN_REST_MS = 4;

@@ -5,14 +5,16 @@
  * back unchanged. See ADR 285.
  */
 import { isDate } from 'node:util/types';
-import { messageOf } from '@aeron/services/internal';
+import { indexCapacityAfter, MAX_DECODED_DEPTH, messageOf, SLOTS_PER_VALUE } from '@aeron/services/internal';
 import { refusal } from '../access/refusal.ts';
 
-/** The limit for nesting. It is deeper than any stored value, and far less than the stack allows. */
-const MAX_DEPTH = 80;
-/** What an empty object or array takes on the heap. */
-const OBJECT_LENGTH = 64;
-const [OPEN_BRACE, OPEN_BRACKET] = Buffer.from('{[');
+/** The most values of a JSON text. No value with more fits into a message. */
+const MAX_VALUE_COUNT = 65_536;
+/** The most heap that a parsed value takes besides its text. */
+const VALUE_HEAP_BYTES = 128;
+const [OPEN_BRACE, OPEN_BRACKET, CLOSE_BRACE, CLOSE_BRACKET, COMMA, COLON, QUOTE, BACKSLASH] = Buffer.from('{[}],:"\\');
+const [SPACE, DIGIT_9] = [0x20, 0x39];
+const MAX_INDEX_DIGITS = 6;
 const TAG = /^\$+(bytes|bigint|date|number)$/;
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
@@ -54,15 +56,74 @@ export function toJson(value: unknown, depth = 0): unknown {
 }
 
 /**
- * Estimates the memory that the objects and arrays of a JSON text take after parsing. That can be twenty times the
- * length of the text.
+ * Estimates the heap that the values of a JSON text take, without parsing it. The text may be malformed.
+ *
+ * @param maxInputValues the limit of the service, if the text is the input of one of its calls. Twice as many values
+ * pass here, because a tagged value is two in JSON. The service checks the exact number.
+ * @throws CallError INVALID_INPUT as soon as the text has too many values, or is nested too deeply.
  */
-export function objectsLengthOf(bytes: Uint8Array): number {
-  let length = 0;
-  for (const byte of bytes) {
-    length += byte === OPEN_BRACE || byte === OPEN_BRACKET ? OBJECT_LENGTH : 0;
+export function parsedBytesOf(bytes: Buffer, maxInputValues = MAX_VALUE_COUNT): number {
+  /** For each open array or object, the slots for properties with integer names. */
+  const capacities: number[] = [];
+  let [count, slotCount, textStart] = [1, 0, 0];
+  let isOpened = false;
+  for (let at = 0; at < bytes.length; at++) {
+    const byte = bytes[at] as number;
+    if (byte <= SPACE) {
+      continue;
+    }
+    const isClosing = byte === CLOSE_BRACE || byte === CLOSE_BRACKET;
+    count += byte === COMMA || (isOpened && !isClosing) ? 1 : 0;
+    isOpened = byte === OPEN_BRACE || byte === OPEN_BRACKET;
+    if (isOpened) {
+      capacities.push(0);
+    } else if (isClosing) {
+      slotCount += capacities.pop() ?? 0;
+    } else if (byte === QUOTE) {
+      textStart = at + 1;
+      at = textEndOf(bytes, textStart);
+    } else if (byte === COLON) {
+      capacities.push(indexCapacityAfter(capacities.pop() ?? 0, digitsAt(bytes, textStart)));
+    }
+    requireFewValues(count, slotCount, capacities.length, maxInputValues);
   }
-  return length;
+  return VALUE_HEAP_BYTES * Math.ceil(count + slotCount / SLOTS_PER_VALUE);
+}
+
+function requireFewValues(count: number, slotCount: number, depth: number, maxInputValues: number): void {
+  if (count > 2 * maxInputValues) {
+    throw refusal('INVALID_INPUT', `the body has too many values: maxInputValues=${maxInputValues}`);
+  }
+  if (count + slotCount / SLOTS_PER_VALUE > MAX_VALUE_COUNT) {
+    const note = slotCount > 0 ? '. A property whose name is an integer can count as a hundred values' : '';
+    throw refusal('INVALID_INPUT', `the body has too many values: maxValues=${MAX_VALUE_COUNT}${note}`);
+  }
+  if (depth > MAX_DECODED_DEPTH) {
+    throw refusal('INVALID_INPUT', `the body is nested too deeply: maxDepth=${MAX_DECODED_DEPTH}`);
+  }
+}
+
+/** @returns the position of the quote that ends a string. */
+function textEndOf(bytes: Buffer, start: number): number {
+  let at = start;
+  while (at < bytes.length && bytes[at] !== QUOTE) {
+    at += bytes[at] === BACKSLASH ? 2 : 1;
+  }
+  return at;
+}
+
+/** @returns the string at this position if it is a short integer, and otherwise ''. A digit may be an escape. */
+function digitsAt(bytes: Buffer, start: number): string {
+  let digits = '';
+  for (let at = start; bytes[at] !== QUOTE; at++) {
+    at += bytes[at] === BACKSLASH ? '\\u003'.length : 0;
+    const byte = bytes[at];
+    if (byte === undefined || byte > DIGIT_9 || digits.length === MAX_INDEX_DIGITS) {
+      return '';
+    }
+    digits += String.fromCharCode(byte);
+  }
+  return digits;
 }
 
 /** @throws CallError INVALID_INPUT. */
@@ -108,8 +169,8 @@ function mapItems(value: object, depth: number, map: (item: unknown, depth: numb
 }
 
 export function requireDepth(depth: number): void {
-  if (depth >= MAX_DEPTH) {
-    throw new RangeError(`the value is nested too deeply: maxDepth=${MAX_DEPTH}`);
+  if (depth >= MAX_DECODED_DEPTH) {
+    throw new RangeError(`the value is nested too deeply: maxDepth=${MAX_DECODED_DEPTH}`);
   }
 }
 

@@ -62,6 +62,8 @@ export interface Route<Named extends RouteParameters = RouteParameters> {
   readonly parameters: Named;
   /** For a route that reads its body itself: the schema for each media type. */
   readonly content?: Readonly<Record<string, JsonSchema>>;
+  /** The service's limit, if the body is the input of one of its calls. */
+  readonly maxInputValues?: number;
   readonly result: JsonSchema;
   /** Returns the topic, start and filter to follow if the client accepts an event stream. */
   streamOf?(input: RouteInput<Named>): Wanted;

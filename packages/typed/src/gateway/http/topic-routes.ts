@@ -88,15 +88,19 @@ const publish = route({
   async run(call, { topic, 'idempotency-key': id, key, headers, delay, at, owner }) {
     const { link, signal, body, mediaType } = call;
     const isJson = mediaType === JSON_TYPE;
-    const options = {
+    const optionsOf = () => ({
       id,
       key,
       delay: delay === undefined ? delay : msOf(delay),
       at: at === undefined ? at : parseTime(at),
       headers: headers === undefined ? headers : (parseJson(Buffer.from(headers), 'headers') as Record<string, string>),
+    });
+    // The body is parsed only after the leader was asked for the topic, which it refuses to a caller without rights.
+    let record: Uint8Array | undefined;
+    const build = (): Uint8Array => {
+      record ??= isJson ? recordOf(ANY_VALUE, parseJson(body), optionsOf()) : recordOf(undefined, body, optionsOf());
+      return record;
     };
-    // The record is built before the topic is opened, because an invalid request must not create the topic.
-    const record = isJson ? recordOf(ANY_VALUE, parseJson(body), options) : recordOf(undefined, body, options);
     const send = async (opened: OpenedTopic) => {
       const { encoding } = opened.info;
       requireOwner(opened, { owner, create: owner === undefined });
@@ -106,11 +110,12 @@ const publish = route({
           `the topic takes values: topic=${topic} content-type=${mediaType}. Send ${JSON_TYPE}`,
         );
       }
-      const records = encoding === 'bytes' && isJson ? recordOf(undefined, body, options) : record;
+      const checked = build();
+      const records = encoding === 'bytes' && isJson ? recordOf(undefined, body, optionsOf()) : checked;
       const { offset, duplicates } = await link.command('aeron.publish', { topic, records }, { signal });
       return { offset: duplicates[0]?.offset ?? offset, isDuplicate: duplicates.length > 0 };
     };
-    const openAndSend = async () => send(await open(call, topic, owner === undefined));
+    const openAndSend = async () => send(await open(call, topic, owner === undefined, build));
     const last = lastOpened.get(link);
     if (last?.opened.info.name !== topic || link.nowMs() > last.untilMs) {
       return openAndSend();
@@ -122,14 +127,20 @@ const publish = route({
   },
 });
 
-async function open({ link, signal }: RouteCall, topic: string, mayCreate: boolean): Promise<OpenedTopic> {
-  const opened = await link
-    .query('aeron.topic', { topic }, { signal })
-    .catch((error) =>
-      mayCreate && PLAIN_NAME.accepts(topic) && hasCode(error, 'UNKNOWN_TOPIC')
-        ? link.command('aeron.create', { topic, settings: {} }, { signal })
-        : Promise.reject(error),
-    );
+/** @param checkMessage throws for an invalid message, which must not create the topic. */
+async function open(
+  { link, signal }: RouteCall,
+  topic: string,
+  mayCreate: boolean,
+  checkMessage: () => unknown,
+): Promise<OpenedTopic> {
+  const opened = await link.query('aeron.topic', { topic }, { signal }).catch((error) => {
+    if (!(mayCreate && PLAIN_NAME.accepts(topic) && hasCode(error, 'UNKNOWN_TOPIC'))) {
+      throw error;
+    }
+    checkMessage();
+    return link.command('aeron.create', { topic, settings: {} }, { signal });
+  });
   lastOpened.set(link, { opened, untilMs: link.nowMs() + REOPEN_MS });
   return opened;
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The one TCP port of a gateway. */
 
-import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { constants, createPrivateKey, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
-import { createServer, IncomingMessage, type Server, STATUS_CODES } from 'node:http';
+import { createServer, type IncomingMessage, type Server, STATUS_CODES } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import { createSecureContext } from 'node:tls';
@@ -17,13 +17,13 @@ import { type OnError, refusal, versionRefusal } from '../access/refusal.ts';
 import { Watched } from '../access/watched.ts';
 import { errorBodyOf, RequestError, statusOf } from '../http/errors.ts';
 import { HttpApi } from '../http/http-api.ts';
+import { headRefusalOf, Request } from '../http/request.ts';
 import { GATEWAY_LIMITS } from '../plan/limits.ts';
 import type { GatewayPlan } from '../plan/plan.ts';
 import type { Entrance } from '../relay/relay-dependencies.ts';
 import { WebSocketPeer } from './web-socket.ts';
 
 const CHECK_INTERVAL_MS = 1000;
-const WARNING_INTERVAL_MS = 60_000;
 /** When the gateway shuts down, clients get this long to read the notice before their sockets are closed. */
 const CLOSE_MS = 500;
 /**
@@ -32,25 +32,11 @@ const CLOSE_MS = 500;
 const BACKLOG = 4096;
 const PROCESS_LIMITS = '/proc/self/limits';
 
-/**
- * A request that ignores offers to upgrade to anything but a WebSocket. Java's HTTP client offers an upgrade to HTTP/2
- * with each request, and Node would otherwise not serve such a request as an ordinary one.
- */
-class Request extends IncomingMessage {
-  /** This field is only declared, because Node sets it before any field of this class could be initialized. */
-  declare offersUpgrade: boolean;
-
-  get upgrade(): boolean {
-    return this.offersUpgrade && (this.method === 'CONNECT' || this.headers.upgrade?.toLowerCase() === 'websocket');
-  }
-
-  set upgrade(isOffered: boolean) {
-    this.offersUpgrade = isOffered;
-  }
-}
-
 const SERVER_OPTIONS = {
   IncomingMessage: Request as typeof IncomingMessage,
+  maxHeaderSize: GATEWAY_LIMITS.headBytes,
+  // Node would answer a request without a host, or with an unknown `Expect` header, by itself, outside all our limits.
+  requireHostHeader: false,
   headersTimeout: GATEWAY_LIMITS.arrivalMs,
   requestTimeout: GATEWAY_LIMITS.arrivalMs + GATEWAY_LIMITS.drainMs,
   keepAliveTimeout: GATEWAY_LIMITS.idleMs,
@@ -87,21 +73,18 @@ export async function listen(
   const { server, renewCertificate } = serverOf(plan, onError);
   const webSockets = new WebSocketServer(WEB_SOCKET_OPTIONS);
   const api = new HttpApi(gate, entrance);
-  let warnedMs = Number.NEGATIVE_INFINITY;
-  server.on('connection', (socket: Socket) => {
-    if (!gate.sockets.add(socket) && performance.now() > warnedMs + WARNING_INTERVAL_MS) {
-      warnedMs = performance.now();
-      const details = `maxConnections=${maxConnections} address=${socket.remoteAddress}`;
-      onError(
-        new AeronError('LIMIT_REACHED', `the gateway is full, and ends connections that no caller uses: ${details}`),
-      );
-    }
-  });
+  server.maxHeadersCount = GATEWAY_LIMITS.headerCount + 1; // Node drops further headers, and one more shows the excess
+  watchConnections(server, gate);
+  server.on('checkExpectation', (request, response) => api.onRequest(request, response));
   server.on('request', (request, response) => api.onRequest(request, response));
   server.on('clientError', ({ code, message }: NodeJS.ErrnoException, socket: Socket) => {
+    const line = gate.sockets.find(socket);
+    if (line !== undefined) {
+      gate.unauthenticated.onArrival(line);
+    }
     // Only errors of the HTTP parser get an answer. No earlier request may be open, or the client would take the answer
     // for the response to that request.
-    if (code?.startsWith('HPE_') && socket.writable && gate.sockets.find(socket)?.requests.size === 0) {
+    if (code?.startsWith('HPE_') && socket.writable && line?.requests.size === 0) {
       const status = code === 'HPE_HEADER_OVERFLOW' ? 431 : 400;
       refuseOnSocket(socket, new RequestError(status, `the request is not valid HTTP: ${message}`));
     } else {
@@ -110,10 +93,11 @@ export async function listen(
   });
   server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
     const line = gate.sockets.find(socket);
-    const refused = gate.refusalOf(request) ?? protocolRefusalOf(request);
-    if (line === undefined || line.requests.size > 0) {
+    const refused = headRefusalOf(request) ?? gate.refusalOf(request) ?? protocolRefusalOf(request);
+    if (line === undefined || socket.destroyed || line.requests.size > 0) {
       socket.destroy();
     } else if (refused !== undefined) {
+      gate.unauthenticated.onArrival(line);
       refuseOnSocket(socket, refused);
     } else {
       webSockets.handleUpgrade(request, socket, head, (made) => new WebSocketPeer(gate, line, request, made, entrance));
@@ -143,6 +127,26 @@ export async function listen(
   };
 }
 
+/** Counts each connection from its first byte, which may be that of a TLS handshake. */
+function watchConnections(server: Server, gate: Gate): void {
+  const { sockets, unauthenticated, plan } = gate;
+  server.on('connection', (socket: Socket) => {
+    if (!sockets.add(socket)) {
+      gate.warnOfFull(`maxConnections=${plan.maxConnections} address=${socket.remoteAddress}`);
+    }
+    const line = sockets.find(socket);
+    if (line !== undefined) {
+      unauthenticated.addConnection(line, socket);
+    }
+  });
+  server.on(plan.tls === undefined ? 'connection' : 'secureConnection', (socket: Socket) => {
+    const line = sockets.find(socket);
+    if (line !== undefined) {
+      unauthenticated.awaitRequest(line, socket);
+    }
+  });
+}
+
 function serverOf({ tls }: GatewayPlan, onError: OnError): { server: Server; renewCertificate(): void } {
   if (tls === undefined) {
     return { server: createServer(SERVER_OPTIONS), renewCertificate: () => undefined };
@@ -153,7 +157,8 @@ function serverOf({ tls }: GatewayPlan, onError: OnError): { server: Server; ren
       throw new Error('the key is not that of the certificate');
     }
     createSecureContext({ cert, key });
-    return { cert, key };
+    // Each renegotiation would cost the gateway a signature, and the client almost nothing.
+    return { cert, key, secureOptions: constants.SSL_OP_NO_RENEGOTIATION };
   });
   const server = createSecureServer({ ...SERVER_OPTIONS, ...files.value });
   return { server, renewCertificate: () => files.check(onError) && server.setSecureContext(files.value) };

@@ -9,9 +9,12 @@ import {
   decodeControlFrame,
   encodeControlFrame,
   frameOf,
+  hasTooManyValues,
   MAX_FRAME_LENGTH,
   MAX_TOKEN_LENGTH,
+  MESSAGE_FRAME,
   PART_FRAME,
+  QUERY_FRAME,
 } from '@aeron/services/internal';
 import type { WebSocket } from 'ws';
 import { type Gate, Visit } from '../access/gate.ts';
@@ -30,6 +33,9 @@ const ANSWER_PART_LENGTH = 16 * 1024;
 const MAX_PING_LENGTH = 131;
 /** The most bytes that a client may send before its token is accepted. */
 const MAX_STRANGER_LENGTH = 2 * MAX_TOKEN_LENGTH;
+/** What a chunk from the socket takes in memory besides its bytes. It matters if a client sends single bytes. */
+const CHUNK_OVERHEAD_LENGTH = 256;
+const MAX_CONTROL_VALUES = 64;
 /** The time for a client to read why it was refused. */
 const LINGER_MS = 1000;
 /**
@@ -110,11 +116,7 @@ export class WebSocketPeer extends Visit implements Peer {
   }
 
   #write(frame: Uint8Array): void {
-    // Cork the socket, so that all frames of this turn of the event loop share one system call.
-    if (this.#socket.writableCorked === 0) {
-      this.#socket.cork();
-      process.nextTick(uncork, this.#socket);
-    }
+    this.#cork();
     this.#unsentCount++;
     this.#webSocket.send(frame, this.#onSent);
   }
@@ -170,6 +172,10 @@ export class WebSocketPeer extends Visit implements Peer {
       return;
     }
     try {
+      const isControl = frame[0] !== MESSAGE_FRAME && frame[0] !== QUERY_FRAME;
+      if (isControl && hasTooManyValues(frame.subarray(1), MAX_CONTROL_VALUES)) {
+        throw refusal('INVALID_MESSAGE', `a control frame has too many values: maxValues=${MAX_CONTROL_VALUES}`);
+      }
       if (!isBinary || frame[0] === OPEN_KIND || this.#opening === undefined) {
         this.#onOpen(frame, isBinary);
       } else if (frame[0] === SPLIT_KIND) {
@@ -212,6 +218,7 @@ export class WebSocketPeer extends Visit implements Peer {
    */
   #onPing(data: Buffer): void {
     if (this.#webSocket.bufferedAmount === 0) {
+      this.#cork();
       this.#webSocket.pong(data);
     }
   }
@@ -229,7 +236,7 @@ export class WebSocketPeer extends Visit implements Peer {
     this.#liveness.onData();
     this.#owesPong ||= partLength > 0 && length > MAX_PING_LENGTH;
     if (this.#connection === undefined || this.hasEnded) {
-      this.#strangerLength += length;
+      this.#strangerLength += CHUNK_OVERHEAD_LENGTH + length;
       if (this.#strangerLength > MAX_STRANGER_LENGTH) {
         this.end(refusal('INVALID_MESSAGE', `too much has come before a token: length=${this.#strangerLength}`));
         this.#webSocket.pause();
@@ -244,6 +251,14 @@ export class WebSocketPeer extends Visit implements Peer {
       this.#partLength = partLength;
     } catch (error) {
       this.#fail(error);
+    }
+  }
+
+  /** Makes all frames of this turn of the event loop share one system call. */
+  #cork(): void {
+    if (this.#socket.writableCorked === 0) {
+      this.#socket.cork();
+      process.nextTick(uncork, this.#socket);
     }
   }
 

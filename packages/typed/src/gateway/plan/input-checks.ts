@@ -5,7 +5,14 @@
  * that the schema strips, and each member would compute its own value for a random default. See ADR 285.
  */
 import { BroadcastChannel } from 'node:worker_threads';
-import { messageOf, type Rules, storedInputOf, versionsOf } from '@aeron/services/internal';
+import {
+  inputSizeProblem,
+  messageOf,
+  type Rules,
+  requireBoundedValidation,
+  storedInputOf,
+  versionsOf,
+} from '@aeron/services/internal';
 
 export interface InputQuestion {
   readonly version: number;
@@ -42,7 +49,13 @@ function answerOf(rules: Rules, { version, name, input, hasKey }: InputQuestion)
   if (schema === undefined) {
     return { failure: { code: 'UNKNOWN_CALL', text: `the running version has no such command: version=${version}` } };
   }
+  const { maxInputValues } = running.limits;
+  const problem = inputSizeProblem(input, maxInputValues);
+  if (problem !== undefined) {
+    return { failure: { code: 'INVALID_INPUT', text: problem } };
+  }
   try {
+    requireBoundedValidation(schema, input, maxInputValues);
     return { stored: storedInputOf(schema, input, 'input', hasKey) };
   } catch (error) {
     return { failure: { code: 'INVALID_INPUT', text: messageOf(error) } };

@@ -13,6 +13,11 @@ export const GATEWAY_LIMITS = {
   idleMs: 75_000,
   /** The time that a client has to send a body, or to read an answer or a part of an event stream. */
   drainMs: 30_000,
+  /** The longest head of a request. The pipelined requests of a connection that have no caller yet share it. */
+  headBytes: 16 * 1024,
+  headerCount: 100,
+  /** The total memory for connections and requests that have no caller yet. */
+  unauthenticatedBytes: 64 * 1024 ** 2,
   /** The longest body of a request. The longest value fits into it, even in base64. */
   bodyLength: 1024 ** 2,
   /** The total memory for incomplete frames, the bodies of open requests, and unsent HTTP answers. */
@@ -25,3 +30,8 @@ export const GATEWAY_LIMITS = {
   /** The most requests of one connection that may wait for their answers. */
   pipelinedCount: 16,
 } as const;
+
+/** The heap of the gateway's thread, which is 384 MiB by default. The Helm chart counts it in `memory.gatewayMiB`. */
+export function gatewayHeapMiB(maxConnections: number): number {
+  return 192 + Math.ceil(192 * Math.max(1, maxConnections / GATEWAY_LIMITS.connectionCount));
+}

@@ -12,6 +12,8 @@ export interface CallDescription {
 
 export interface ServiceDescription {
   readonly version: number;
+  /** The highest limit of all versions. */
+  readonly maxInputValues: number;
   readonly commands: readonly CallDescription[];
   readonly queries: readonly CallDescription[];
   readonly errors: readonly string[];
@@ -50,7 +52,8 @@ export function describeService(rules: Rules): ServiceDescription {
       hasChanged: versionsOf(rules).some((older) => older[kind].get(name)?.schema !== schema),
     }));
   const errors = [...rules.errors.keys()];
-  return { version: rules.version, commands: callsOf('commands'), queries: callsOf('queries'), errors };
+  const maxInputValues = Math.max(...[rules, ...versionsOf(rules)].map(({ limits }) => limits.maxInputValues));
+  return { version: rules.version, maxInputValues, commands: callsOf('commands'), queries: callsOf('queries'), errors };
 }
 
 /**

@@ -143,6 +143,12 @@ const HANDLERS: QueryHandlers = {
     return WAITS;
   },
 
+  'aeron.precheck'({ dependencies: { executor, state }, guard: { caller } }, { name, idempotencyKey }) {
+    // A repeated command gets its first result, even if the caller has lost the permission since then.
+    const isRepeat = idempotencyKey !== null && state.keys.get({ owner: caller }, idempotencyKey) !== undefined;
+    return { isForbidden: !isRepeat && executor.forbidsAnyInput(caller, name), version: executor.rules.version };
+  },
+
   'aeron.stop'({ origin }, { reader }) {
     if (origin.at === 'leader') {
       origin.readers.stop(origin.session, reader);

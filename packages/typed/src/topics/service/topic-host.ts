@@ -31,6 +31,8 @@ export interface TopicHost {
    * copy of the question's value. Call this method only within `runBuiltIn`.
    */
   allows(caller: string, question: PermissionQuestion, isInLog: boolean): boolean;
+  /** Whether a permission refuses the caller this command or query, whatever its input. It runs on one member alone. */
+  forbidsAnyInput(caller: string, name: string): boolean;
 }
 
 /** The part of the replicated state that built-in calls change. */

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Counts the values of an input. Its length says little about its cost: one byte can be an object, for which a schema
+ * then reports every missing field. Each count ends at its limit, so a refusal costs little.
+ */
+import { skipPackedValues } from '@aeron/base/internal';
+import { decode } from './encoding.ts';
+import { indexCapacityAfter } from './frozen-copier.ts';
+
+/** The deepest nesting that is decoded. It is deeper than any stored value, and far less than the stack allows. */
+export const MAX_DECODED_DEPTH = 80;
+/** The most values and property names that are decoded at once. A stored value has fewer than half as many. */
+const MAX_DECODED_COUNT = 131_072;
+/**
+ * V8 reserves array slots for properties with integer names, so `{ "1000": 0 }` takes 12 KB. Before decoding, this many
+ * slots count as one value.
+ */
+export const SLOTS_PER_VALUE = 16;
+const [FIXED_MAP, FIXED_ARRAY, FIXED_TEXT, ARRAY_16, MAP_16] = [0x80, 0x90, 0xa0, 0xdc, 0xde];
+const [LETTER_A, LETTER_Z] = [0x41, 0x7a];
+
+/**
+ * Counts a value, and all values in its arrays and objects.
+ *
+ * @returns a number above `maxCount` if there are more, or if arrays and objects are nested deeper than `maxDepth`.
+ */
+export function valueCountOf(value: unknown, maxCount: number, maxDepth: number): number {
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) {
+    return 1;
+  }
+  const items: unknown[] = Array.isArray(value) ? value : Object.values(value);
+  let count = maxDepth === 0 ? Number.POSITIVE_INFINITY : 1;
+  for (let i = 0; i < items.length && count <= maxCount; i++) {
+    count += typeof items[i] === 'object' ? valueCountOf(items[i], maxCount - count, maxDepth - 1) : 1;
+  }
+  return count;
+}
+
+/** Whether MessagePack has too many values, or is nested too deeply, to be decoded. The bytes may be malformed. */
+export function hasTooManyValues(bytes: Uint8Array, maxCount = MAX_DECODED_COUNT): boolean {
+  let position = 0;
+  let count = 1;
+  /** Steps over one value. @returns whether it is an array or a map. */
+  const step = (depth: number): boolean => {
+    const marker = bytes[position] ?? 0;
+    const isFixed = marker >= FIXED_MAP && marker < FIXED_TEXT;
+    if (!isFixed && marker >> 2 !== ARRAY_16 >> 2) {
+      position = skipPackedValues(bytes, position, bytes.length, 1);
+      return false;
+    }
+    let size = isFixed ? marker & 0x0f : 0;
+    for (const end = ++position + (isFixed ? 0 : 2 << (marker & 1)); position < end; position++) {
+      size = 256 * size + (bytes[position] ?? 0);
+    }
+    const isMap = marker < FIXED_ARRAY || marker >= MAP_16;
+    count += depth === MAX_DECODED_DEPTH ? Number.POSITIVE_INFINITY : isMap ? 2 * size : size;
+    stepOverItems(size, isMap, depth + 1);
+    return true;
+  };
+  const stepOverItems = (size: number, isMap: boolean, depth: number): void => {
+    let capacity = 0;
+    for (let i = 0; i < size && count <= maxCount && position < bytes.length; i++) {
+      const start = position;
+      if (isMap && !step(depth) && !isWord(bytes, start)) {
+        const name = decode(bytes.subarray(start, position));
+        if (typeof name === 'string' || typeof name === 'number') {
+          capacity = indexCapacityAfter(capacity, String(name));
+        } else {
+          position = bytes.length; // the decoder fails at this name, so the rest costs nothing
+        }
+      }
+      step(depth);
+    }
+    count += capacity / SLOTS_PER_VALUE;
+  };
+  step(0);
+  return count > maxCount;
+}
+
+/** Whether a short text that begins with a letter is at this position. Such a name is no integer. */
+function isWord(bytes: Uint8Array, position: number): boolean {
+  const first = bytes[position + 1] ?? 0;
+  return (bytes[position] ?? 0) >> 5 === FIXED_TEXT >> 5 && first >= LETTER_A && first <= LETTER_Z;
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Bounds what Node's HTTP parser keeps of a request before the gateway has looked at it. */
+import { IncomingMessage } from 'node:http';
+import type { Line } from '../access/sockets.ts';
+import { headBytesOf } from '../access/unauthenticated.ts';
+import { GATEWAY_LIMITS } from '../plan/limits.ts';
+import { RequestError } from './errors.ts';
+
+const MAX_EARLY_CHUNK_COUNT = 32;
+
+export class Request extends IncomingMessage {
+  /** This field is only declared, because Node sets it before any field of this class could be initialized. */
+  declare offersUpgrade: boolean;
+  /** The part of the body that has arrived before anybody reads it. */
+  #earlyChunks: Buffer[] = [];
+
+  /**
+   * Ignores offers to upgrade to anything but a WebSocket. Java's HTTP client offers an upgrade to HTTP/2 with each
+   * request, and Node would otherwise not serve such a request as an ordinary one.
+   *
+   * A request on a destroyed socket counts as an upgrade, because only that stops the parser. It would otherwise go on
+   * with all that it has received, which can be thousands of requests.
+   */
+  get upgrade(): boolean {
+    return (
+      this.socket?.destroyed ||
+      (this.offersUpgrade && (this.method === 'CONNECT' || this.headers.upgrade?.toLowerCase() === 'websocket'))
+    );
+  }
+
+  set upgrade(isOffered: boolean) {
+    this.offersUpgrade = isOffered;
+  }
+
+  /**
+   * Stops reading from the socket until somebody reads the body. Chunks that have arrived already are joined, because a
+   * chunk of one byte takes hundreds of bytes of memory.
+   */
+  override push(chunk: Buffer | null): boolean {
+    if (chunk === null || this.readableFlowing) {
+      this.#flush();
+      return super.push(chunk);
+    }
+    if (this.#earlyChunks.push(chunk) > MAX_EARLY_CHUNK_COUNT) {
+      this.#earlyChunks = [Buffer.concat(this.#earlyChunks)];
+    }
+    return Number(this.headers['content-length']) <= GATEWAY_LIMITS.headBytes;
+  }
+
+  override resume(): this {
+    this.#flush();
+    return super.resume();
+  }
+
+  #flush(): void {
+    if (this.#earlyChunks.length > 0) {
+      super.push(Buffer.concat(this.#earlyChunks.splice(0)));
+    }
+  }
+}
+
+/** Whether a connection may have this request in addition to those that wait for their answers. */
+export function hasRoomFor({ requests }: Line, request: IncomingMessage): boolean {
+  let waitingBytes = 0;
+  for (const { caller, headBytes } of requests) {
+    waitingBytes += caller === undefined ? headBytes : 0;
+  }
+  return (
+    requests.size < GATEWAY_LIMITS.pipelinedCount &&
+    (waitingBytes === 0 || waitingBytes + headBytesOf(request) <= GATEWAY_LIMITS.headBytes)
+  );
+}
+
+export function headRefusalOf({ rawHeaders, headers, httpVersion }: IncomingMessage): RequestError | undefined {
+  if (rawHeaders.length > 2 * GATEWAY_LIMITS.headerCount) {
+    return new RequestError(431, `the request has too many headers: maxCount=${GATEWAY_LIMITS.headerCount}`);
+  }
+  return headers.host === undefined && httpVersion === '1.1'
+    ? new RequestError(400, 'the request has no Host header')
+    : undefined;
+}
