@@ -35,7 +35,7 @@ A quota is the part of a limit that one peer or caller may use. Three mechanisms
 | --- | --- | --- | --- | --- |
 | \`PeerQuotas\` | [streams, memory and sessions](#drivers-archives-and-members) of a driver, an archive or a consensus module | each identity of a peer | a fixed amount, as long as all peers together stay within their limit | no, each process counts for itself |
 | \`CallerQuotas\` | [the resources of a typed service](#typed-services), such as the bytes of topics | each caller | the limit, minus half of what the others use | yes, except for \`readers\` and \`reserveLogBytes\`, which the member that answers counts |
-| \`GatewayQuotas\` | [the connections and buffers of a gateway](../limits.md#connections-and-requests-at-a-gateway) | each caller that a token names | three quarters of what the others have left | no, each gateway counts for itself |
+| \`GatewayQuotas\` | [the connections and buffers of a gateway](../limits.md#connections-and-requests-at-a-gateway) | each caller that a token names | three quarters of what the others have left; a full gateway takes from the caller that holds most | no, each gateway counts for itself |
 
 ## Drivers, archives and members`;
 

@@ -138,6 +138,18 @@ it('a stream that is not read holds up no other of its caller', async () => {
   [stalled, reading].forEach(({ response }) => void response.destroy());
 });
 
+it('gives a message of many values to many streams and to a page @nightly', async () => {
+  const topic = await client.topic('crowded', { schema: v.unknown() });
+  const streams = await Promise.all(Array.from({ length: 20 }, () => follow('/topics/crowded/messages?from=now')));
+  const value = Array(1000).fill({ text: '\0'.repeat(50) });
+  await topic.publish(value);
+  for (const stream of streams) {
+    expect((await stream.data(1))[0].value).toEqual(value);
+    stream.response.destroy();
+  }
+  expect((await ok('/topics/crowded/messages')).messages[0].value).toEqual(value);
+});
+
 it('takes work at one gateway, and reports at the other', async () => {
   const topic = await client.topic('jobs', { schema: v.string() });
   const work = (verb: string, json: object) => ok(`/topics/jobs/consumers/mail/${verb}`, json);

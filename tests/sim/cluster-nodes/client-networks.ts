@@ -60,3 +60,40 @@ export function buildNetwork(cluster: SimulatedCluster, kind: NetworkKind): Reac
     replyEndpoints: members.map((node, index) => `${index}=${endpoint(node, 0)}`).join(),
   });
 }
+
+const THIRD_PARTY = '192.0.2.99';
+/** What an address may get in addition, from the credit of paths and from handshakes. */
+const SLACK_LENGTH = 8192;
+
+/**
+ * For a time, all that the clients send to the reply endpoints has the source address of a third party that never
+ * answers. Their requests go on as before.
+ *
+ * @returns the bytes that the third party has got.
+ * @throws if that is more than three times what was forged.
+ */
+export async function forgeSources(cluster: SimulatedCluster, durationMs: number): Promise<number> {
+  const { world, nodes } = cluster;
+  const { network } = world;
+  const clients = world.host('clients').addresses;
+  let [forgedLength, aimedLength] = [0, 0];
+  world.host('third-party', { addresses: [THIRD_PARTY] });
+  const filter: (typeof network.filters)[number] = (datagram) => {
+    const { sourceAddress, targetAddress, targetHost, targetPort, content } = datagram;
+    aimedLength += targetAddress === THIRD_PARTY ? content.length : 0;
+    const isForged =
+      clients.includes(sourceAddress) && nodes.some(({ address }) => address === `${targetHost}:${targetPort}`);
+    if (isForged) {
+      forgedLength += content.length;
+      network.inject({ ...datagram, sourceAddress: THIRD_PARTY });
+    }
+    return isForged;
+  };
+  network.filters.push(filter);
+  await cluster.advance(durationMs);
+  network.filters.splice(0, network.filters.length, ...network.filters.filter((each) => each !== filter));
+  if (aimedLength > 3 * forgedLength + SLACK_LENGTH) {
+    throw new Error(`a third party has got too much: aimedLength=${aimedLength} forgedLength=${forgedLength}`);
+  }
+  return aimedLength;
+}

@@ -21,6 +21,8 @@ import { GatewayUpstream } from '@aeron/typed/launcher/gateway-upstream';
 
 const CONNECT_TIMEOUT_MS = 60_000;
 const DELAY_MS = 2;
+const SLOW_STEP_MS = 0.3;
+const SLOW_MS = 3000;
 /** The promises of the guides. Of the 15 s for a spare, one is left for the cluster. */
 const LEAVE_GATEWAY_MS = 5000;
 const NOTICE_DEAD_CLIENT_MS = 14_000;
@@ -190,16 +192,24 @@ class SimulatedGateway {
   readonly relay: Relay;
   readonly sockets = new Set<SimulatedSocket>();
   readonly reports: string[] = [];
+  /** Until this time, the relay's work takes time by its own clock, so its callers use up their time slices. */
+  slowUntilMs = 0;
   readonly host: ClientHost;
   /** Until then, all tokens count as expired. */
   refusesUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(cluster: SimulatedCluster, options: ClusterConnectOptions = {}) {
     const platform = cluster.world.platform('clients', { minTimerMs: () => DELAY_MS });
-    const host = hostOf(platform, ({ message }) => this.reports.push(message));
+    const real = hostOf(platform, ({ message }) => this.reports.push(message));
+    let workedMs = 0;
+    const nowMs = (): number => {
+      workedMs += real.nowMs() < this.slowUntilMs ? SLOW_STEP_MS : 0;
+      return real.nowMs() + workedMs;
+    };
+    const host = { ...real, nowMs };
     const connect = (signal: AbortSignal) => cluster.connect({ platform, ...options, signal });
     this.platform = platform;
-    this.host = host;
+    this.host = real;
     this.relay = new Relay(host, (listener) => new GatewayUpstream(host, listener, connect));
   }
 
@@ -282,7 +292,13 @@ export class Gateways {
   /** Causes one fault, which heals by itself. @returns its name. */
   strike(): string {
     const { random } = this.#cluster;
-    const kind = random.pick(['gateway-killed', 'gateway-vanished', 'connections-reset', 'provider-away']);
+    const kind = random.pick([
+      'gateway-killed',
+      'gateway-vanished',
+      'connections-reset',
+      'provider-away',
+      'gateway-slow',
+    ]);
     const index = random.nextInt(this.all.length);
     const gateway = this.all[index] as SimulatedGateway;
     this.#cluster.note(kind);
@@ -294,6 +310,8 @@ export class Gateways {
     }
     if (kind === 'connections-reset' || kind === 'provider-away') {
       gateway.sockets.forEach((socket) => void socket.reset());
+    } else if (kind === 'gateway-slow') {
+      gateway.slowUntilMs = gateway.host.nowMs() + SLOW_MS;
     } else {
       gateway.kill({ isSilent: kind === 'gateway-vanished' });
       this.all[index] = new SimulatedGateway(this.#cluster);

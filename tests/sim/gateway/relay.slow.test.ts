@@ -253,3 +253,37 @@ it('copies a shared message for the loops of a connection only as fast as that r
     socket.toClient.setPaused(false);
     await cluster.until(() => lengths.length === 400);
   }));
+
+it('begins more shared reads than fit into its window, and stops them all when their caller hangs up @nightly', () =>
+  run(async (stage) => {
+    const { cluster, operator } = stage;
+    const { socket, lengths, ask } = await openRawFollower(stage);
+    const topics = await Promise.all(range(150).map((index) => operator.topic(`t${index}`)));
+    topics.forEach((_, index) => void ask(`t${index}`, index));
+    await cluster.advance(2000);
+    await topics.at(-1)?.publish('a');
+    await cluster.until(() => lengths.length === 1);
+    socket.close();
+    await cluster.advance(2000);
+    const onAnswer = jest.spyOn(Sessions.prototype, 'onAnswer');
+    await Promise.all(topics.map((topic) => topic.publish('b')));
+    await cluster.advance(500);
+    expect(onAnswer).not.toHaveBeenCalled();
+  }));
+
+it('sends a short answer before the long ones that wait for the stream of the gateway @nightly', () =>
+  run(async ({ cluster, gateways }) => {
+    const light = await gateways.connect(shop, 'light');
+    const readers = await Promise.all(range(80).map((index) => gateways.connect(shop, `reader${index}`)));
+    // Only the stream towards the gateway stops, because its status messages are lost.
+    const { filters } = cluster.world.network;
+    filters.push(({ content, targetHost }) => targetHost !== 'clients' && content.length < 80);
+    let pageCount = 0;
+    const pages = Promise.all(readers.map((each) => each.page().then(() => pageCount++)));
+    await cluster.advance(500);
+    const countBefore = light.whoAmI().then(() => pageCount);
+    await cluster.advance(500);
+    filters.pop();
+    expect(await countBefore).toBeLessThan(30);
+    await pages;
+  }));

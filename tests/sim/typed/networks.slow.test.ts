@@ -7,10 +7,19 @@ import { type ClientOf, defineService } from '@aeron/typed';
 import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
 import { variants } from '../../support/variants.ts';
-import { buildNetwork, FRONT, type NetworkKind, openReplyPorts, type Reach } from '../cluster-nodes/client-networks.ts';
+import {
+  buildNetwork,
+  FRONT,
+  forgeSources,
+  type NetworkKind,
+  openReplyPorts,
+  type Reach,
+} from '../cluster-nodes/client-networks.ts';
 import { giveKeys } from '../cluster-nodes/swarm/keys.ts';
 
-const service = defineService({ version: 1 }).command('one', v.void(), () => 1);
+const service = defineService({ version: 1 })
+  .command('one', v.void(), () => 1)
+  .query('page', v.void(), () => 'x'.repeat(6000));
 const STEP_MS = 8;
 
 interface Scene {
@@ -88,6 +97,15 @@ it.each([false, true])('a new leader answers on a path as soon as where it calls
     const [onPathMs = 0, calledMs = 0] = await Promise.all(clients.map((each) => each.one().then(() => cluster.nowMs)));
     // The two take turns in each driver. A wait for a probe, or for a second SETUP, would take 100 ms or more.
     expect(onPathMs - calledMs).toBeLessThan(100);
+  }),
+);
+
+it.each([false, true])('a forged source address gets few of the answers, and the client all: keys=%s', (hasKeys) =>
+  run('open', { hasKeys, nodes: 1 }, async ({ cluster, reach, connect }) => {
+    const client = await connect(reach(cluster.nodes));
+    const pages = cluster.advance(500).then(() => Promise.all(Array.from({ length: 20 }, () => client.page())));
+    expect(await forgeSources(cluster, 1000)).toBeGreaterThan(0);
+    expect(await pages).toHaveLength(20);
   }),
 );
 

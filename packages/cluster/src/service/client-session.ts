@@ -131,6 +131,7 @@ const SESSIONS_PER_CALLER = 4;
  * log entry may send.
  */
 const CONGESTED_FRACTION = 1 / 4;
+const SHORT_QUEUE_LENGTH = 4096;
 
 /** The dependencies that all sessions of a service share. */
 export interface EgressDependencies {
@@ -195,6 +196,11 @@ export class SessionEgress {
 
   get isCongested(): boolean {
     return this.#waitingLength > CONGESTED_FRACTION * this.#dependencies.maxWaitingLength;
+  }
+
+  /** Whether the session shares its stream with others, and has only a few bytes waiting. */
+  get mayGoFirst(): boolean {
+    return this.#waitingLength <= SHORT_QUEUE_LENGTH && (this.#gateway ?? this.#relayed) !== undefined;
   }
 
   /**

@@ -122,6 +122,12 @@ export class ClientSessions {
   /** Sends queued messages. @returns the work count. */
   poll(nowNs: number): number {
     let workCount = 0;
+    // Short answers go first. In the stream of a gateway, each would otherwise wait for a long one of every other session.
+    if (this.#busy.size > 1) {
+      for (const egress of this.#busy) {
+        workCount += egress.mayGoFirst ? egress.poll(nowNs) : 0;
+      }
+    }
     for (const egress of this.#busy) {
       workCount += egress.poll(nowNs);
     }

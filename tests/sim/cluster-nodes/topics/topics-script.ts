@@ -6,7 +6,7 @@ import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import type { Moment } from '../../../support/topics/history.ts';
 import type { TopicWorkload, WorkloadPlan } from '../../../support/topics/workload.ts';
 import { BACKUP, VAULT } from '../backup/backup-stage.ts';
-import type { NetworkKind } from '../client-networks.ts';
+import { forgeSources, type NetworkKind } from '../client-networks.ts';
 import { type Cluster, Machine, runTool } from '../operator/machine.ts';
 import { FAULTS, type Fault, type FaultKind, skewed } from '../swarm/faults.ts';
 import { Supervisor } from '../swarm/supervisor.ts';
@@ -115,6 +115,11 @@ export class TopicsScript {
       while (this.strikeGateways !== undefined && random.chance(0.5)) {
         this.count(this.strikeGateways());
         await cluster.advance(skewed(random, 3000));
+      }
+      if (this.#plan.network !== undefined && random.chance(0.3)) {
+        cluster.note('the clients forge their source address');
+        this.count('forged-source');
+        await forgeSources(cluster, 1000);
       }
       for (const router of cluster.world.network.routers.filter(() => random.chance(0.5))) {
         cluster.note('a router forgets its flows');

@@ -18,6 +18,7 @@ import {
   encode,
   encodeControlFrame,
   frameOf,
+  type Outcome,
   type Place,
   QUERY,
   QUERY_FRAME,
@@ -38,6 +39,7 @@ import type { Wanted } from './route.ts';
 const READ_LENGTH = 32 * 1024;
 /** The most bytes of one write. Only these count for the stream's caller, while the cache has the whole events. */
 const WRITE_LENGTH = 64 * 1024;
+/** A stream begins at once to send messages of up to this length. Longer ones wait for their turn. */
 const INLINE_LENGTH = 1024;
 /** The interval of heartbeats. They are needed because proxies end a response that is silent for a minute. */
 const HEARTBEAT_MS = 15_000;
@@ -92,6 +94,14 @@ export class EventStream implements Peer, Task, EventUser {
         this.#exchange.fail(error);
       }
     });
+  }
+
+  onOutcome(requestId: number, outcome: Outcome): void {
+    try {
+      this.#onAnswer(requestId, outcome);
+    } catch (error) {
+      this.#exchange.fail(error);
+    }
   }
 
   pause(): void {
@@ -179,7 +189,8 @@ export class EventStream implements Peer, Task, EventUser {
       return;
     }
     if (frame[0] === ANSWER_FRAME) {
-      this.#onAnswer(frame.subarray(1));
+      const { id, outcome } = decodeAnswer(decode(frame.subarray(1))) ?? fail('the answer to a read is malformed');
+      this.#onAnswer(id, outcome);
       return;
     }
     const control = decodeControlFrame(frame);
@@ -212,8 +223,7 @@ export class EventStream implements Peer, Task, EventUser {
     this.#connection.onFrame(frameOf(QUERY_FRAME, encode(fields)));
   };
 
-  #onAnswer(message: Uint8Array): void {
-    const { id, outcome } = decodeAnswer(decode(message)) ?? fail('the answer to a read is malformed');
+  #onAnswer(id: number, outcome: Outcome): void {
     if (id !== this.#readId || this.#isResting) {
       return;
     }
@@ -235,8 +245,8 @@ export class EventStream implements Peer, Task, EventUser {
     this.#unsent = text === '' ? [] : [Buffer.from(text)];
     this.#events = result.runs.map((run) => cache.acquire(this.#wanted.topic, run, this));
     cache.trim();
-    // One message can wake thousands of streams. Only a short one goes out at once, which the relay's turn then limits.
-    slices[message.length > INLINE_LENGTH ? 'queue' : 'run'](this);
+    const length = result.runs.reduce((sum, { records }) => sum + records.length, 0);
+    slices[length > INLINE_LENGTH ? 'queue' : 'run'](this);
   }
 
   #onHeartbeat(): void {

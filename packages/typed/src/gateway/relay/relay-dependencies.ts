@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What the relay needs from the sockets on one side, and from the cluster on the other. */
 
-import type { CallErrorCode, ClientHost } from '@aeron/services/internal';
+import type { CallErrorCode, ClientHost, Outcome } from '@aeron/services/internal';
 
 /** The client's end of a connection: a WebSocket, or a pipe to a client in this thread. */
 export interface Peer {
@@ -12,6 +12,11 @@ export interface Peer {
    * `Connection` before this method returns.
    */
   send(frame: Uint8Array): void;
+  /**
+   * Takes an answer from a shared read without a frame, which saves copying its messages. Only a peer in this thread has
+   * this method. It may close connections, but must send nothing before it returns.
+   */
+  onOutcome?(requestId: number, outcome: Outcome): void;
   /** Stops the delivery of frames. Those that were read already may still come. */
   pause(): void;
   /** Resumes the delivery of frames. The peer must not call the `Connection` before this method returns. */

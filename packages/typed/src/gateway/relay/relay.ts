@@ -327,7 +327,11 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
   }
 
   answer(requestId: number, outcome: Outcome): void {
-    this.onAnswer(encode(answerFields(requestId, outcome)));
+    if (this.#peer.onOutcome === undefined) {
+      this.onAnswer(encode(answerFields(requestId, outcome)));
+    } else if (this.#state !== 'closed') {
+      this.#peer.onOutcome(requestId, outcome);
+    }
   }
 
   #onControl(frame: ControlFrame | undefined): void {

@@ -15,10 +15,12 @@ import type { UpstreamListener } from './relay-dependencies.ts';
 
 const OWN_SESSION = 0;
 const start = { offset: 0, fingerprint: 0 };
+const next = { offset: 1, fingerprint: 1 };
+const READ = { from: 'now', maxBytes: 1, only: null, consumer: null, epoch: 0 };
 const records = encodeRecord({ key: undefined, id: undefined, headers: {}, value: Buffer.of(1), isPacked: false });
 const ONE_MESSAGE = READ_RESULT.pack({
   start,
-  next: { offset: 1, fingerprint: 1 },
+  next,
   runs: [{ offset: 0, timeMs: 0, fingerprint: 1, records }],
 });
 const range = (length: number) => Array.from({ length }, (_, index) => index);
@@ -68,7 +70,7 @@ function open() {
       connection.onFrame(frameOf(QUERY_FRAME, encode([QUERY, 1, name, input])));
     const follow = (topic: string, reader = 1): void => {
       scene.nowMs += 1;
-      ask('aeron.read', { topic, from: 'now', maxBytes: 1, only: null, reader, consumer: null, epoch: 0 });
+      ask('aeron.read', { ...READ, topic, reader });
       answer(asked.pop(), { start, end: start, audience: 1, isReadAlike: true });
     };
     return { connection, peer, ask, follow };
@@ -105,6 +107,34 @@ it.each([
   expect(scene.served).toContain('one');
   range(100).forEach(turn);
   expect(scene.served).toHaveLength(101);
+});
+
+it('followers that wait long for their turn still get a message from the shared read', () => {
+  const { scene, asked, answer, connect, turn } = open();
+  const [first] = range(10).map((index) => {
+    const page = connect(`page${index}`);
+    page.follow('news');
+    return page;
+  });
+  scene.sendMs = 4000;
+  answer(asked.pop(), ONE_MESSAGE);
+  scene.sendMs = 0;
+  scene.nowMs += 10;
+  first?.ask('aeron.read', { ...READ, topic: 'news', reader: 1 });
+  answer(asked.pop(), READ_RESULT.pack({ start: next, next, runs: [] })); // each answer trims the tail
+  turn();
+  expect(scene.served).toHaveLength(10);
+});
+
+it('followers share the message that has come together with a change of their audience', () => {
+  const { scene, leader, asked, answer, connect, turn } = open();
+  range(10).forEach((index) => void connect(`page${index}`).follow('news'));
+  leader.onAnswer(OWN_SESSION, encode(answerFields(asked.pop()?.id ?? 0, { code: 'FENCED', message: '' })));
+  turn();
+  asked.splice(0).forEach((query) => void answer(query, { start, end: next, audience: 2, isReadAlike: true }));
+  expect(asked).toMatchObject([{ sessionId: OWN_SESSION, name: 'aeron.read' }]);
+  answer(asked.pop(), ONE_MESSAGE);
+  expect(scene.served).toHaveLength(10);
 });
 
 it('a flood of frames waits for the time of its caller, while another caller is served at once', () => {

@@ -51,6 +51,8 @@ const ANSWERS_LENGTH = 16 * 1024 ** 2;
  */
 const TAILS_LENGTH = 32 * 1024 ** 2;
 const TAIL_AGE_MS = 3000;
+/** The age limit while followers wait for their turn. Without the tail, each would fetch its own copy from the leader. */
+const BUSY_TAIL_AGE_MS = 30_000;
 /**
  * A follower that is behind by more than this many messages keeps several reads in flight, if their answers fit into
  * `ANSWERS_LENGTH`.
@@ -100,6 +102,8 @@ interface SharedRead {
   readonly followers: Set<Follower>;
   /** The followers that have reached the end of the tail, and wait for new messages. */
   readonly waiting: Set<Follower>;
+  /** The followers that were woken, and wait for their turn. */
+  readonly due: Set<Follower>;
   tail: TopicTail;
   /** The reader on the leader that fetches the messages after the end of `tail`. */
   reader: { readonly id: number; readonly session: Session; readonly startedBy: string } | undefined;
@@ -183,8 +187,8 @@ export class SharedReads {
 
   /** Drops old messages from the tails. Call it about once a second. */
   review(): void {
-    for (const { tail } of this.#reads.values()) {
-      this.#trim(tail);
+    for (const shared of this.#reads.values()) {
+      this.#trim(shared);
     }
   }
 
@@ -231,7 +235,10 @@ export class SharedReads {
       // work is charged to that caller.
       const caller = isReadAlike && only === null ? undefined : follower.caller;
       const key = JSON.stringify([topic, audience, caller, only]);
-      const shared = this.#reads.get(key) ?? newSharedRead({ key, audience, caller }, end);
+      // After a change of rights or settings, all followers come back from about the same place. The new read begins
+      // there, or each of them would fetch the messages since then by itself.
+      const isBack = follower.place !== undefined && end.offset - start.offset <= BACKLOG_COUNT;
+      const shared = this.#reads.get(key) ?? newSharedRead({ key, audience, caller }, isBack ? start : end);
       this.#reads.set(key, shared);
       shared.followers.add(follower);
       follower.shared = shared;
@@ -344,7 +351,7 @@ export class SharedReads {
     const onOutcome = (outcome: Outcome): void => {
       shared.cancelQuery = undefined;
       if (outcome.code === null) {
-        this.#trim(tail);
+        this.#trim(shared);
         tail.add(READ_RESULT.unpack(outcome.result), this.#host.nowMs());
         this.#wake(shared);
       } else {
@@ -382,6 +389,7 @@ export class SharedReads {
     follower.shared = undefined;
     shared?.followers.delete(follower);
     shared?.waiting.delete(follower);
+    shared?.due.delete(follower);
     if (shared?.followers.size === 0) {
       this.#dissolve(shared);
     } else if (shared?.reader?.session === owner.session) {
@@ -408,11 +416,15 @@ export class SharedReads {
    * @param isLater defers all of them to a later turn. It is for code that is in the middle of ending several
    * followers.
    */
-  #wake({ waiting }: SharedRead, { isLater = false } = {}): void {
+  #wake(shared: SharedRead, { isLater = false } = {}): void {
+    const { waiting, due } = shared;
     const endMs = this.#host.nowMs() + TURN_MS;
     const woken = [...waiting];
     waiting.clear();
     for (const follower of woken) {
+      if (follower.shared === shared) {
+        due.add(follower); // serving an earlier follower can have ended this one
+      }
       if (isLater || this.#host.nowMs() >= endMs) {
         this.#slices.queue(follower);
       } else {
@@ -424,6 +436,7 @@ export class SharedReads {
   #newFollower(owner: FollowerOwner, id: number, input: FollowInput): Follower {
     const { caller } = owner.session.line;
     const step = (): boolean => {
+      follower.shared?.due.delete(follower);
       this.#advance(follower);
       return false;
     };
@@ -441,8 +454,10 @@ export class SharedReads {
     return follower;
   }
 
-  #trim(tail: TopicTail): void {
-    tail.trim(TAILS_LENGTH / this.#reads.size, this.#host.nowMs() - TAIL_AGE_MS);
+  #trim({ tail, due, followers }: SharedRead): void {
+    // Half of the memory goes by followers, so that many reads with one follower can't empty the tail of a crowd.
+    const share = (1 / this.#reads.size + followers.size / this.#followerCount) / 2;
+    tail.trim(share * TAILS_LENGTH, this.#host.nowMs() - (due.size > 0 ? BUSY_TAIL_AGE_MS : TAIL_AGE_MS));
   }
 
   #countOf({ session }: FollowerOwner): number {
@@ -457,7 +472,15 @@ export class SharedReads {
 
 function newSharedRead(name: Pick<SharedRead, 'key' | 'audience' | 'caller'>, end: Place): SharedRead {
   const tail = new TopicTail(end);
-  return { ...name, tail, followers: new Set(), waiting: new Set(), reader: undefined, cancelQuery: undefined };
+  return {
+    ...name,
+    tail,
+    followers: new Set(),
+    waiting: new Set(),
+    due: new Set(),
+    reader: undefined,
+    cancelQuery: undefined,
+  };
 }
 
 /** How many followers this one counts as. One with a filter can have a shared read to itself, whose key repeats it. */
