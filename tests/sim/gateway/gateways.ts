@@ -134,7 +134,10 @@ class SimulatedSocket {
   }
 
   send(frame: Uint8Array): void {
-    this.toGateway.write(frame);
+    // The promises of a crashed program still run in a simulation.
+    if (this.client.process.isAlive) {
+      this.toGateway.write(frame);
+    }
   }
 
   close(): void {

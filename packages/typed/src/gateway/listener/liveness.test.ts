@@ -22,3 +22,12 @@ it.each<[string, (second: number) => number | undefined, { isProxied?: true; isP
   }
   expect([second < 300 ? second : NEVER, ping.mock.calls.length]).toEqual([deadSecond, 1]);
 });
+
+it('takes data that has waited during a pause for no sign of life', () => {
+  let isPaused = true;
+  const liveness = new Liveness({ isProxied: false, isPaused: () => isPaused, segmentCount: () => 1, ping: jest.fn() });
+  Array.from({ length: 9 }, () => liveness.review());
+  isPaused = false;
+  liveness.onData();
+  expect([liveness.review(), liveness.review()]).toEqual([true, false]);
+});

@@ -28,6 +28,7 @@ export class Liveness {
   readonly #socket: WatchedSocket;
   #silentCount = 0;
   #segmentCount: number | undefined;
+  #wasPaused = false;
   /** The values of `#silentCount` at the recent reviews that have found new segments. */
   #signs: number[] = [];
 
@@ -36,23 +37,31 @@ export class Liveness {
   }
 
   onData(): void {
-    this.#silentCount = 0;
+    // Data that has waited in the kernel during a pause may come from a client that has died since.
+    if (!this.#wasPaused || this.#segmentCount === undefined || this.#segmentCount !== this.#socket.segmentCount()) {
+      this.#silentCount = 0;
+      this.#wasPaused = false;
+    }
   }
 
   /** Call it every LIVENESS_INTERVAL_MS. @returns false if the client counts as dead. */
   review(): boolean {
     const socket = this.#socket;
     const count = ++this.#silentCount;
-    if (count < PING_REVIEW_COUNT) {
+    const isPaused = socket.isPaused();
+    if (count === PING_REVIEW_COUNT || (this.#wasPaused && !isPaused)) {
+      socket.ping();
+    }
+    this.#wasPaused = isPaused;
+    if (count < PING_REVIEW_COUNT && !isPaused) {
       return true;
     }
     const before = this.#segmentCount;
     this.#segmentCount = socket.segmentCount();
     const hasNewSegments = this.#segmentCount !== before;
-    if (count === PING_REVIEW_COUNT) {
+    if (count <= PING_REVIEW_COUNT) {
       this.#signs = [];
-      socket.ping();
-    } else if (socket.isPaused() && (hasNewSegments || before === undefined)) {
+    } else if (isPaused && (hasNewSegments || before === undefined)) {
       this.#silentCount = PING_REVIEW_COUNT; // the client's data may be waiting in the kernel
       this.#signs = [];
     } else if (hasNewSegments && !socket.isProxied) {
