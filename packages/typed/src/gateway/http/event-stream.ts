@@ -158,9 +158,10 @@ export class EventStream implements Peer, Task, EventUser {
       parts.push(bytes.length > room ? bytes.subarray(0, room) : bytes);
       room -= bytes.length;
     }
-    // The parts are copied, because an ended stream would otherwise keep whole entries in the buffer of its socket.
+    // A view keeps its whole entry in memory. That is safe only inside an event, where the socket ends with the stream.
+    const view = room < 0 && parts.length === 1 ? parts[0] : undefined;
     if (parts.length > 0 && !this.#exchange.hasEnded) {
-      this.#exchange.stream(Buffer.concat(parts), room >= 0, this.#onSent);
+      this.#exchange.stream(view ?? Buffer.concat(parts), room >= 0, this.#onSent);
     }
   }
 

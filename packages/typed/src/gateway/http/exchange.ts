@@ -203,10 +203,15 @@ export class Exchange extends Visit {
     if (this.hasEnded) {
       return;
     }
+    if (this.#isInEvent) {
+      // Any further event would complete the part that was sent, and the client would resume after a message it lacks.
+      this.#finish('');
+      this.request.socket.destroy();
+      return;
+    }
     if (this.response.headersSent) {
       // The event is named "failure", because an EventSource has an event "error" of its own.
-      // It can't follow a part of an event, because the client would take that event as complete, and resume after it.
-      this.#finish(this.#isInEvent ? '' : `event: failure\ndata: ${errorBodyOf(error)}\n\n`);
+      this.#finish(`event: failure\ndata: ${errorBodyOf(error)}\n\n`);
       return;
     }
     const status = statusOf(error);
