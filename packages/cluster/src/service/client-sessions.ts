@@ -122,7 +122,7 @@ export class ClientSessions {
   /** Sends queued messages. @returns the work count. */
   poll(nowNs: number): number {
     let workCount = 0;
-    // Short answers go first. In the stream of a gateway, each would otherwise wait for a long one of every other session.
+    // Short answers go first. At a gateway, each would otherwise wait for a long one of every other session.
     if (this.#busy.size > 1) {
       for (const egress of this.#busy) {
         workCount += egress.mayGoFirst ? egress.poll(nowNs) : 0;

@@ -168,7 +168,7 @@ export abstract class Visit implements Bearer, Holder {
 
   evict(reason: CallError): void {
     this.end(reason);
-    // Only the end of the socket frees what waits in it. The reason leaves before that, unless the client reads nothing.
+    // Only the end of the socket frees what waits in it. The reason leaves first, unless the client reads nothing.
     setImmediate(() => this.#line.socket.destroy());
   }
 

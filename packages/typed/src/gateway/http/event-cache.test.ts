@@ -61,6 +61,7 @@ it('a value that is converted in steps is the same as one that is decoded at onc
     Buffer.of(1),
     'é'.repeat(600),
     Array(700).fill(200),
+    { ...Array(300).fill(1) },
   );
   const key = fc.constantFrom('a', '1', '"', '$bytes', '$$date', 'k'.repeat(1100));
   const value = fc.anything({ key, values: [leaf], maxDepth: 3, maxKeys: 3 });

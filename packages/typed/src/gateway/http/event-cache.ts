@@ -3,7 +3,7 @@
  * Encodes messages as server-sent events, once for all streams. A stream finds only the events of records that the
  * cluster has given to that stream, so this cache decides nothing about rights.
  */
-import type { Run } from '@aeron/services/internal';
+import { type Run, recordEndOf } from '@aeron/services/internal';
 import { runToJson } from './messages.ts';
 import { JSON_GROWTH, type Steps } from './packed-json.ts';
 
@@ -11,6 +11,7 @@ import { JSON_GROWTH, type Steps } from './packed-json.ts';
 const MAX_LENGTH = 32 * 1024 ** 2;
 const MAX_UNUSED_LENGTH = 8 * 1024 ** 2;
 const ENTRY_OVERHEAD_LENGTH = 2048;
+const MESSAGE_OVERHEAD_LENGTH = 512;
 
 export interface EventUser {
   /** The cache has dropped an entry that this stream has yet to send. The stream now pays for that memory. */
@@ -41,7 +42,7 @@ export class EventCache {
     if (entry === undefined || Buffer.compare(entry.records, run.records) !== 0) {
       this.#drop(entry);
       const records = new Uint8Array(run.records);
-      const length = ENTRY_OVERHEAD_LENGTH + (1 + JSON_GROWTH) * records.length;
+      const length = encodingLengthOf(records);
       entry = { key, records, users: new Set(), value: encode(topic, { ...run, records }), length };
       this.#entries.set(key, entry);
       this.#length += length;
@@ -99,6 +100,15 @@ export class EventCache {
       entry.users.forEach((user) => void user.onDropped(entry.length));
     }
   }
+}
+
+/** The most memory that an entry takes while it is being encoded. */
+function encodingLengthOf(records: Uint8Array): number {
+  let length = ENTRY_OVERHEAD_LENGTH + (1 + JSON_GROWTH) * records.length;
+  for (let start = 0; start < records.length; start = recordEndOf(records, start)) {
+    length += MESSAGE_OVERHEAD_LENGTH;
+  }
+  return length;
 }
 
 function* encode(topic: string, run: Run): Steps<Uint8Array> {

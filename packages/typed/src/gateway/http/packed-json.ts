@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Converts MessagePack to the text of JSON in short steps. A long value is never decoded at once: that can take a second
- * of the thread's time, and fifty times the value's length of its heap.
+ * Converts MessagePack to the text of JSON in short steps. A long value is never decoded at once: that can take a
+ * second of the thread's time, and fifty times the value's length of its heap.
  */
 import { skipPackedValues } from '@aeron/base/internal';
 import { decode } from '@aeron/services/internal';
@@ -9,6 +9,8 @@ import { isTag, requireDepth, toJson } from './json.ts';
 
 /** One step decodes about this many bytes, or one longer text. */
 const STEP_LENGTH = 1024;
+/** The texts of this many fields are joined, because each takes far more memory than its characters. */
+const JOIN_COUNT = 64;
 const [FIXED_MAP, FIXED_ARRAY, ARRAY_16, MAP_16] = [0x80, 0x90, 0xdc, 0xde];
 const [TEXT_16, TEXT_32] = [0xda, 0xdb];
 const NIL = 0xc0;
@@ -59,17 +61,22 @@ function* arrayToJson(items: Uint8Array, depth: number): Steps<string> {
 }
 
 function* mapToJson(items: Uint8Array, depth: number): Steps<string> {
-  const fields = new Map<string, string>();
+  const parts: string[] = [];
+  const fields: string[] = [];
+  /** The name that all fields so far have had; empty if they differ. */
+  let onlyName: string | undefined;
   for (let start = 0, end = 0; start < items.length; start = end) {
     const keyEnd = endOf(items, start);
     const name = nameOf(items.subarray(start, keyEnd));
     end = endOf(items, keyEnd);
-    fields.set(name, `${JSON.stringify(name)}:${yield* packedToJson(items.subarray(keyEnd, end), depth + 1)}`);
+    onlyName = (onlyName ?? name) === name ? name : '';
+    if (fields.length === JOIN_COUNT) {
+      parts.push(fields.splice(0).join());
+    }
+    fields.push(`${JSON.stringify(name)}:${yield* packedToJson(items.subarray(keyEnd, end), depth + 1)}`);
     yield;
   }
-  const [first = ''] = fields.keys();
-  const text = [...fields.values()].join();
-  return fields.size === 1 && isTag(first) ? `{"$${text.slice(1)}}` : `{${text}}`;
+  return isTag(onlyName ?? '') ? `{"$${fields.at(-1)?.slice(1)}}` : `{${[...parts, ...fields].join()}}`;
 }
 
 /** Accepts the same keys as `decode`. A long key that is no text is refused unread. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Shares the gateway's own session among the callers for which it reads. The leader gives that session one turn, and
- * takes its queries in order. So only a few may be on their way, and the others wait here, where the callers take turns.
+ * takes its queries in order. So only a few may be on their way, and the others wait here, where callers take turns.
  */
 import type { CallInput, Outcome } from '@aeron/services/internal';
 import { FairQueue } from './fair-queue.ts';

@@ -13,8 +13,8 @@ export interface Peer {
    */
   send(frame: Uint8Array): void;
   /**
-   * Takes an answer from a shared read without a frame, which saves copying its messages. Only a peer in this thread has
-   * this method. It may close connections, but must send nothing before it returns.
+   * Takes an answer from a shared read without a frame, which saves copying its messages. Only a peer in this thread
+   * has this method. It may close connections, but must send nothing before it returns.
    */
   onOutcome?(requestId: number, outcome: Outcome): void;
   /** Stops the delivery of frames. Those that were read already may still come. */

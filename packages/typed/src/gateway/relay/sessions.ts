@@ -71,7 +71,7 @@ interface Queued {
 }
 
 /** Copies a short view that must wait. It would otherwise keep the whole chunk from its socket in memory, uncounted. */
-export function detached(bytes: Uint8Array): Uint8Array {
+function detached(bytes: Uint8Array): Uint8Array {
   return 2 * bytes.length < bytes.buffer.byteLength ? new Uint8Array(bytes) : bytes;
 }
 

@@ -51,7 +51,7 @@ const ANSWERS_LENGTH = 16 * 1024 ** 2;
  */
 const TAILS_LENGTH = 32 * 1024 ** 2;
 const TAIL_AGE_MS = 3000;
-/** The age limit while followers wait for their turn. Without the tail, each would fetch its own copy from the leader. */
+/** The age limit while followers wait for their turn. Without the tail, each would fetch its own copy. */
 const BUSY_TAIL_AGE_MS = 30_000;
 /**
  * A follower that is behind by more than this many messages keeps several reads in flight, if their answers fit into

@@ -16,7 +16,7 @@ const PERIOD_MS = 4;
 
 export interface Task {
   readonly caller: string;
-  /** Does a short piece of the work. @returns whether work is left. */
+  /** Does a short part of the work. @returns whether work is left. */
   step(): boolean;
 }
 
@@ -95,14 +95,14 @@ export class TimeSlices {
   #runSlice(): void {
     const endMs = this.#host.nowMs() + SLICE_MS;
     const [caller, tasks] = this.#queue.nextTurn();
+    // A task stays first until it is done, because tasks that are half done take much memory.
     for (const task of tasks) {
-      this.#queue.delete(caller, task);
       while (task.step()) {
         if (this.#host.nowMs() >= endMs) {
-          this.#queue.add(caller, task);
           return;
         }
       }
+      this.#queue.delete(caller, task);
       if (this.#host.nowMs() >= endMs) {
         return;
       }
