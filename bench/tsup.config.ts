@@ -19,6 +19,7 @@ const PROGRAMS = [
   'first-publish',
   'gateway',
   'heap-check',
+  'hostile',
   'overload-clients',
   'phases',
   'ping',

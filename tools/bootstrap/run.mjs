@@ -21,7 +21,8 @@ const tasks = {
   demo: ['demo', demo],
   test: [args.length === 0 ? 'tests' : 'everything', test],
   sim: ['tests', sim],
-  bench: ['everything', bench],
+  bench: ['everything', () => bench('main.js')],
+  hostile: ['everything', () => bench('hostile.js')],
   chaos: ['tests', () => script('tests/chaos/main.ts', args, 'tsconfig.base.json')],
   hour: ['everything', () => script('tests/cluster/hour/main.ts', args, 'tsconfig.base.json')],
   upgrade: ['tests', () => script('tests/cluster/upgrade/main.ts', args, 'tsconfig.base.json')],
@@ -99,9 +100,9 @@ async function sim() {
   return node(flag, ['--single-threaded-gc', await bundleSim(root, { isBuilt }), ...args]);
 }
 
-async function bench() {
+async function bench(program) {
   await bundle(['bench']);
-  return node(join(root, 'bench', 'dist', 'main.js'), args);
+  return node(join(root, 'bench', 'dist', program), args);
 }
 
 /**

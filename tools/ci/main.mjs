@@ -95,6 +95,7 @@ const NIGHTLY_STEPS = [
   ['mutation', 'npm run mutation'],
   ['elections', 'npm run sim -- --scenario elections --first random --minutes 1'],
   ['schemathesis', 'npm run schemathesis'],
+  ['hostile', 'npm run hostile -- --minutes 20'],
   ['monitoring', 'npm run script -- tests/monitoring/main.ts'],
   ['platforms', 'npm run script -- tests/platforms/main.ts'],
   ['deployment', 'npm run script -- tests/deployment/main.ts'],

@@ -29,6 +29,7 @@ export type ProgramName =
   | 'tail'
   | 'topics'
   | 'gateway'
+  | 'hostile'
   | 'first-publish'
   | 'web-server'
   | 'cluster-calls'

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** All workloads, in the order of the table. */
 import { archive } from './archive.ts';
+import { attacks } from './attacks.ts';
 import { cluster } from './cluster.ts';
 import { disturbance } from './disturbance.ts';
 import { driverLife } from './driver-life.ts';
@@ -43,4 +44,5 @@ export const WORKLOADS: readonly Workload[] = [
   ...everyday,
   topics,
   ...gateway,
+  ...attacks,
 ];

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Attacks real gateways: `npm run hostile -- --minutes 10 --seed 1`. Each round prints a `--plan` that repeats it. The
+ * benchmark runs single attacks with the same program.
+ */
+import { randomInt } from 'node:crypto';
+import { parseArgs } from 'node:util';
+import { integer, text } from './arguments.ts';
+import type { AttackName } from './hostile/attacks.ts';
+import { runAttacker, runRound } from './hostile/round.ts';
+import { judge, search } from './hostile/search.ts';
+import { runMember } from './hostile/victim.ts';
+
+const TEXT = { type: 'string' } as const;
+const options = { minutes: TEXT, seed: TEXT, plan: TEXT, member: TEXT, attacker: TEXT };
+const { values, positionals } = parseArgs({ options, allowPositionals: true });
+process.on('disconnect', () => process.exit(1));
+
+if (values.member !== undefined) {
+  await runMember(JSON.parse(values.member));
+} else if (values.attacker !== undefined) {
+  await runAttacker(JSON.parse(values.attacker));
+} else if (values.plan !== undefined) {
+  process.exitCode = (await judge(JSON.parse(values.plan))).isFault ? 1 : 0;
+} else if (positionals.length > 0) {
+  const { figures, faults } = await runRound({ attack: text('attack') as AttackName }, integer('windowMs'));
+  if (faults.length > 0) {
+    throw new Error(faults.join('; '));
+  }
+  const { growthMiB, p99Ms, quietP99Ms } = figures;
+  console.log(JSON.stringify({ memory: growthMiB, p99: p99Ms, ratio: p99Ms / quietP99Ms }));
+} else {
+  const [seed, minutes] = [Number(values.seed ?? randomInt(2 ** 31)), Number(values.minutes ?? 10)];
+  if (!(Number.isInteger(seed) && minutes > 0)) {
+    throw new Error(`expected a whole seed, and minutes above 0: seed=${values.seed} minutes=${values.minutes}`);
+  }
+  process.exitCode = (await search(seed, minutes)) ? 0 : 1;
+}

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The members under attack. They have keys, gateways, an identity provider, and the heap that the Helm chart gives. */
+import { type ChildProcess, execFileSync, fork } from 'node:child_process';
+import { generateKeyPairSync, randomBytes, sign } from 'node:crypto';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { defineService, type Schema, type ServeOptions, serve } from '@aeron/typed';
+import * as v from 'valibot';
+import type { Site } from '../everyday/site.ts';
+
+const FIRST_PORT = 19_600;
+const ISSUER = 'https://login.example.com/';
+export const ROOM_COUNT = 1000;
+
+const Line = v.object(Object.fromEntries(Array.from({ length: 16 }, (_, index) => [`field${index}`, v.string()])));
+const Order = v.object({ lines: v.pipe(v.array(Line), v.maxLength(100)) });
+/** Stands for a library that can't stop at the first issue. */
+const ThoroughOrder: Schema = { '~standard': { version: 1, validate: Order['~standard'].validate } };
+const Filter: v.GenericSchema = v.nullable(
+  v.union(['and', 'or'].map((kind) => v.object({ lines: v.lazy(() => Filter), kind: v.literal(kind) }))),
+);
+const service = defineService({ version: 1, topics: true })
+  .command('ping', v.null(), () => 'pong')
+  .command('order', Order, () => 'taken')
+  .command('import', ThoroughOrder, () => 'taken')
+  .command('filter', Filter, () => 'set')
+  .query('quote', Order, () => 1)
+  .allow('*', ({ caller }) => caller !== 'user:outcast');
+
+/** What a client needs to reach one gateway, as any user. */
+export interface Target {
+  readonly port: number;
+  readonly hasTls: boolean;
+  readonly providerKey: string;
+}
+
+export function tokenOf({ providerKey }: Target, name: string): string {
+  const claims = { sub: name, iss: ISSUER, aud: 'events', exp: Math.floor(Date.now() / 1000) + 3600 };
+  const parts = [{ alg: 'EdDSA', kid: 'one' }, claims];
+  const signed = parts.map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.');
+  return `${signed}.${sign(null, Buffer.from(signed), providerKey).toString('base64url')}`;
+}
+
+export function times<Result>(count: number, make: (index: number) => Promise<Result>): Promise<Result[]> {
+  return Promise.all(Array.from({ length: count }, (_, index) => make(index)));
+}
+
+/** Runs in the process of a member. When its parent asks, it prepares the topics, and names the leader. */
+export async function runMember(options: ServeOptions): Promise<void> {
+  const asked = once(process, 'message');
+  const member = await serve(service, options);
+  const [roomCount] = await asked;
+  const client = await member.connect();
+  await client.admin.grant('user:alice', ['publish', 'read'], 'news');
+  await client.admin.grant('*', ['read'], 'room*');
+  await client.admin.grant('user:mallory', ['publish'], 'room0');
+  await client.topic('news');
+  for (let first = 0; first < roomCount; first += 100) {
+    await times(Math.min(100, roomCount), (index) => client.topic(`room${first + index}`));
+  }
+  process.send?.(client.cluster.session?.leaderMemberId);
+}
+
+/** This program in another process and role. */
+export class Child {
+  readonly process: ChildProcess;
+  readonly ended: Promise<unknown>;
+  errors = '';
+
+  constructor(role: 'member' | 'attacker', plan: object) {
+    this.process = fork(process.argv[1] as string, [`--${role}`, JSON.stringify(plan)], {
+      execArgv: ['--max-old-space-size=1280'],
+      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+    });
+    this.process.stderr?.on('data', (text) => (this.errors += text));
+    this.ended = once(this.process, 'close');
+  }
+
+  get hasEnded(): boolean {
+    return this.process.exitCode !== null || this.process.signalCode !== null;
+  }
+
+  /** Sends a message, and waits for the next one from the process. */
+  async ask(message: number | string): Promise<unknown> {
+    this.process.send(message);
+    const failed = this.ended.then(() => Promise.reject(new Error(`a process has ended: ${this.errors}`)));
+    return (await Promise.race([once(this.process, 'message'), failed]))[0];
+  }
+
+  async close(): Promise<void> {
+    this.process.kill('SIGKILL');
+    await this.ended;
+  }
+}
+
+/** Writes the files of a cluster. @returns for each member, its options and its gateway. */
+export function planMembers({ disk, memory }: Site, count: number, hasTls: boolean) {
+  const write = (name: string, text: string): string => {
+    writeFileSync(join(disk, name), text, { mode: 0o600 });
+    return join(disk, name);
+  };
+  const { publicKey, privateKey } = generateKeyPairSync('ed25519');
+  const providerKey = String(privateKey.export({ format: 'pem', type: 'pkcs8' }));
+  const jwks = write('jwks', JSON.stringify({ keys: [{ ...publicKey.export({ format: 'jwk' }), kid: 'one' }] }));
+  const securityKeyFile = write('member.key', `aeron-private-key:${randomBytes(32).toString('base64')}`);
+  const securityPeersFile = write('peers', '');
+  const tls = { certFile: join(disk, 'cert'), keyFile: join(disk, 'key') };
+  if (hasTls) {
+    const words =
+      'req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -subj /CN=gateway -out cert -keyout key';
+    execFileSync('openssl', words.split(' '), { cwd: disk, stdio: 'pipe' });
+  }
+  const peers = Array.from({ length: count }, (_, id) => `127.0.0.1:${FIRST_PORT + 10 * id}`);
+  return peers.map((self, id): { options: ServeOptions; target: Target } => {
+    const port = FIRST_PORT + 10 * id + 8;
+    const provider = { jwks, issuer: ISSUER, audience: 'events' };
+    const gateway = { address: `127.0.0.1:${port}`, provider, ...(hasTls && { tls }) };
+    const [directory, properties] = [join(disk, `member${id}`), { 'aeron.dir': join(memory, `member${id}`) }];
+    const options = { self, peers, directory, gateway, securityKeyFile, securityPeersFile, properties };
+    return { options, target: { port, hasTls, providerKey } };
+  });
+}
