@@ -148,20 +148,24 @@ export const ATTACKS = {
     },
   ),
 
-  /** Each user sends bodies that lack their last byte. After a refusal, it goes on with half the length. */
+  /** One user after the other sends bodies that lack their last byte. After a refusal, it goes on with shorter ones. */
   bodies: attack(
     { nameCount: [10, 2, 40], firstLength: [1_000_000, 60_000] },
     async (attacker, { nameCount, firstLength }) => {
       const spaces = Buffer.alloc(firstLength, ' ');
-      return () =>
-        times(nameCount, async (name) => {
+      const isKept = async (name: string, length: number): Promise<boolean> => {
+        const head = attacker.post('/topics/none/messages', name, length + 1);
+        const socket = attacker.write(attacker.write(await attacker.connect(), head), spaces.subarray(0, length));
+        return Promise.race([answered(socket).then(() => !socket.destroy()), sleep(60, true)]);
+      };
+      return async () => {
+        for (let user = 0; user < nameCount; user++) {
           for (let length: number = firstLength; length >= 200; ) {
-            const head = attacker.post('/topics/none/messages', `guest${name}`, length + 1);
-            const socket = attacker.write(attacker.write(await attacker.connect(), head), spaces.subarray(0, length));
-            const isKept = await Promise.race([answered(socket).then(() => !socket.destroy()), sleep(60, true)]);
-            length = isKept ? length : length >> 1;
+            const kept = await times(8, () => isKept(`guest${user}`, length));
+            length = kept.includes(false) ? length >> 3 : length;
           }
-        });
+        }
+      };
     },
   ),
 } satisfies Record<string, Attack>;

@@ -7,7 +7,7 @@ import { SeededRandom } from '@aeron/core/testing';
 import { ATTACKS, type AttackName } from './attacks.ts';
 import { type RoundPlan, runRound } from './round.ts';
 
-const WINDOW_MS = 4000;
+const WINDOW_MS = 6000;
 const MAX_GROWTH_MIB = 300;
 /** This bound finds stalls on any machine. The benchmark has the finer target. */
 const MAX_P99_MS = 3000;

@@ -10,11 +10,20 @@ import { GATEWAY_LIMITS } from '../plan/limits.ts';
 /** The objects of a connection, and an incomplete head or frame. */
 const CONNECTION_BYTES = 2 * GATEWAY_LIMITS.headBytes;
 const TLS_BYTES = 32 * 1024;
+/** OpenSSL keeps an incomplete ClientHello of up to 128 KiB, which is this much more than the two above. */
+const HANDSHAKE_BYTES = 64 * 1024;
 /** Node reads this much from a socket at once. */
 const READ_BYTES = 64 * 1024;
 const STRING_OVERHEAD_BYTES = 32;
 /** So many new connections may bring their requests in one turn of the event loop, before the others are paused. */
 const ARRIVALS_PER_TURN = 2;
+/**
+ * One read can hold 10,000 chunks or frames, and no parser can be stopped in it. If a new connection has sent more than
+ * a head, and that has made a turn long, then the new connections of its network wait for a multiple of that time.
+ */
+const LONG_TURN_MS = 4;
+const REST_PER_WORK = 3;
+const MAX_REST_MS = 200;
 
 /** A connection that has sent no request yet, or a request. */
 interface Holder {
@@ -34,6 +43,7 @@ export function headBytesOf({ url = '', rawHeaders }: IncomingMessage): number {
 
 export class Unauthenticated {
   readonly #connectionBytes: number;
+  readonly #handshakeBytes: number;
   readonly #onFull: (network: string) => void;
   readonly #networks = new Map<string, Network>();
   #bytes = 0;
@@ -41,22 +51,30 @@ export class Unauthenticated {
   readonly #reading = new Map<Holder, Socket>();
   /** The paused connections of each network. The first network has the next turn. */
   readonly #paused = new Map<string, Map<Holder, Socket>>();
+  readonly #restingNetworks = new Set<string>();
+  /** The first connection of this turn that has sent more than a head. */
+  #longArrival: { readonly network: string; readonly startMs: number } | undefined;
   #arrivalCount = 0;
   #turn: NodeJS.Immediate | undefined;
 
   constructor(hasTls: boolean, onFull: (network: string) => void) {
     this.#connectionBytes = CONNECTION_BYTES + (hasTls ? TLS_BYTES : 0);
+    this.#handshakeBytes = hasTls ? HANDSHAKE_BYTES : 0;
     this.#onFull = onFull;
   }
 
   addConnection(connection: Holder, socket: Socket): void {
     socket.on('close', () => this.remove(connection));
-    this.#add(connection, socket, this.#connectionBytes);
+    this.#add(connection, socket, this.#connectionBytes + this.#handshakeBytes);
   }
 
   /** @param socket the socket from which the HTTP parser reads. With TLS, it exists only after the handshake. */
   awaitRequest(connection: Holder, socket: Socket): void {
     this.#reading.set(connection, socket);
+    if (this.#restingNetworks.has(connection.network)) {
+      // The HTTP server starts to read in the next tick, even from a socket that was paused before.
+      process.nextTick(() => this.#reading.has(connection) && this.#pause(connection, socket));
+    }
   }
 
   addRequest(visit: Holder & { readonly headBytes: number }, { headers, socket }: IncomingMessage): void {
@@ -69,16 +87,16 @@ export class Unauthenticated {
    * Notes that a connection has sent a request, valid or not. If many new connections do that at once, they go on one
    * per turn of the event loop. Otherwise the callers would wait until all those requests are parsed.
    */
-  onArrival(connection: Holder): void {
+  onArrival(connection: Holder & { readonly socket: Socket }): void {
     if (!this.remove(connection)) {
       return;
     }
-    this.#turn ??= setImmediate(() => this.#onTurn());
+    if (connection.socket.bytesRead > GATEWAY_LIMITS.headBytes) {
+      this.#longArrival ??= { network: connection.network, startMs: performance.now() };
+    }
+    this.#planTurn();
     if (++this.#arrivalCount >= ARRIVALS_PER_TURN) {
-      for (const [each, socket] of this.#reading) {
-        this.#paused.set(each.network, (this.#paused.get(each.network) ?? new Map()).set(each, socket.pause()));
-      }
-      this.#reading.clear();
+      this.#reading.forEach((socket, each) => void this.#pause(each, socket));
     }
   }
 
@@ -117,13 +135,39 @@ export class Unauthenticated {
     }
   }
 
+  #pause(connection: Holder, socket: Socket): void {
+    const { network } = connection;
+    this.#reading.delete(connection);
+    this.#paused.set(network, (this.#paused.get(network) ?? new Map()).set(connection, socket.pause()));
+  }
+
+  #restAfter(network: string, workMs: number): void {
+    if (workMs >= LONG_TURN_MS && !this.#restingNetworks.has(network)) {
+      this.#restingNetworks.add(network);
+      const onRested = (): void => {
+        this.#restingNetworks.delete(network);
+        this.#planTurn();
+      };
+      setTimeout(onRested, Math.min(MAX_REST_MS, REST_PER_WORK * workMs)).unref();
+    }
+  }
+
+  #planTurn(): void {
+    this.#turn ??= setImmediate(() => this.#onTurn());
+  }
+
   #onTurn(): void {
-    const [next] = this.#paused;
+    if (this.#longArrival !== undefined) {
+      this.#restAfter(this.#longArrival.network, performance.now() - this.#longArrival.startMs);
+      this.#longArrival = undefined;
+    }
+    const next = [...this.#paused].find(([network]) => !this.#restingNetworks.has(network));
     this.#arrivalCount = 0;
-    this.#turn = next && setImmediate(() => this.#onTurn());
+    this.#turn = undefined;
     if (next === undefined) {
       return;
     }
+    this.#planTurn();
     const [network, connections] = next;
     const [first] = connections;
     this.#paused.delete(network);
