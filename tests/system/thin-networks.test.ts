@@ -17,6 +17,7 @@ import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { WebSocket } from 'ws';
 import { GatewayLink, TICK_MS } from '../../packages/services/src/thin/gateway-link.ts';
 import { socketUrlOf, webSocketsTo } from '../../packages/services/src/thin/web-sockets.ts';
+import { Tokens } from '../../packages/typed/src/gateway/access/tokens.ts';
 import { listen } from '../../packages/typed/src/gateway/listener/listen.ts';
 import type { GatewayOptions } from '../../packages/typed/src/gateway/plan/options.ts';
 import { planGateway } from '../../packages/typed/src/gateway/plan/plan.ts';
@@ -100,7 +101,12 @@ async function startWithProvider(kid?: string, options: GatewayOptions = {}) {
     return provider.hangs || response.end(JSON.stringify({ keys: provider.keys }));
   });
   const jwks = `http://${await hostOf(server)}`;
-  return { ...(await start({ provider: { jwks, issuer: 'login', audience: 'events' }, ...options })), provider, sign };
+  return {
+    ...(await start({ provider: { jwks, issuer: 'login', audience: 'events' }, ...options })),
+    provider,
+    sign,
+    jwks,
+  };
 }
 
 describe('an identity provider', () => {
@@ -128,6 +134,18 @@ describe('an identity provider', () => {
     await until(() => provider.fetchCount === 2, 'the next fetch');
     expect(await Promise.race([...strangers, statusOf(await sign())])).toBe(200);
     expect([new Set(await Promise.all(strangers)), provider.fetchCount]).toEqual([new Set([503]), 2]);
+  });
+
+  it('is asked for a new key even while forged tokens take all places to wait', async () => {
+    const { jwks, sign } = await startWithProvider();
+    const options = { provider: { jwks, issuer: 'login', audience: 'events' } };
+    const plan = planGateway(options, { defaultPort: 0, hasAuthenticator: false, rules: NO_RULES });
+    const tokens = new Tokens(plan, ignore);
+    const admit = (token: string) => tokens.admit({ address: '', network: '', hasEnded: false, end: ignore }, token);
+    const forged = `${Buffer.from('{"typ":"aeron-key+jwt"}').toString('base64url')}.a.a`;
+    await expect(Promise.race(Array.from({ length: 257 }, () => admit(forged)))).rejects.toThrow('too many tokens');
+    const token = await sign();
+    expect(await until(() => admit(token).catch(() => undefined), 'a pass')).toMatchObject({ caller: 'user:ann' });
   });
 
   it('may name the audience in client_id or azp, but only in a token without aud', async () => {

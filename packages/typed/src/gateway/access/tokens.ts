@@ -213,12 +213,13 @@ export class Tokens {
    * again. It waits for that outside the queues, where it would delay the valid tokens of its network.
    */
   async #withCurrentKeys(bearer: Bearer, token: string): Promise<Pass> {
-    let refresh: (() => Promise<boolean>) | undefined;
+    let refresh: Promise<boolean> | undefined;
     try {
       return await this.#inTurn(bearer, token);
     } catch (error) {
       if (error instanceof PassingRefusal && error.reason === 'unknown-key') {
-        refresh = this.#providerKeys?.refresh?.bind(this.#providerKeys);
+        // The fetch begins even if this token may not wait, or a stranger's tokens could keep a new key unknown.
+        refresh = this.#providerKeys?.refresh?.();
       } else if (!messageOf(error).startsWith(UNKNOWN_PEER)) {
         throw error;
       }
@@ -230,7 +231,7 @@ export class Tokens {
       );
     }
     this.#waitingCount++;
-    const isCurrent = await (refresh?.() ?? new Promise((resolve) => this.#awaitingFiles.push(() => resolve(true))));
+    const isCurrent = await (refresh ?? new Promise((resolve) => this.#awaitingFiles.push(() => resolve(true))));
     this.#waitingCount--;
     if (!isCurrent) {
       throw refusal('UNAVAILABLE', "the gateway can't fetch the keys of the identity provider");
