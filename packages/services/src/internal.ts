@@ -150,7 +150,7 @@ export {
   textUpTo,
   type ValueOf,
 } from './wire/fields.ts';
-export { FrozenCopier, indexCapacityAfter } from './wire/frozen-copier.ts';
+export { FrozenCopier } from './wire/frozen-copier.ts';
 export {
   ANSWER_FRAME,
   type ControlFrame,
@@ -226,7 +226,7 @@ export {
   type TopicSettings,
 } from './wire/topic-values.ts';
 export { currentTracer, hasContext, parentOf, SPAN } from './wire/tracing.ts';
-export { hasTooManyValues, MAX_DECODED_DEPTH, SLOTS_PER_VALUE } from './wire/value-counts.ts';
+export { hasTooManyValues, MAX_DECODED_DEPTH, SLOTS_PER_VALUE, slotCountOf } from './wire/value-counts.ts';
 export {
   type Credit,
   type ExtendedMessage,

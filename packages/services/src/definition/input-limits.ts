@@ -37,46 +37,88 @@ export function requireBoundedValidation(schema: Schema, input: unknown, maxInpu
   }
   const valueCount = valueCountOf(input, maxInputValues, MAX_DEPTH);
   const maxReads = Math.min(READS_PER_VALUE * valueCount, READS_PER_ALLOWED_VALUE * Math.max(maxInputValues, 1000));
+  // A union keeps the issues of all its options, so repeated reads of one invalid field cost memory, and not only time.
+  const maxFieldReads = READS_PER_VALUE + valueCount;
   let readCount = 0;
-  const counted = <Result>(result: Result, count = 1): Result => {
-    readCount += count;
+  const onReads: OnReads = (count, fieldReadCount = 0) => {
+    readCount += fieldReadCount > maxFieldReads ? Number.POSITIVE_INFINITY : count;
     if (readCount > maxReads) {
-      const details = `values=${valueCount} maxReads=${maxReads} maxInputValues=${maxInputValues}`;
+      const details = `values=${valueCount} maxReads=${maxReads} maxFieldReads=${maxFieldReads} maxInputValues=${maxInputValues}`;
       throw new AeronError('INVALID_ARGUMENT', `invalid input: its schema needs too many reads for it: ${details}`);
     }
-    return result;
-  };
-  const traps: ProxyHandler<object> = {
-    get: (target, name) => counted(Reflect.get(target, name)),
-    has: (target, name) => counted(name in target),
-    getOwnPropertyDescriptor: (target, name) => counted(Reflect.getOwnPropertyDescriptor(target, name)),
   };
   try {
-    validate(schema, proxyOf(input, traps), 'input', false);
+    validate(schema, proxyOf(input, onReads), 'input', false);
   } catch (error) {
-    counted(undefined, 0);
+    onReads(0);
     // The proxies may have caused any other error, for example in `structuredClone`. The real validation decides then.
     if (error instanceof AeronError) {
       throw error;
     }
   }
-  counted(undefined, 0); // the schema may have caught the error
+  onReads(0); // the schema may have caught the error
 }
 
-function proxyOf(value: unknown, traps: ProxyHandler<object>): unknown {
+/** @param fieldReadCount how often the field that is being read has been read in all. */
+type OnReads = (count: number, fieldReadCount?: number) => void;
+
+/** Counts the reads of one array or object. */
+class ReadCounter implements ProxyHandler<object> {
+  readonly #onReads: OnReads;
+  readonly #counts = new Map<string | symbol, number>();
+
+  constructor(onReads: OnReads) {
+    this.#onReads = onReads;
+  }
+
+  get(target: object, name: string | symbol): unknown {
+    // A loop reads the length of its array for each item.
+    const count = name === 'length' && Array.isArray(target) ? 0 : (this.#counts.get(name) ?? 0) + 1;
+    this.#counts.set(name, count);
+    this.#onReads(1, count);
+    return Reflect.get(target, name);
+  }
+
+  has(target: object, name: string | symbol): boolean {
+    this.#onReads(1);
+    return name in target;
+  }
+
+  getOwnPropertyDescriptor(target: object, name: string | symbol): PropertyDescriptor | undefined {
+    this.#onReads(1);
+    return Reflect.getOwnPropertyDescriptor(target, name);
+  }
+}
+
+/** Bytes and dates are copied too, because the schema may change them. */
+function proxyOf(value: unknown, onReads: OnReads): unknown {
   if (Array.isArray(value)) {
     return new Proxy(
-      value.map((item) => proxyOf(item, traps)),
-      traps,
+      value.map((item) => proxyOf(item, onReads)),
+      new ReadCounter(onReads),
     );
   }
+  if (value instanceof Uint8Array) {
+    return countedBytes(value, onReads);
+  }
   if (!isRecord(value)) {
-    // Bytes and dates are copied, because the schema may change them.
-    return value instanceof Uint8Array ? new Uint8Array(value) : value instanceof Date ? new Date(value) : value;
+    return value instanceof Date ? new Date(value) : value;
   }
   const copy = { ...value };
   for (const name of Object.keys(copy)) {
-    copy[name] = proxyOf(copy[name], traps);
+    copy[name] = proxyOf(copy[name], onReads);
   }
-  return new Proxy(copy, traps);
+  return new Proxy(copy, new ReadCounter(onReads));
+}
+
+/**
+ * A schema for records takes each byte for a field. A proxy would be no byte array to Node's functions, so only the
+ * prototype of the copy is one. A `for … in` loop asks that for its names before the first iteration.
+ */
+function countedBytes(bytes: Uint8Array, onReads: OnReads): Uint8Array {
+  const ownKeys = (): string[] => {
+    onReads(bytes.length);
+    return [];
+  };
+  return Object.setPrototypeOf(new Uint8Array(bytes), new Proxy(Object.create(Uint8Array.prototype), { ownKeys }));
 }

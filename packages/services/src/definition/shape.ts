@@ -358,7 +358,8 @@ export interface UpgradeOptions<MigrationContext> {
 const SHOWN_ISSUES = 3;
 /** An issue can quote a text of the input, which may be long. */
 const SHOWN_ISSUE_LENGTH = 300;
-const [SMALL_VALUE_COUNT, SMALL_DEPTH] = [64, 4];
+/** Each level multiplies the issues of a recursive union by its options, and a record can find one for each byte. */
+const [SMALL_VALUE_COUNT, SMALL_DEPTH, SMALL_BYTES] = [64, 2, 2048];
 
 /** The reason why a schema rejects a value. */
 export interface SchemaIssue {
@@ -392,7 +393,7 @@ export function isSchema(value: unknown): value is Schema {
 
 /** Whether a value is so small that a schema may collect all its issues. */
 export function isSmall(value: unknown): boolean {
-  return valueCountOf(value, SMALL_VALUE_COUNT, SMALL_DEPTH) <= SMALL_VALUE_COUNT;
+  return valueCountOf(value, SMALL_VALUE_COUNT, SMALL_DEPTH, SMALL_VALUE_COUNT / SMALL_BYTES) <= SMALL_VALUE_COUNT;
 }
 
 /** The methods by which Valibot and Zod take options. */

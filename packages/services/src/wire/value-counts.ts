@@ -22,18 +22,31 @@ const [LETTER_A, LETTER_Z] = [0x41, 0x7a];
 /**
  * Counts a value, and all values in its arrays and objects.
  *
+ * @param countPerByte what each byte of a byte array adds.
  * @returns a number above `maxCount` if there are more, or if arrays and objects are nested deeper than `maxDepth`.
  */
-export function valueCountOf(value: unknown, maxCount: number, maxDepth: number): number {
-  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) {
+export function valueCountOf(value: unknown, maxCount: number, maxDepth: number, countPerByte = 0): number {
+  if (typeof value !== 'object' || value === null) {
     return 1;
+  }
+  if (ArrayBuffer.isView(value)) {
+    return 1 + countPerByte * value.byteLength;
   }
   const items: unknown[] = Array.isArray(value) ? value : Object.values(value);
   let count = maxDepth === 0 ? Number.POSITIVE_INFINITY : 1;
   for (let i = 0; i < items.length && count <= maxCount; i++) {
-    count += typeof items[i] === 'object' ? valueCountOf(items[i], maxCount - count, maxDepth - 1) : 1;
+    count += typeof items[i] === 'object' ? valueCountOf(items[i], maxCount - count, maxDepth - 1, countPerByte) : 1;
   }
   return count;
+}
+
+/**
+ * Estimates the array slots of an object with these property names. A copy of the object gets its integer names in
+ * ascending order, so it can take many slots even if the order on the wire takes none.
+ */
+export function slotCountOf(names: readonly (string | number)[]): number {
+  const indexes = names.map(Number).filter((index) => index >= 0);
+  return indexes.sort((a, b) => a - b).reduce((capacity, index) => indexCapacityAfter(capacity, String(index)), 0);
 }
 
 /** Whether MessagePack has too many values, or is nested too deeply, to be decoded. The bytes may be malformed. */
@@ -58,20 +71,20 @@ export function hasTooManyValues(bytes: Uint8Array, maxCount = MAX_DECODED_COUNT
     return true;
   };
   const stepOverItems = (size: number, isMap: boolean, depth: number): void => {
-    let capacity = 0;
+    const names: (string | number)[] = [];
     for (let i = 0; i < size && count <= maxCount && position < bytes.length; i++) {
       const start = position;
       if (isMap && !step(depth) && !isWord(bytes, start)) {
         const name = decode(bytes.subarray(start, position));
         if (typeof name === 'string' || typeof name === 'number') {
-          capacity = indexCapacityAfter(capacity, String(name));
+          names.push(name);
         } else {
           position = bytes.length; // the decoder fails at this name, so the rest costs nothing
         }
       }
       step(depth);
     }
-    count += capacity / SLOTS_PER_VALUE;
+    count += slotCountOf(names) / SLOTS_PER_VALUE;
   };
   step(0);
   return count > maxCount;

@@ -68,6 +68,32 @@ it('a recursive union does not double its work for each level', () => {
   expect(outcomesOf(Filter, nested(18)).map(textOf)).toEqual(refusals('too many reads'));
 });
 
+it.each([3, 4, 7])('a union of ten options collects few issues for an invalid tree of %d levels', (depth) => {
+  let runCount = 0;
+  const operand = v.lazy(() => {
+    runCount++;
+    return Term;
+  });
+  const Term: v.GenericSchema = v.union(
+    [...'+-*/%<>=&|'].map((sign) => v.object({ left: operand, right: operand, sign: v.literal(sign) })),
+  );
+  const tree = (level: number): unknown => level > 0 && { left: tree(level - 1), right: tree(level - 1) };
+  expect(outcomesOf(Term, tree(depth)).map(codeOf)).toEqual(refusals('INVALID_INPUT'));
+  expect(runCount).toBeLessThan(4 * 2000);
+});
+
+it('a schema for records does not check each byte of a byte array, and one for bytes gets real bytes', () => {
+  const check = jest.fn(() => false);
+  const bytes = new Uint8Array(5000);
+  expect(outcomesOf(v.record(v.string(), v.custom(check)), bytes).map(textOf)).toEqual(refusals('too many reads'));
+  expect(check).not.toHaveBeenCalled();
+  const Bytes = v.pipe(
+    v.instance(Uint8Array),
+    v.check((each) => ArrayBuffer.isView(each) && each.subarray(1).length === each.length - 1),
+  );
+  expect(outcomesOf(Bytes, bytes).map(codeOf)).toEqual(Array(4).fill('ok'));
+});
+
 it('a schema that fails on proxies still gets its input', () => {
   const cloning = v.pipe(
     v.any(),
@@ -80,6 +106,7 @@ it.each([
   ['many objects', Buffer.from(encode(Array(140_000).fill({})))],
   ['deep arrays', Buffer.alloc(20_000, 0x91).fill(0, 19_999)],
   ['integer names, for which V8 reserves arrays', Buffer.from(encode(Array(2000).fill({ 1000: 0 })))],
+  ['the names 2500, 1030 and 0 in this order', Buffer.from(`dc07d0${'83cd09c400cd0406000000'.repeat(2000)}`, 'hex')],
 ])('an input of %s is not decoded, but its call can be answered', (_, input) => {
   const bytes = Buffer.concat([encode([2, 7, 'get', 0]).subarray(0, -1), input]);
   expect(decodeMessage({ bytes } as unknown as AtomicBuffer, 0, bytes.length)).toEqual([2, 7, 'get', UNDECODED_INPUT]);

@@ -18,7 +18,7 @@ it('counts values without parsing them, and no characters of strings', () => {
   const countOf = (text: string) => parsedBytesOf(Buffer.from(text)) / parsedBytesOf(Buffer.from('0'));
   expect(countOf('{ "a": [1, { }, "\\",[{"], "b": [] }')).toBe(6);
   expect(() => countOf('['.repeat(81))).toThrow('maxDepth=80');
-  for (const item of ['{"1000":0}', '{"\\u0031000" :0}', `[${Array(70).fill(0)}]`]) {
+  for (const item of ['{"1000":0}', '{"2500":0,"1030":0,"0":0}', '{"\\u0031000" :0}', `[${Array(70).fill(0)}]`]) {
     expect(() => countOf(`[${Array(1000).fill(item)}]`)).toThrow('too many values');
   }
 });

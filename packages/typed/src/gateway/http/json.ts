@@ -5,7 +5,7 @@
  * back unchanged. See ADR 285.
  */
 import { isDate } from 'node:util/types';
-import { indexCapacityAfter, MAX_DECODED_DEPTH, messageOf, SLOTS_PER_VALUE } from '@aeron/services/internal';
+import { MAX_DECODED_DEPTH, messageOf, SLOTS_PER_VALUE, slotCountOf } from '@aeron/services/internal';
 import { refusal } from '../access/refusal.ts';
 
 /** The most values of a JSON text. No value with more fits into a message. */
@@ -63,8 +63,8 @@ export function toJson(value: unknown, depth = 0): unknown {
  * @throws CallError INVALID_INPUT as soon as the text has too many values, or is nested too deeply.
  */
 export function parsedBytesOf(bytes: Buffer, maxInputValues = MAX_VALUE_COUNT): number {
-  /** For each open array or object, the slots for properties with integer names. */
-  const capacities: number[] = [];
+  /** For each open array or object, the names of its properties that are integers. */
+  const names: string[][] = [];
   let [count, slotCount, textStart] = [1, 0, 0];
   let isOpened = false;
   for (let at = 0; at < bytes.length; at++) {
@@ -76,18 +76,25 @@ export function parsedBytesOf(bytes: Buffer, maxInputValues = MAX_VALUE_COUNT): 
     count += byte === COMMA || (isOpened && !isClosing) ? 1 : 0;
     isOpened = byte === OPEN_BRACE || byte === OPEN_BRACKET;
     if (isOpened) {
-      capacities.push(0);
+      names.push([]);
     } else if (isClosing) {
-      slotCount += capacities.pop() ?? 0;
+      slotCount += slotCountOf(names.pop() ?? []);
     } else if (byte === QUOTE) {
       textStart = at + 1;
       at = textEndOf(bytes, textStart);
     } else if (byte === COLON) {
-      capacities.push(indexCapacityAfter(capacities.pop() ?? 0, digitsAt(bytes, textStart)));
+      addName(names.at(-1), digitsAt(bytes, textStart), count);
     }
-    requireFewValues(count, slotCount, capacities.length, maxInputValues);
+    requireFewValues(count, slotCount, names.length, maxInputValues);
   }
   return VALUE_HEAP_BYTES * Math.ceil(count + slotCount / SLOTS_PER_VALUE);
+}
+
+/** Only a malformed text has more names than values, and those are not kept. */
+function addName(names: string[] | undefined, digits: string, valueCount: number): void {
+  if (digits !== '' && names !== undefined && names.length < valueCount) {
+    names.push(digits);
+  }
 }
 
 function requireFewValues(count: number, slotCount: number, depth: number, maxInputValues: number): void {
