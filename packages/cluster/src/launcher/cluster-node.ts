@@ -16,6 +16,7 @@ import {
   type FileMapper,
   type Job,
   type MappedFile,
+  NS_PER_MS,
   nodePlatform,
   preferArenas,
   resolveSettings,
@@ -44,10 +45,10 @@ export const NODE_PARTS = ['driver', 'archive', 'module', 'service'] as const;
 
 export type NodePart = (typeof NODE_PARTS)[number];
 
-const IN_ONE_THREAD = {
+export const IN_ONE_THREAD = {
   'aeron.threading.mode': 'INVOKER',
   'aeron.archive.threading.mode': 'INVOKER',
-  // An idle driver may delay its heartbeats by this long, so that it sends several in one wake-up. That matters,
+  // An idle driver may move its heartbeats by this long, so that it sends several in one wake-up. That matters,
   // because each heartbeat also wakes a peer.
   'aeron.driver.dormant.park.period': '50ms',
 } as const;
@@ -113,6 +114,15 @@ export async function launchNode(options: ClusterNodeOptions): Promise<RunningNo
   return { closed, prepareClose, close: () => closing ?? prepareClose().then(close) };
 }
 
+/**
+ * Lets members with synchronised clocks wake at the same moments. A member is then still awake when the heartbeats of
+ * its peers arrive. Clocks that differ only cost wake-ups. Clients do not align, because thousands would send at once.
+ */
+export function alignTimers({ clock, watches }: ThreadPlatform, epochMs: number): void {
+  const zeroMs = epochMs - clock.nanoTime() / NS_PER_MS;
+  watches.timerPhaseNs = Math.round((zeroMs % 1000) * NS_PER_MS);
+}
+
 class NodeLauncher {
   readonly #options: ClusterNodeOptions;
   readonly #sources: NodeSources;
@@ -145,6 +155,7 @@ class NodeLauncher {
     }
     const mapper = this.#invokesDriver ? sharedLogMapper(platform.mapper) : platform.mapper;
     this.#platform = threadPlatform({ ...platform, mapper });
+    alignTimers(this.#platform, performance.timeOrigin + performance.now());
     this.#agent = new NodeAgent(this.#platform);
   }
 

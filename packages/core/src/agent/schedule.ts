@@ -33,6 +33,8 @@ export const REST_UNSIGNALLED = -UNSIGNALLED;
 export const REST_POLLING = -POLLING;
 const LONGEST_REST_NS = 1_000_000_000;
 const DEFAULT_SWEEP_INTERVAL_MS = 1000;
+/** An aligned interval ends this long before its wake-up, so that the wake-up finds it over. */
+const ALIGNMENT_MARGIN_NS = 1000;
 const NEVER = Number.POSITIVE_INFINITY;
 
 export interface JobWork {
@@ -169,7 +171,8 @@ export class Job {
   wakeAt(deadlineNs: number, slackNs = 0): void {
     const { schedule } = this;
     const isLazy = slackNs > 0 && schedule.watches?.isWoken === true;
-    const timerNs = isLazy ? Math.ceil(deadlineNs / slackNs) * slackNs : deadlineNs;
+    const phaseNs = isLazy ? schedule.watches.timerPhaseNs : 0;
+    const timerNs = isLazy ? Math.ceil((deadlineNs + phaseNs) / slackNs) * slackNs - phaseNs : deadlineNs;
     this.deadlineNs = Math.min(this.deadlineNs, deadlineNs);
     if (timerNs < this.timerNs && this.state !== CLOSED) {
       this.timerNs = timerNs;
@@ -331,6 +334,20 @@ export class Schedule implements JobWork {
 
   get nextSweepNs(): number {
     return this.#sweepNs;
+  }
+
+  /**
+   * Shortens or lengthens an interval that begins in this pass by at most `slackNs`, so that it ends at a multiple of
+   * twice the slack. Periodic work that may be early thus needs only every second wake-up of `wakeAt`.
+   * A thread that polls keeps the exact interval.
+   */
+  alignedNs(intervalNs: number, slackNs: number): number {
+    const periodNs = 2 * slackNs;
+    if (this.watches?.isWoken !== true || slackNs < NS_PER_MS || intervalNs < periodNs) {
+      return intervalNs;
+    }
+    const startNs = this.#now.ns + this.watches.timerPhaseNs;
+    return Math.floor(Math.round((startNs + intervalNs) / periodNs) * periodNs - startNs) - ALIGNMENT_MARGIN_NS;
   }
 
   /**

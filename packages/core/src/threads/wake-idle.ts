@@ -20,7 +20,7 @@ import { HeavyLoad } from '../wake/heavy-load.ts';
 import { Spin } from '../wake/spin.ts';
 import type { WatchSet } from '../wake/watch-set.ts';
 
-/** The longest park. Parks need a limit, because timers of the event loop do not end them. */
+/** The longest park that blocks the thread. It needs a limit, because timers of the event loop do not end it. */
 const LONGEST_PARK_NS = 100_000_000;
 const FIRST_PARK_NS = 125_000;
 /**
@@ -102,10 +102,9 @@ export class WakeIdleStrategy implements IdleStrategy {
       return backoff.idle(0);
     }
     if (restNs !== REST_POLLING) {
-      const longParkNs = Math.min(restNs, LONGEST_PARK_NS);
       // An agent that shares its thread with the application can only park with a timer of the event loop. The park
       // time is then rounded up to whole ms, because a timer that fires before the deadline would find no work.
-      return maySpin ? longParkNs : Math.ceil(longParkNs / NS_PER_MS) * NS_PER_MS;
+      return maySpin ? Math.min(restNs, LONGEST_PARK_NS) : Math.ceil(restNs / NS_PER_MS) * NS_PER_MS;
     }
     const parkNs = this.#parkNs;
     this.#parkNs = Math.min(2 * parkNs, NS_PER_MS);

@@ -197,7 +197,8 @@ export class DriverConductor implements Agent {
     if (toDriver.producerPosition !== toDriver.consumerPosition || this.#commands.isBusy) {
       return false;
     }
-    this.#threadCheckDeadlineNs = now.ns + THREAD_CHECK_INTERVAL_NS;
+    this.#threadCheckDeadlineNs =
+      now.ns + this.schedule.alignedNs(THREAD_CHECK_INTERVAL_NS, this.#dependencies.timerSlackNs);
     return this.#dependencies.clients.checkThreads();
   }
 

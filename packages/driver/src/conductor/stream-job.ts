@@ -94,7 +94,7 @@ export class StreamJob {
     } else if (isUnsignalled) {
       intervalNs = IDLE_TURN_NS;
     } else if (this.#stateIndex < 0) {
-      intervalNs = isFew ? REFRESH_INTERVAL_NS : 0;
+      intervalNs = isFew ? this.#job.schedule.alignedNs(REFRESH_INTERVAL_NS, timerSlackNs) : 0;
     } else if (stream.hasGap === true) {
       intervalNs = GAP_INTERVAL_NS;
     }

@@ -63,7 +63,7 @@ export const threadSettings = settingsTable(
       property: 'aeron.driver.dormant.park.period',
       default: '20ms',
       doc:
-        'How late heartbeats and other long timers may be in a thread with the idle strategy `wake`, so that they share their ' +
+        'How early or late heartbeats and other long timers may be in a thread with the idle strategy `wake`, to share their ' +
         'wake-ups. The first command of a Java or C client waits up to twice this time, or up to 1 ms if that is longer.',
     }),
     timerIntervalNs: duration({

@@ -216,14 +216,15 @@ export class ImageFeedback {
     const isRepeated = change === this.#lastSmChange && !this.isSendingEos && this.#responseSessionId === undefined;
     this.#repeatCount = isRepeated ? Math.min(this.#repeatCount + 1, MAX_DOUBLINGS) : 0;
     this.#lastSmChange = change;
-    const { statusMessageTimeoutNs, imageLivenessTimeoutNs } = receiver.config;
+    const { statusMessageTimeoutNs, imageLivenessTimeoutNs, timerSlackNs } = receiver.config;
     const stretchedNs = Math.min(
       statusMessageTimeoutNs * (1 << this.#repeatCount),
       receiver.counters.images.count * SM_INTERVAL_PER_STREAM_NS,
       imageLivenessTimeoutNs / SMS_PER_LIVENESS_TIMEOUT,
       MAX_SM_INTERVAL_NS,
     );
-    this.smDeadlineNs = now.ns + Math.max(stretchedNs, statusMessageTimeoutNs);
+    this.smDeadlineNs =
+      now.ns + receiver.schedule.alignedNs(Math.max(stretchedNs, statusMessageTimeoutNs), timerSlackNs);
     this.updateActiveTransportCount(now);
   }
 

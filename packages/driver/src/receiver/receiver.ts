@@ -17,7 +17,6 @@ import {
   Schedule,
 } from '@aeron/core/internal';
 import { WildcardPortManager } from '../channels/wildcard-port-manager.ts';
-import { TICK_MS } from '../security/limits.ts';
 import { COMMAND_DRAIN_LIMIT, type ReceiverCommand } from '../shared/agent-commands.ts';
 import { ConductorOutbox, ERROR_INTERVAL_NS } from '../shared/driver-queues.ts';
 import type { ReceiverResources } from '../shared/network-resources.ts';
@@ -104,7 +103,9 @@ export class Receiver implements Agent {
     if (endpoints.isAwaitingSockets) {
       this.#job.poll();
     }
-    const sleepingNs = security === undefined ? ENDPOINT_TIMERS_INTERVAL_NS : TICK_MS * NS_PER_MS;
+    const sleepingNs =
+      security?.restNs(this.schedule, config.timerSlackNs) ??
+      this.schedule.alignedNs(ENDPOINT_TIMERS_INTERVAL_NS, config.timerSlackNs);
     const dueNs = now.ns + (this.schedule.watches?.isWoken ? sleepingNs : NS_PER_MS);
     if (dueNs < this.#job.deadlineNs && (security !== undefined || !endpoints.isEmpty)) {
       this.#job.wakeAt(dueNs, config.timerSlackNs);

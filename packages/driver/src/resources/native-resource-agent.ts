@@ -93,7 +93,8 @@ export class NativeResourceAgent implements Agent {
       this.job.poll();
     }
     if ((onDutyCycle !== undefined || this.job.needsWakeUps) && now.ns + NS_PER_MS < this.job.deadlineNs) {
-      this.job.wakeAt(now.ns + NS_PER_MS, timerSlackNs);
+      // Without the socket of a name resolver, the timer serves only to reload keys.
+      this.job.wakeAt(now.ns + NS_PER_MS, this.job.needsWakeUps ? timerSlackNs : 2 * timerSlackNs);
     }
     return workCount;
   }

@@ -224,6 +224,11 @@ export class SecureSocket implements DatagramSocket {
     this.#responder.onTick();
   }
 
+  /** Whether an initiation of this socket is unanswered. */
+  get isHandshaking(): boolean {
+    return this.#initiator.pending.size > 0;
+  }
+
   /** Finds the link of a datagram that is about to be sent. */
   #use(target: SocketAddress | undefined): Link {
     const link = this.#linkOf(this.#table.connected ?? target ?? throwNoTarget());

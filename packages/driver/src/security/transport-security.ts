@@ -3,7 +3,7 @@
  * Transport security for the sockets of one agent. It wraps the datagram API, so the protocol code does not know about
  * it. See ADR 120.
  */
-import { AeronError, type DatagramOptions, type Datagrams } from '@aeron/core/internal';
+import { AeronError, type DatagramOptions, type Datagrams, NS_PER_MS, type Schedule } from '@aeron/core/internal';
 import type { ChannelSecurity } from '../channels/udp-channel.ts';
 import { TICK_MS } from './limits.ts';
 import { LinkTable } from './link-table.ts';
@@ -18,6 +18,7 @@ export class TransportSecurity {
   readonly #datagrams: Datagrams;
   #sockets: SecureSocket[] = [];
   #nextTickMs = 0;
+  #isHandshaking = false;
 
   constructor(dependencies: SecurityDependencies) {
     this.socketDependencies = new SecureSocketDependencies(dependencies);
@@ -60,6 +61,13 @@ export class TransportSecurity {
     }
   }
 
+  /** The time until the agent must run its next duty cycle. Only handshakes have short timers. */
+  restNs(schedule: Schedule, slackNs: number): number {
+    const tickNs = TICK_MS * NS_PER_MS;
+    const mayRest = !this.#isHandshaking && schedule.watches?.isWoken === true;
+    return mayRest ? schedule.alignedNs(Math.max(2 * slackNs, tickNs), slackNs) : tickNs;
+  }
+
   #tick(): void {
     const { sharedKeys, keyring, counters, explanations, nowMs } = this.socketDependencies;
     const keys = sharedKeys.readChanged();
@@ -70,8 +78,10 @@ export class TransportSecurity {
     if (this.#sockets.some(isClosed)) {
       this.#sockets = this.#sockets.filter((socket) => !isClosed(socket));
     }
+    this.#isHandshaking = false;
     for (const socket of this.#sockets) {
       socket.onTick(keys !== undefined);
+      this.#isHandshaking ||= socket.isHandshaking;
     }
     if (keyring.own !== undefined) {
       explanations.onTick(nowMs, keyring.own.peer);

@@ -134,7 +134,7 @@ export class SenderPublication {
     this.#receivers = receivers;
     this.#setup = new ConnectionSetup({ ...stream, frames, receivers });
     this.#dataSender = new DataSender({ ...data, maxSendsPerPass: config.maxMessagesPerSend });
-    this.#heartbeats = new Heartbeats({ ...stream, frames });
+    this.#heartbeats = new Heartbeats({ ...stream, frames, schedule: options.schedule, slackNs: config.timerSlackNs });
     const { outbox } = options;
     this.#lossRepair = new LossRepair({ ...data, config, events, liveness, setup: this.#setup, naksReceived, outbox });
     this.#receipts = new ReceiptRequests({ ...stream, liveness, heartbeats: this.#heartbeats });
@@ -232,7 +232,8 @@ export class SenderPublication {
       job.poll();
     }
     // A heartbeat time in the past means that heartbeats are not being sent at present, so wait a whole interval.
-    let dueNs = heartbeatNs < now.ns ? now.ns + HEARTBEAT_INTERVAL_NS : heartbeatNs;
+    let dueNs =
+      heartbeatNs < now.ns ? now.ns + job.schedule.alignedNs(HEARTBEAT_INTERVAL_NS, this.#slackNs) : heartbeatNs;
     if (this.#setup.quietUntilNs >= now.ns) {
       dueNs = Math.min(dueNs, this.#setup.quietUntilNs);
     }

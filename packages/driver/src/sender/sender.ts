@@ -10,16 +10,7 @@
  * @source aeron-driver/Sender
  */
 
-import {
-  type Agent,
-  CachedClock,
-  type CycleTime,
-  DutyCycleTracker,
-  type Job,
-  NS_PER_MS,
-  Schedule,
-} from '@aeron/core/internal';
-import { TICK_MS } from '../security/limits.ts';
+import { type Agent, CachedClock, type CycleTime, DutyCycleTracker, type Job, Schedule } from '@aeron/core/internal';
 import type { SenderCommand } from '../shared/agent-commands.ts';
 import { COMMAND_DRAIN_LIMIT } from '../shared/agent-commands.ts';
 import { ConductorOutbox, ERROR_INTERVAL_NS } from '../shared/driver-queues.ts';
@@ -122,10 +113,11 @@ export class Sender implements Agent {
       job.poll();
     }
     if (this.#reResolutionDeadlineNs + 1 < job.deadlineNs) {
-      job.wakeAt(this.#reResolutionDeadlineNs + 1, config.timerSlackNs);
+      job.wakeAt(this.#reResolutionDeadlineNs + 1, 2 * config.timerSlackNs);
     }
-    if (security !== undefined && now.ns + TICK_MS * NS_PER_MS < job.deadlineNs) {
-      job.wakeAt(now.ns + TICK_MS * NS_PER_MS, config.timerSlackNs);
+    const restNs = security?.restNs(this.schedule, config.timerSlackNs);
+    if (restNs !== undefined && now.ns + restNs < job.deadlineNs) {
+      job.wakeAt(now.ns + restNs, config.timerSlackNs);
     }
     return workCount;
   }

@@ -27,7 +27,7 @@ import {
   SETUP_SEND_RESPONSE_FLAG,
   SetupFlyweight,
 } from '@aeron/codecs/internal';
-import { AtomicBuffer, type AtomicCounter, type CycleTime } from '@aeron/core/internal';
+import { AtomicBuffer, type AtomicCounter, type CycleTime, type Schedule } from '@aeron/core/internal';
 import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
 import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
 import type { SenderCounters } from './sender-counters.ts';
@@ -150,6 +150,8 @@ export interface HeartbeatsOptions extends StreamFramesOptions {
   readonly frames: StreamFrames;
   readonly counters: SenderCounters;
   readonly connectionTimeoutNs: number;
+  readonly schedule: Schedule;
+  readonly slackNs: number;
 }
 
 /** Tells the receivers of an idle stream its position, and whether it has ended. */
@@ -163,6 +165,8 @@ export class Heartbeats {
   readonly #frames: StreamFrames;
   readonly #counters: SenderCounters;
   readonly #connectionTimeoutNs: number;
+  readonly #schedule: Schedule;
+  readonly #slackNs: number;
   #intervalNs = HEARTBEAT_INTERVAL_NS;
 
   constructor(options: HeartbeatsOptions) {
@@ -173,11 +177,13 @@ export class Heartbeats {
     this.#frames = options.frames;
     this.#counters = options.counters;
     this.#connectionTimeoutNs = options.connectionTimeoutNs;
+    this.#schedule = options.schedule;
+    this.#slackNs = options.slackNs;
   }
 
   onDataSent(now: CycleTime): void {
     this.#intervalNs = HEARTBEAT_INTERVAL_NS;
-    this.dueNs = now.ns + HEARTBEAT_INTERVAL_NS;
+    this.dueNs = now.ns + this.#schedule.alignedNs(HEARTBEAT_INTERVAL_NS, this.#slackNs);
   }
 
   /** Sends the heartbeat that is due, and plans the next one. @returns bytes sent. */
@@ -196,7 +202,7 @@ export class Heartbeats {
       MAX_HEARTBEAT_INTERVAL_NS,
     );
     this.#intervalNs = Math.max(mayStretch ? stretchedNs : 0, HEARTBEAT_INTERVAL_NS) | 0;
-    this.dueNs = now.ns + this.#intervalNs;
+    this.dueNs = now.ns + this.#schedule.alignedNs(this.#intervalNs, this.#slackNs);
     this.#counters.heartbeatsSent.incrementRelease();
     return bytesSent;
   }

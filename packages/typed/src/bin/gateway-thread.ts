@@ -2,9 +2,6 @@
 /**
  * The module of the worker thread in which `serve` runs the gateway. Only this thread loads the gateway's libraries.
  */
-import { DriverShutdownError } from '@aeron/client/internal';
-import { ClusterClient } from '@aeron/cluster/client';
-import { formatIngressEndpoints, memberAt, membersOf, storedMembers } from '@aeron/cluster/internal';
 import { ConfigurationError, type ErrorHandler } from '@aeron/core';
 import { nodePlatform, nodeThreadContext, preferArenas, serveServerThread } from '@aeron/core/internal';
 import { listen } from '../gateway/listener/listen.ts';
@@ -38,7 +35,15 @@ void serveServerThread<GatewayData, never>(nodeThreadContext(), async ({ data, o
  * Connects the gateway to the cluster. The gateway uses the media driver of its member, and so has that member's
  * security key.
  */
-function connectAsMember({ sources, encodedCredentials }: GatewayData, onError: ErrorHandler, signal: AbortSignal) {
+async function connectAsMember(
+  { sources, encodedCredentials }: GatewayData,
+  onError: ErrorHandler,
+  signal: AbortSignal,
+) {
+  // These modules take several MiB, which a gateway that nobody uses should not hold.
+  const { DriverShutdownError } = await import('@aeron/client/internal');
+  const { ClusterClient } = await import('@aeron/cluster/client');
+  const { formatIngressEndpoints, memberAt, membersOf, storedMembers } = await import('@aeron/cluster/internal');
   const { properties } = sources;
   const { memberId, self, peers } = storedMembers(nodePlatform().files, properties['aeron.cluster.dir'] as string);
   return ClusterClient.connect({

@@ -3,11 +3,13 @@
 
 import type { ClusterClient } from '@aeron/cluster';
 import type { AeronCluster } from '@aeron/cluster/low-level';
-import { RelayCode, type RelayEventFields } from '@aeron/codecs/cluster';
+import type { RelayCode as CodecRelayCode, RelayEventFields } from '@aeron/codecs/cluster';
 import { AeronError, isAeronError } from '@aeron/core';
 import { type CallErrorCode, messageOf } from '@aeron/services/internal';
 import type { RelayHost, Upstream, UpstreamListener } from '../gateway/relay/relay-dependencies.ts';
 
+/** A copy that the compiler checks. The import would make an unused gateway hold all codecs of the cluster. */
+const RelayCode: typeof CodecRelayCode = { OPENED: 0, REFUSED: 1, FULL: 2, CLOSED: 3, HELD: 4, RELEASED: 5 };
 const RETRY_DELAY_MS = 1000;
 const NO_LEADER = 'no leader has answered. A majority of the members must run and reach each other';
 const END_CODES: Readonly<Partial<Record<number, CallErrorCode>>> = {
