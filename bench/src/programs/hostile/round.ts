@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 import * as http from 'node:http';
 import * as https from 'node:https';
+import { constants, setPriority } from 'node:os';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { processFootprint } from '../../contenders/footprint.ts';
@@ -33,6 +34,8 @@ export async function runAttacker({
   isRepeated,
   target,
 }: RoundPlan & { target: Target }): Promise<void> {
+  // A real attacker has its own machine, so this one gets only the time that the member and the honest caller leave.
+  setPriority(constants.priority.PRIORITY_LOW);
   const attacker = new Attacker(target);
   const { parameters, prepare } = ATTACKS[attack];
   const first = Object.fromEntries(Object.entries(parameters).map(([name, [choice]]) => [name, choice]));

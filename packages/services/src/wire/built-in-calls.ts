@@ -501,7 +501,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.read': {
     kind: 'query',
-    doc: 'Reads messages. With `reader`, it waits for them, and goes on where the last answer to that reader has ended. With `consumer`, it fails when `epoch` is over. Otherwise `epoch` is 0, or an audience of `aeron.follow`, whose end fails a wait with `FENCED`.',
+    doc: 'Reads messages. With `reader`, it waits for them, and goes on where the last answer to that reader has ended. With `consumer`, it fails when `epoch` is over. Otherwise `epoch` is 0, or an audience of `aeron.follow`, whose end fails a wait with `FENCED`. Such a wait can get one run without records, which ends the reader: the caller may see all messages up to `next`, and a gateway takes them from its cache.',
     fields: {
       ...OF_TOPIC,
       from: either(oneOf('last'), START),

@@ -56,6 +56,7 @@ export interface StreamDependencies {
 
 export class EventStream implements Peer, Task, EventUser {
   readonly caller: string;
+  readonly topic: string;
   readonly bufferedLength = 0;
   readonly #dependencies: StreamDependencies;
   readonly #exchange: Exchange;
@@ -78,6 +79,7 @@ export class EventStream implements Peer, Task, EventUser {
 
   constructor(exchange: Exchange, dependencies: StreamDependencies, caller: string, wanted: Wanted) {
     this.caller = caller;
+    this.topic = wanted.topic;
     this.#dependencies = dependencies;
     this.#exchange = exchange;
     this.#wanted = wanted;

@@ -21,6 +21,7 @@ import {
   type Start,
 } from '@aeron/services/internal';
 import { OwnQueries } from './own-queries.ts';
+import { ReadCache } from './read-cache.ts';
 import type { RelayHost } from './relay-dependencies.ts';
 import type { Session, Sessions } from './sessions.ts';
 import { type Task, type TimeSlices, TURN_MS } from './time-slices.ts';
@@ -116,6 +117,7 @@ export class SharedReads {
   readonly #reads = new Map<string, SharedRead>();
   readonly #slices: TimeSlices;
   readonly #own: OwnQueries;
+  readonly #cache: ReadCache;
   readonly #callerCounts = new WeakMap<Session['line'], number>();
   #followerCount = 0;
 
@@ -124,7 +126,11 @@ export class SharedReads {
     this.#host = host;
     this.#slices = slices;
     this.#own = new OwnQueries(sessions);
-    sessions.onInterrupted = () => this.#own.reset();
+    this.#cache = new ReadCache(sessions, host);
+    sessions.onInterrupted = () => {
+      this.#own.reset();
+      this.#cache.clear();
+    };
   }
 
   /**
@@ -348,18 +354,18 @@ export class SharedReads {
     const { id: reader, session } = shared.reader;
     const maxBytes = readLengthFor(this.#reads.size);
     const input = { topic, from: tail.end, maxBytes, only, reader, consumer: null, epoch: audience };
-    const onOutcome = (outcome: Outcome): void => {
+    const onOutcome = (outcome: Outcome, isCached = false): void => {
       shared.cancelQuery = undefined;
       if (outcome.code === null) {
         this.#trim(shared);
         tail.add(READ_RESULT.unpack(outcome.result), this.#host.nowMs());
-        this.#wake(shared);
+        this.#wake(shared, { isLater: isCached });
       } else {
         this.#onFailure(shared, outcome);
       }
     };
     shared.cancelQuery =
-      caller === undefined ? this.#own.read(input, onOutcome) : sessions.ask(session, 'aeron.read', input, onOutcome);
+      caller === undefined ? this.#own.read(input, onOutcome) : this.#cache.read(session, input, onOutcome);
   }
 
   /**
@@ -413,8 +419,8 @@ export class SharedReads {
   /**
    * Serves the followers that wait at the end of the tail.
    *
-   * @param isLater defers all of them to a later turn. It is for code that is in the middle of ending several
-   * followers.
+   * @param isLater defers all of them to a later turn. It is for code that is in the middle of ending or serving
+   * several shared reads or followers.
    */
   #wake(shared: SharedRead, { isLater = false } = {}): void {
     const { waiting, due } = shared;
@@ -444,6 +450,7 @@ export class SharedReads {
       id,
       owner,
       caller,
+      topic: input.topic,
       input,
       step,
       requestIds: [],

@@ -16,6 +16,11 @@ const PERIOD_MS = 4;
 
 export interface Task {
   readonly caller: string;
+  /**
+   * The topic whose messages the task delivers. One publisher can make work for thousands of callers, which would leave
+   * any other caller a thousandth of the time. So every second slice goes to the next topic, and not to the next caller.
+   */
+  readonly topic?: string;
   /** Does a short part of the work. @returns whether work is left. */
   step(): boolean;
 }
@@ -33,6 +38,8 @@ export function threadHost(report: (error: Error) => void): RelayHost {
 export class TimeSlices {
   readonly #host: RelayHost;
   readonly #queue = new FairQueue<Task>();
+  readonly #byTopic = new FairQueue<Task>();
+  #isTurnOfTopic = false;
   /** The time that each caller has worked without queueing in this period. */
   readonly #spentMs = new Map<string, number>();
   #periodEndMs = 0;
@@ -72,11 +79,13 @@ export class TimeSlices {
   /** Runs a task in a later turn. A task is queued at most once. */
   queue(task: Task): void {
     this.#queue.add(task.caller, task);
+    this.#byTopic.add(task.topic ?? '', task);
     this.#planTurn();
   }
 
   cancel(task: Task): void {
     this.#queue.delete(task.caller, task);
+    this.#byTopic.delete(task.topic ?? '', task);
   }
 
   #planTurn(): void {
@@ -94,7 +103,8 @@ export class TimeSlices {
 
   #runSlice(): void {
     const endMs = this.#host.nowMs() + SLICE_MS;
-    const [caller, tasks] = this.#queue.nextTurn();
+    this.#isTurnOfTopic = !this.#isTurnOfTopic;
+    const [, tasks] = (this.#isTurnOfTopic ? this.#byTopic : this.#queue).nextTurn();
     // A task stays first until it is done, because tasks that are half done take much memory.
     for (const task of tasks) {
       while (task.step()) {
@@ -102,7 +112,7 @@ export class TimeSlices {
           return;
         }
       }
-      this.#queue.delete(caller, task);
+      this.cancel(task);
       if (this.#host.nowMs() >= endMs) {
         return;
       }

@@ -11,6 +11,7 @@ import {
   type Place,
   READ_RESULT,
   RESOURCES,
+  type ReadResult,
   type Received,
   type TopicSettings,
 } from '@aeron/services/internal';
@@ -46,6 +47,8 @@ const SERVED_READ_LENGTH = 16 * 1024;
  * event out.
  */
 const FILTERED_EVENT_LENGTH = 1024;
+/** Gateways get a reference in place of a further copy of more than this many bytes. */
+const MAX_COPIED_LENGTH = 4096;
 const DONE: Outcome = { code: null, result: undefined };
 const TAKE_AGAIN: Outcome = {
   code: null,
@@ -113,6 +116,8 @@ interface WaitInfo {
 interface Audience extends Pick<WaitInfo, 'settings' | 'rightsChangeCount'>, Pick<Topic, 'owner'> {
   readonly id: number;
   readonly isReadAlike: boolean;
+  /** Where the last long answer to a gateway has ended. */
+  sentOffset?: number;
 }
 
 /**
@@ -387,11 +392,29 @@ export class WaitingReaders {
     const filter = guard.filterOf(topic, wait.only, wait.consumer);
     const result = readFrom(topics.readerOf(topic), wait, reader.session, filter && charged(filter, reader));
     wait.from = result.next;
-    reader.servedLength += Math.max(
-      SERVED_READ_LENGTH,
-      result.runs.reduce((sum, { records }) => sum + records.length, 0),
-    );
-    return { code: null, result: READ_RESULT.pack(result) };
+    const length = result.runs.reduce((sum, { records }) => sum + records.length, 0);
+    reader.servedLength += Math.max(SERVED_READ_LENGTH, length);
+    const mayRefer = wait.consumer === null && wait.epoch !== 0 && length > MAX_COPIED_LENGTH;
+    return { code: null, result: READ_RESULT.pack(mayRefer ? this.#copyOrReference(reader, result) : result) };
+  }
+
+  /**
+   * Where the service's code decides who reads, a gateway reads once for each caller. All but the first get a reference,
+   * which is a run without records. It says that the caller may see all messages up to `next`. See ADR 282.
+   */
+  #copyOrReference(reader: Reader, result: ReadResult): ReadResult {
+    const { topic } = reader;
+    const audience = this.#audiences.get(topic);
+    if (audience === undefined || audience.isReadAlike || rootOf(topic).kind !== 'messages') {
+      return result;
+    }
+    if (result.start.offset >= (audience.sentOffset ?? 0)) {
+      audience.sentOffset = result.next.offset;
+      return result;
+    }
+    reader.isWoken = true; // only the gateway knows where its copy ends, so the next request begins a new reader
+    const runs = result.runs.slice(0, 1).map((run) => ({ ...run, records: new Uint8Array() }));
+    return { runs, start: result.start, next: topic.log.end };
   }
 
   #end(reader: Reader | undefined, outcome: Outcome | undefined): void {

@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Where the service's code decides who reads a topic, each caller has its own read. A copy of a long message for each
+ * would fill the one stream from the leader, and all other answers would wait behind them. So the leader sends it once,
+ * and answers the other callers with a reference, which this cache resolves. A caller gets only messages that its own
+ * reference covers, so the cache decides nothing about rights. See ADR 282.
+ */
+import { type CallInput, type Outcome, READ_RESULT, type ReadResult, RUN_LENGTH } from '@aeron/services/internal';
+import type { RelayHost } from './relay-dependencies.ts';
+import type { Session, Sessions } from './sessions.ts';
+
+const MAX_LENGTH = 16 * 1024 ** 2;
+const ENTRY_OVERHEAD_LENGTH = 1024;
+/** The leader may hold back the caller that fetches the messages. So the next caller tries after this time. */
+const FETCH_MS = 100;
+/** After this time, a caller fetches the messages even if others are trying. */
+const MAX_WAIT_MS = 2000;
+
+type OnOutcome = (outcome: Outcome, isCached?: boolean) => void;
+
+interface Entry {
+  result: ReadResult | undefined;
+  length: number;
+  nextFetchMs: number;
+  readonly waiting: Set<() => void>;
+}
+
+export class ReadCache {
+  readonly #sessions: Sessions;
+  readonly #host: RelayHost;
+  /** Oldest first. */
+  readonly #entries = new Map<string, Entry>();
+  #length = 0;
+
+  constructor(sessions: Sessions, host: RelayHost) {
+    this.#sessions = sessions;
+    this.#host = host;
+  }
+
+  /** Reads in a caller's session. The outcome is never a reference. @returns a function that cancels the read. */
+  read(session: Session, input: CallInput<'aeron.read'>, onOutcome: OnOutcome): () => void {
+    const resolve = (reference: ReadResult, deadlineMs: number): void => {
+      const entry = this.#entryOf(keyOf(input, reference));
+      const nowMs = this.#host.nowMs();
+      if (entry.result !== undefined && entry.result.next.offset <= reference.next.offset) {
+        onOutcome({ code: null, result: READ_RESULT.pack(entry.result) }, true);
+      } else if (entry.result !== undefined) {
+        cancel = this.read(session, input, onOutcome); // the caller may have lost its right before the newer messages
+      } else if (nowMs >= Math.min(entry.nextFetchMs, deadlineMs)) {
+        entry.nextFetchMs = nowMs + FETCH_MS;
+        cancel = this.#fetch(session, input, reference, onOutcome);
+      } else {
+        cancel = this.#await(entry, () => resolve(reference, deadlineMs));
+      }
+    };
+    let cancel = this.#sessions.ask(session, 'aeron.read', input, (outcome) => {
+      const result = outcome.code === null ? READ_RESULT.unpack(outcome.result) : undefined;
+      if (result?.runs[0]?.records.length === 0) {
+        resolve(result, this.#host.nowMs() + MAX_WAIT_MS);
+      } else {
+        onOutcome(outcome);
+      }
+    });
+    return () => cancel();
+  }
+
+  /** Call it when the leader is lost, because the next one numbers its audiences anew. */
+  clear(): void {
+    this.#entries.clear();
+    this.#length = 0;
+  }
+
+  #fetch(session: Session, input: CallInput<'aeron.read'>, reference: ReadResult, onOutcome: OnOutcome) {
+    return this.#sessions.ask(session, 'aeron.read', { ...input, reader: null, epoch: 0 }, (outcome) => {
+      const key = keyOf(input, reference);
+      const result = outcome.code === null ? READ_RESULT.unpack(outcome.result) : undefined;
+      onOutcome(outcome);
+      const entry = this.#entries.get(key);
+      if (result !== undefined && keyOf(input, result) === key && entry !== undefined && entry.result === undefined) {
+        entry.result = result;
+        this.#grow(
+          entry,
+          result.runs.reduce((sum, { records }) => sum + RUN_LENGTH + records.length, 0),
+        );
+        for (const wake of entry.waiting) {
+          wake();
+        }
+      }
+    });
+  }
+
+  #await({ waiting }: Entry, onWake: () => void): () => void {
+    const cancel = (): void => {
+      waiting.delete(wake);
+      cancelTimer();
+    };
+    const wake = (): void => {
+      cancel();
+      onWake();
+    };
+    const cancelTimer = this.#host.after(FETCH_MS, wake);
+    waiting.add(wake);
+    return cancel;
+  }
+
+  #entryOf(key: string): Entry {
+    let entry = this.#entries.get(key);
+    if (entry === undefined) {
+      entry = { result: undefined, length: 0, nextFetchMs: 0, waiting: new Set() };
+      this.#entries.set(key, entry);
+      this.#grow(entry, ENTRY_OVERHEAD_LENGTH);
+    }
+    return entry;
+  }
+
+  #grow(entry: Entry, length: number): void {
+    entry.length += length;
+    this.#length += length;
+    for (const [key, oldest] of this.#entries) {
+      if (this.#length <= MAX_LENGTH) {
+        return;
+      }
+      this.#entries.delete(key);
+      this.#length -= oldest.length;
+    }
+  }
+}
+
+/** The time and the fingerprint tell apart the messages of a new topic with the name of a deleted one. */
+function keyOf({ topic, epoch }: CallInput<'aeron.read'>, { start, runs: [first] }: ReadResult): string {
+  return `${epoch} ${start.offset} ${first?.timeMs} ${first?.fingerprint} ${topic}`;
+}
