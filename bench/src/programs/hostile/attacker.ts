@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The sockets of an attacker. It writes HTTP and WebSocket frames by hand, so that it can break their rules. */
 import { connect, type Socket } from 'node:net';
-import { connect as connectSecurely } from 'node:tls';
+import { connect as connectSecurely, createSecureContext } from 'node:tls';
 import {
   ANSWER_FRAME,
   COMMAND,
@@ -46,6 +46,7 @@ export class Attacker {
   sentBytes = 0;
   onNextWrite: (() => void) | undefined;
   readonly #target: Target;
+  readonly #secureContext = createSecureContext();
   readonly #tokens = new Map<string, string>();
 
   constructor(target: Target) {
@@ -74,6 +75,7 @@ export class Attacker {
       port: this.#target.port,
       localAddress: '127.0.0.9',
       rejectUnauthorized: false,
+      secureContext: this.#secureContext,
     };
     return new Promise((resolve) => {
       const done = (): void => resolve(socket);

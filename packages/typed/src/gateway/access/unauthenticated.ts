@@ -6,9 +6,12 @@
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { GATEWAY_LIMITS } from '../plan/limits.ts';
+import { FairQueue } from '../relay/fair-queue.ts';
 
 /** The objects of a connection, and an incomplete head or frame. */
 const CONNECTION_BYTES = 2 * GATEWAY_LIMITS.headBytes;
+/** A socket from which nothing is read yet. */
+const ACCEPTED_BYTES = 2048;
 const TLS_BYTES = 32 * 1024;
 /** OpenSSL keeps an incomplete ClientHello of up to 128 KiB, which is this much more than the two above. */
 const HANDSHAKE_BYTES = 64 * 1024;
@@ -24,6 +27,12 @@ const ARRIVALS_PER_TURN = 2;
 const LONG_TURN_MS = 4;
 const REST_PER_WORK = 3;
 const MAX_REST_MS = 200;
+/**
+ * Node accepts one connection per turn, and the kernel's queue is not fair. So while connections arrive, a network with
+ * this many holders gets only one of `ACCEPT_TURN_COUNT` turns. The other turns are short, and empty that queue.
+ */
+const CROWDED_COUNT = 32;
+const ACCEPT_TURN_COUNT = 16;
 
 /** A connection that has sent no request yet, or a request. */
 interface Holder {
@@ -51,6 +60,10 @@ export class Unauthenticated {
   readonly #reading = new Map<Holder, Socket>();
   /** The paused connections of each network. The first network has the next turn. */
   readonly #paused = new Map<string, Map<Holder, Socket>>();
+  /** The functions that begin the TLS handshakes of crowded networks. */
+  readonly #handshakes = new FairQueue<() => void>();
+  #hasAccepted = false;
+  #turnCount = 0;
   readonly #restingNetworks = new Set<string>();
   /** The first connection of this turn that has sent more than a head. */
   #longArrival: { readonly network: string; readonly startMs: number } | undefined;
@@ -63,9 +76,28 @@ export class Unauthenticated {
     this.#onFull = onFull;
   }
 
-  addConnection(connection: Holder, socket: Socket): void {
-    socket.on('close', () => this.remove(connection));
-    this.#add(connection, socket, this.#connectionBytes + this.#handshakeBytes);
+  /** @param beginHandshake only with TLS. It is called when the connection has its turn. */
+  addConnection(connection: Holder, socket: Socket, beginHandshake?: () => void): void {
+    const { network } = connection;
+    const begin = (): void => {
+      this.#handshakes.delete(network, begin);
+      if (!socket.destroyed) {
+        beginHandshake?.();
+        this.#add(connection, socket, this.#connectionBytes + this.#handshakeBytes);
+      }
+    };
+    socket.on('close', () => {
+      this.#handshakes.delete(network, begin);
+      this.remove(connection);
+    });
+    this.#hasAccepted = true;
+    this.#planTurn();
+    if (beginHandshake !== undefined && this.#isCrowded(network)) {
+      this.#handshakes.add(network, begin);
+      this.#add(connection, socket, ACCEPTED_BYTES);
+    } else {
+      begin();
+    }
   }
 
   /** @param socket the socket from which the HTTP parser reads. With TLS, it exists only after the handshake. */
@@ -123,9 +155,10 @@ export class Unauthenticated {
   #add(holder: Holder, socket: Socket, bytes: number): void {
     const network = this.#networks.get(holder.network) ?? { bytes: 0, holders: new Map() };
     this.#networks.set(holder.network, network);
+    const addedBytes = bytes - (network.holders.get(holder)?.bytes ?? 0);
     network.holders.set(holder, { socket, bytes });
-    network.bytes += bytes;
-    this.#bytes += bytes;
+    network.bytes += addedBytes;
+    this.#bytes += addedBytes;
     while (this.#bytes > GATEWAY_LIMITS.unauthenticatedBytes) {
       const { holders } = [...this.#networks.values()].reduce((most, each) => (each.bytes > most.bytes ? each : most));
       const [oldest = holder] = holders.keys();
@@ -133,6 +166,10 @@ export class Unauthenticated {
       this.remove(oldest);
       this.#onFull(oldest.network);
     }
+  }
+
+  #isCrowded(network: string): boolean {
+    return (this.#networks.get(network)?.holders.size ?? 0) >= CROWDED_COUNT;
   }
 
   #pause(connection: Holder, socket: Socket): void {
@@ -161,13 +198,23 @@ export class Unauthenticated {
       this.#restAfter(this.#longArrival.network, performance.now() - this.#longArrival.startMs);
       this.#longArrival = undefined;
     }
-    const next = [...this.#paused].find(([network]) => !this.#restingNetworks.has(network));
+    const isAccepting = this.#hasAccepted && ++this.#turnCount % ACCEPT_TURN_COUNT !== 0;
+    const mayRead = (network: string) =>
+      !(this.#restingNetworks.has(network) || (isAccepting && this.#isCrowded(network)));
+    const next = [...this.#paused].find(([network]) => mayRead(network));
+    this.#hasAccepted = false;
     this.#arrivalCount = 0;
     this.#turn = undefined;
+    if (isAccepting || next !== undefined || !this.#handshakes.isEmpty) {
+      this.#planTurn();
+    }
+    if (!isAccepting) {
+      const [, [begin]] = this.#handshakes.nextTurn();
+      begin?.();
+    }
     if (next === undefined) {
       return;
     }
-    this.#planTurn();
     const [network, connections] = next;
     const [first] = connections;
     this.#paused.delete(network);

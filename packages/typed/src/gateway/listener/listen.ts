@@ -130,13 +130,19 @@ export async function listen(
 /** Counts each connection from its first byte, which may be that of a TLS handshake. */
 function watchConnections(server: Server, gate: Gate): void {
   const { sockets, unauthenticated, plan } = gate;
+  // Node's own listener begins the handshake, which costs many times more than accepting. It has to wait for its turn.
+  const [beginHandshake] =
+    plan.tls === undefined ? [] : (server.listeners('connection') as ((socket: Socket) => void)[]);
+  if (beginHandshake !== undefined) {
+    server.off('connection', beginHandshake).on('secureConnection', (socket: Socket) => socket.resume());
+  }
   server.on('connection', (socket: Socket) => {
     if (!sockets.add(socket)) {
       gate.warnOfFull(`maxConnections=${plan.maxConnections} address=${socket.remoteAddress}`);
     }
     const line = sockets.find(socket);
     if (line !== undefined) {
-      unauthenticated.addConnection(line, socket);
+      unauthenticated.addConnection(line, socket, beginHandshake?.bind(server, socket));
     }
   });
   server.on(plan.tls === undefined ? 'connection' : 'secureConnection', (socket: Socket) => {
@@ -160,7 +166,7 @@ function serverOf({ tls }: GatewayPlan, onError: OnError): { server: Server; ren
     // Each renegotiation would cost the gateway a signature, and the client almost nothing.
     return { cert, key, secureOptions: constants.SSL_OP_NO_RENEGOTIATION };
   });
-  const server = createSecureServer({ ...SERVER_OPTIONS, ...files.value });
+  const server = createSecureServer({ ...SERVER_OPTIONS, pauseOnConnect: true, ...files.value });
   return { server, renewCertificate: () => files.check(onError) && server.setSecureContext(files.value) };
 }
 

@@ -194,7 +194,8 @@ export class SharedReads {
   /** Drops old messages from the tails. Call it about once a second. */
   review(): void {
     for (const shared of this.#reads.values()) {
-      this.#trim(shared);
+      // One long message can exceed a tail's share. Without it, each follower that is due would fetch its own copy.
+      this.#trim(shared, { keepsLength: shared.due.size > 0 });
     }
   }
 
@@ -320,7 +321,7 @@ export class SharedReads {
       follower.cancelQuery = undefined;
       if (outcome.code === null) {
         onResult(outcome.result);
-        this.#advance(follower);
+        this.#slices.run(follower);
       } else {
         this.end(follower, outcome);
       }
@@ -461,10 +462,10 @@ export class SharedReads {
     return follower;
   }
 
-  #trim({ tail, due, followers }: SharedRead): void {
+  #trim({ tail, due, followers }: SharedRead, { keepsLength = false } = {}): void {
     // Half of the memory goes by followers, so that many reads with one follower can't empty the tail of a crowd.
     const share = (1 / this.#reads.size + followers.size / this.#followerCount) / 2;
-    tail.trim(share * TAILS_LENGTH, this.#host.nowMs() - (due.size > 0 ? BUSY_TAIL_AGE_MS : TAIL_AGE_MS));
+    tail.trim(keepsLength ? tail.length : share * TAILS_LENGTH, this.#host.nowMs() - (due.size > 0 ? BUSY_TAIL_AGE_MS : TAIL_AGE_MS));
   }
 
   #countOf({ session }: FollowerOwner): number {
@@ -477,10 +478,15 @@ export class SharedReads {
   }
 }
 
-function newSharedRead(name: Pick<SharedRead, 'key' | 'audience' | 'caller'>, end: Place): SharedRead {
+function newSharedRead(
+  { key, audience, caller }: Pick<SharedRead, 'key' | 'audience' | 'caller'>,
+  end: Place,
+): SharedRead {
   const tail = new TopicTail(end);
   return {
-    ...name,
+    key,
+    audience,
+    caller,
     tail,
     followers: new Set(),
     waiting: new Set(),

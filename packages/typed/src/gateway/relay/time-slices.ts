@@ -13,6 +13,7 @@ export const TURN_MS = 1;
 const SLICE_MS = 0.25;
 /** In each period, a caller may work for `TURN_MS` without queueing. */
 const PERIOD_MS = 4;
+const RANDOM_COUNT = 1024;
 
 export interface Task {
   readonly caller: string;
@@ -32,7 +33,13 @@ export function threadHost(report: (error: Error) => void): RelayHost {
     const immediate = setImmediate(run);
     return () => clearImmediate(immediate);
   };
-  return { ...host, after: (delayMs, run) => (delayMs === 0 ? soon(run) : host.after(delayMs, run)) };
+  // Each call of the generator takes many microseconds, however few bytes it gives.
+  let randoms: number[] = [];
+  const randomInt32 = (): number => {
+    randoms = randoms.length > 0 ? randoms : [...crypto.getRandomValues(new Int32Array(RANDOM_COUNT))];
+    return randoms.pop() as number;
+  };
+  return { ...host, randomInt32, after: (delayMs, run) => (delayMs === 0 ? soon(run) : host.after(delayMs, run)) };
 }
 
 export class TimeSlices {
