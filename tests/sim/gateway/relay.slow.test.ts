@@ -32,10 +32,10 @@ interface Stage extends ServiceSimulation<S> {
 }
 
 /** The machine `clients` has the key of a member, and runs the gateway. */
-function run(script: (stage: Stage) => Promise<void>, nodes = 1, more = {}) {
+function run(script: (stage: Stage) => Promise<void>, nodes = 1, more = {}, service = shop) {
   const properties = { ...STAGE.properties, ...more };
   const prepare: typeof STAGE.prepare = (cluster) => listKeys(cluster, { clients: 'member', eve: 'client' });
-  return simulateService({ ...STAGE, service: shop, nodes, prepare, properties, stepMs: 8 }, async (simulation) =>
+  return simulateService({ ...STAGE, service, nodes, prepare, properties, stepMs: 8 }, async (simulation) =>
     script({ ...simulation, gateways: new Gateways(simulation.cluster, 1), operator: await simulation.connect() }),
   );
 }
@@ -155,6 +155,37 @@ it('reads once for all callers that may follow a topic, and gives a revoked one 
     const seen = loops.map(({ items }) => items.map(({ value }) => value).join());
     expect(seen).toEqual(['a,b,c', ...others.map(() => 'a,b,c,secret')]);
   }));
+
+it('copies a long message at most twice where code decides who reads, and still asks that code for each caller', () => {
+  const banned = new Set<string>();
+  const service = shop.allow('*', ({ caller }) => !banned.has(caller));
+  const script = async ({ cluster, gateways, operator }: Stage): Promise<void> => {
+    const news = await operator.topic('news');
+    await operator.admin.grant('*', ['read'], 'news');
+    const loops = await Promise.all(
+      range(10).map(async (index) => {
+        const topic = await (await gateways.connect(service, `user${index}`)).topic('news');
+        return follow((signal) => topic.read({ signal }));
+      }),
+    );
+    await cluster.advance(500);
+    const [onAnswer, ask] = [jest.spyOn(Sessions.prototype, 'onAnswer'), jest.spyOn(Sessions.prototype, 'ask')];
+    const values = ['a'.repeat(5000), 'b'.repeat(5000), 'c'];
+    for (const value of values) {
+      await news.publish(value);
+      await cluster.advance(500);
+      banned.add('user0');
+    }
+    expect(loops.map(({ items }) => items.map(({ value }) => String(value)))).toEqual([
+      [values[0]],
+      ...range(9).map(() => values),
+    ]);
+    expect(await loops[0]?.ended).toMatchObject({ code: 'FORBIDDEN' });
+    expect(onAnswer.mock.calls.filter(([, { length }]) => length > 5000)).toHaveLength(4);
+    expect(ask.mock.calls.map(([, name]) => name)).not.toContain('aeron.follow');
+  };
+  return run(script, 1, {}, service);
+});
 
 it('shares filtered events only among the connections of one caller, also when the first has left', () =>
   run(async ({ cluster, gateways, operator }) => {

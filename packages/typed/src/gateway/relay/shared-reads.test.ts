@@ -68,10 +68,10 @@ function open() {
     scene.served.length = 0;
     const ask = (name: string, input: object) =>
       connection.onFrame(frameOf(QUERY_FRAME, encode([QUERY, 1, name, input])));
-    const follow = (topic: string, reader = 1): void => {
+    const follow = (topic: string, reader = 1, isReadAlike = true): void => {
       scene.nowMs += 1;
       ask('aeron.read', { ...READ, topic, reader });
-      answer(asked.pop(), { start, end: start, audience: 1, isReadAlike: true });
+      answer(asked.pop(), { start, end: start, audience: 1, isReadAlike });
     };
     return { connection, peer, ask, follow };
   };
@@ -107,6 +107,34 @@ it.each([
   expect(scene.served).toContain('one');
   range(100).forEach(turn);
   expect(scene.served).toHaveLength(101);
+});
+
+it('the followers of a topic do not wait for the many callers of another', () => {
+  const { scene, asked, answer, connect, turn } = open();
+  range(100).forEach((index) => void connect(`page${index}`).follow('crowded'));
+  ['alice', 'bob'].forEach((caller) => void connect(caller).follow('news'));
+  scene.sendMs = 2;
+  asked.splice(0).forEach((query) => void answer(query, ONE_MESSAGE));
+  range(8).forEach(turn);
+  expect(scene.served).toContain('bob');
+});
+
+it('a reference gives no cached message beyond its end, and waits only briefly for the fetch of another caller', () => {
+  const { scene, asked, answer, connect, turn } = open();
+  const later = { offset: 2, fingerprint: 1 };
+  const resultOf = (end: typeof next, bytes: Uint8Array) =>
+    READ_RESULT.pack({ start, next: end, runs: [{ offset: 0, timeMs: 0, fingerprint: 1, records: bytes }] });
+  ['held', 'alice', 'bob', 'eve'].forEach((caller) => void connect(caller).follow('news', 1, false));
+  const [held, alice, bob, eve] = asked.splice(0);
+  answer(held, resultOf(later, Buffer.of()));
+  scene.nowMs += 100;
+  answer(alice, resultOf(later, Buffer.of()));
+  answer(bob, resultOf(later, Buffer.of()));
+  answer(eve, resultOf(next, Buffer.of()));
+  answer(asked.pop(), resultOf(later, Buffer.concat([records, records])));
+  turn();
+  expect(scene.served).toEqual(['alice', 'bob']);
+  expect(asked.map(({ sessionId }) => sessionId)).toEqual([held?.sessionId, eve?.sessionId]);
 });
 
 it('followers that wait long for their turn still get a message from the shared read', () => {

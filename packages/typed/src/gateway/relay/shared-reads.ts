@@ -242,7 +242,7 @@ export class SharedReads {
       // work is charged to that caller.
       const caller = isReadAlike && only === null ? undefined : follower.caller;
       const key = JSON.stringify([topic, audience, caller, only]);
-      // After a change of rights or settings, all followers come back from about the same place. The new read begins
+      // After a change of rights, all followers come back from about the same place. The new read begins
       // there, or each of them would fetch the messages since then by itself.
       const isBack = follower.place !== undefined && end.offset - start.offset <= BACKLOG_COUNT;
       const shared = this.#reads.get(key) ?? newSharedRead({ key, audience, caller }, isBack ? start : end);
@@ -465,7 +465,10 @@ export class SharedReads {
   #trim({ tail, due, followers }: SharedRead, { keepsLength = false } = {}): void {
     // Half of the memory goes by followers, so that many reads with one follower can't empty the tail of a crowd.
     const share = (1 / this.#reads.size + followers.size / this.#followerCount) / 2;
-    tail.trim(keepsLength ? tail.length : share * TAILS_LENGTH, this.#host.nowMs() - (due.size > 0 ? BUSY_TAIL_AGE_MS : TAIL_AGE_MS));
+    tail.trim(
+      keepsLength ? tail.length : share * TAILS_LENGTH,
+      this.#host.nowMs() - (due.size > 0 ? BUSY_TAIL_AGE_MS : TAIL_AGE_MS),
+    );
   }
 
   #countOf({ session }: FollowerOwner): number {

@@ -11,8 +11,8 @@ import {
   type Place,
   READ_RESULT,
   RESOURCES,
-  type ReadResult,
   type Received,
+  type Run,
   type TopicSettings,
 } from '@aeron/services/internal';
 import { reject } from '../../machine/budgets.ts';
@@ -49,6 +49,8 @@ const SERVED_READ_LENGTH = 16 * 1024;
 const FILTERED_EVENT_LENGTH = 1024;
 /** Gateways get a reference in place of a further copy of more than this many bytes. */
 const MAX_COPIED_LENGTH = 4096;
+const MAX_REFERENCE_COUNT = 32;
+const NO_RECORDS = new Uint8Array();
 const DONE: Outcome = { code: null, result: undefined };
 const TAKE_AGAIN: Outcome = {
   code: null,
@@ -112,12 +114,12 @@ interface WaitInfo {
   readonly epoch: number | undefined;
 }
 
-/** The set of callers that may read a topic. An audience gets a new `id` when any of its other fields changes. */
-interface Audience extends Pick<WaitInfo, 'settings' | 'rightsChangeCount'>, Pick<Topic, 'owner'> {
+/** The set of callers that may read a topic. An audience gets a new `id` when a field about rights changes. */
+interface Audience extends Pick<WaitInfo, 'rightsChangeCount'>, Pick<TopicSettings, 'access'>, Pick<Topic, 'owner'> {
   readonly id: number;
   readonly isReadAlike: boolean;
-  /** Where the last long answer to a gateway has ended. */
-  sentOffset?: number;
+  /** For the last long answers to gateways, their first run without its records. */
+  references?: readonly Run[];
 }
 
 /**
@@ -189,16 +191,17 @@ export class WaitingReaders {
     const isReadAlike = guard.isReadAlike(topic);
     const { rightsChangeCount } = this.#dependencies.state.topics;
     const { settings, owner } = rootOf(topic);
+    const { access } = settings;
     const known = this.#audiences.get(topic);
     if (
-      known?.settings === settings &&
+      known?.access === access &&
       known.owner === owner &&
       known.isReadAlike === isReadAlike &&
       known.rightsChangeCount === rightsChangeCount
     ) {
       return known.id;
     }
-    this.#audiences.set(topic, { id: ++this.#lastAudienceId, settings, owner, isReadAlike, rightsChangeCount });
+    this.#audiences.set(topic, { id: ++this.#lastAudienceId, access, owner, isReadAlike, rightsChangeCount });
     return this.#lastAudienceId;
   }
 
@@ -384,37 +387,38 @@ export class WaitingReaders {
     if (wait.from.offset === topic.log.nextOffset) {
       return undefined;
     }
-    if (wait.consumer === null && wait.epoch !== 0 && reader.session.isCongested) {
-      // The gateway's session is congested, and a full queue would end it with all its clients. So send an empty
-      // answer. The gateway asks again once it has read that answer.
-      return nothingAt(wait.from);
-    }
-    const filter = guard.filterOf(topic, wait.only, wait.consumer);
-    const result = readFrom(topics.readerOf(topic), wait, reader.session, filter && charged(filter, reader));
-    wait.from = result.next;
-    const length = result.runs.reduce((sum, { records }) => sum + records.length, 0);
-    reader.servedLength += Math.max(SERVED_READ_LENGTH, length);
-    const mayRefer = wait.consumer === null && wait.epoch !== 0 && length > MAX_COPIED_LENGTH;
-    return { code: null, result: READ_RESULT.pack(mayRefer ? this.#copyOrReference(reader, result) : result) };
+    return this.#read(guard, reader, wait);
   }
 
   /**
-   * Where the service's code decides who reads, a gateway reads once for each caller. All but the first get a reference,
-   * which is a run without records. It says that the caller may see all messages up to `next`. See ADR 282.
+   * Where the service's code decides who reads, a gateway reads once for each caller. All but the first get a reference
+   * to long messages: a run without records, which says that the caller may see all up to `next`. See ADR 282.
    */
-  #copyOrReference(reader: Reader, result: ReadResult): ReadResult {
-    const { topic } = reader;
-    const audience = this.#audiences.get(topic);
-    if (audience === undefined || audience.isReadAlike || rootOf(topic).kind !== 'messages') {
-      return result;
+  #read(guard: Guard, reader: Reader, wait: ReadWait): Outcome {
+    const { topic, session } = reader;
+    const audience = wait.consumer === null && wait.epoch !== 0 ? this.#audiences.get(topic) : undefined;
+    const start = wait.from;
+    const reference = audience?.references?.find(({ offset }) => offset === start.offset);
+    if (reference !== undefined && start.offset >= topic.log.firstOffset) {
+      reader.isWoken = true; // only the gateway knows where its copy ends, so the next request begins a new reader
+      return { code: null, result: READ_RESULT.pack({ runs: [reference], start, next: topic.log.end }) };
     }
-    if (result.start.offset >= (audience.sentOffset ?? 0)) {
-      audience.sentOffset = result.next.offset;
-      return result;
+    if (audience !== undefined && session.isCongested) {
+      // The gateway's session is congested, and a full queue would end it with all its clients. So send an empty
+      // answer. The gateway asks again once it has read that answer.
+      return nothingAt(start);
     }
-    reader.isWoken = true; // only the gateway knows where its copy ends, so the next request begins a new reader
-    const runs = result.runs.slice(0, 1).map((run) => ({ ...run, records: new Uint8Array() }));
-    return { runs, start: result.start, next: topic.log.end };
+    const { topics } = this.#dependencies.state;
+    const filter = guard.filterOf(topic, wait.only, wait.consumer);
+    const result = readFrom(topics.readerOf(topic), wait, session, filter && charged(filter, reader));
+    const length = result.runs.reduce((sum, { records }) => sum + records.length, 0);
+    wait.from = result.next;
+    reader.servedLength += Math.max(SERVED_READ_LENGTH, length);
+    if (audience?.isReadAlike === false && rootOf(topic).kind === 'messages' && length > MAX_COPIED_LENGTH) {
+      const sent = { ...(result.runs[0] as Run), records: NO_RECORDS };
+      audience.references = [sent, ...(audience.references ?? [])].slice(0, MAX_REFERENCE_COUNT);
+    }
+    return { code: null, result: READ_RESULT.pack(result) };
   }
 
   #end(reader: Reader | undefined, outcome: Outcome | undefined): void {
