@@ -18,6 +18,7 @@ const KNOWN_PLANS: readonly RoundPlan[] = [
   { attack: 'input', choices: { name: 'mallory', way: 'webSocket', call: 'filter', shape: 'chain' } },
   { attack: 'input', choices: { way: 'webSocket', shape: 'integerNames' } },
   { attack: 'flood', choices: { kind: 'chunks' } },
+  { attack: 'flood', choices: { kind: 'halfHandshake', socketCount: 4000 }, hasTls: true },
 ];
 
 /** Runs one round, and prints it. */

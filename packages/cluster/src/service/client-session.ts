@@ -18,7 +18,7 @@ import { addConcurrentPublication, EGRESS_ADDS_AT_ONCE } from '../protocol/concu
 import { copyOf, viewOf } from '../protocol/copy-of.ts';
 import { newSessionHeader, offerWithHeader } from '../protocol/session-header.ts';
 import type { LogState } from '../state/service-log-state.ts';
-import { gatewayIdOf, isKeyless, ownerOf, sessionOwner } from '../state/session-owner.ts';
+import { gatewayIdOf, isKeyless, sessionOwner } from '../state/session-owner.ts';
 import type { Claims, ClaimWriter } from './claims.ts';
 import type { ServiceTap } from './service-tap.ts';
 
@@ -53,7 +53,7 @@ export class ClientSession {
 
   /** The role of the security key that the client's driver uses. Undefined in a cluster without security keys. */
   get keyRole(): 'member' | 'replica' | 'client' | undefined {
-    const owner = ownerOf(this.responseChannel);
+    const owner = sessionOwner(this);
     return owner && keyRoleOf(owner);
   }
 

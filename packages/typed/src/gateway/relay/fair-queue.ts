@@ -8,6 +8,10 @@ export class FairQueue<Item> {
     return this.#byCaller.size === 0;
   }
 
+  get callerCount(): number {
+    return this.#byCaller.size;
+  }
+
   has(caller: string): boolean {
     return this.#byCaller.has(caller);
   }

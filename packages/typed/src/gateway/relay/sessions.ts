@@ -29,6 +29,11 @@ export const WAITING_OVERHEAD_LENGTH = 256;
 const PERIOD_MESSAGE_COUNT = 256;
 const PERIOD_MS = 4;
 /**
+ * A caller's messages wait while this many of its `aeron.follow` have no answer. The leader would admit hundreds at once,
+ * and the calls of all others would wait behind them.
+ */
+const MAX_FOLLOW_COUNT = 16;
+/**
  * The ids of the gateway's own queries begin here. MessagePack encodes such a large id with the marker `UINT_64`. So an
  * answer without that marker must be for a client, and can be passed on without being decoded.
  */
@@ -59,6 +64,7 @@ class Line {
   sessionCount = 0;
   periodEndMs = 0;
   periodCount = 0;
+  followCount = 0;
 
   constructor(caller: string) {
     this.caller = caller;
@@ -68,6 +74,7 @@ class Line {
 interface Queued {
   readonly message: Uint8Array;
   readonly isQuery: boolean;
+  readonly followId: number | undefined;
 }
 
 /** Copies a short view that must wait. It would otherwise keep the whole chunk from its socket in memory, uncounted. */
@@ -83,6 +90,8 @@ export interface Session {
   readonly waiting: Set<Queued>;
   /** The gateway's own queries in this session that have no answer yet, by their ids. */
   readonly asked: Map<number, (outcome: Outcome) => void>;
+  /** The ids of the `aeron.follow` that were sent and have no answer yet, including cancelled ones. */
+  readonly followIds: number[];
   /** Whether any leader was asked to open the session. */
   wasAnnounced: boolean;
   /** The memory that the messages in `waiting` take, in bytes. */
@@ -144,12 +153,15 @@ export class Sessions implements UpstreamListener {
    *
    * @returns its entry in the queue, if it has to wait.
    */
-  send(session: Session, message: Uint8Array, isQuery: boolean): Queued | undefined {
+  send(session: Session, message: Uint8Array, isQuery: boolean, followId?: number): Queued | undefined {
     const { line } = session;
-    if (session.id === undefined || (line.busy.size === 0 && this.#offer(session, message, isQuery) === 'sent')) {
+    if (
+      session.id === undefined ||
+      (line.busy.size === 0 && this.#offer(session, message, isQuery, followId) === 'sent')
+    ) {
       return undefined;
     }
-    const queued = { message: detached(message), isQuery };
+    const queued = { message: detached(message), isQuery, followId };
     session.waiting.add(queued);
     session.waitingLength += WAITING_OVERHEAD_LENGTH + message.length;
     line.busy.add(session);
@@ -175,7 +187,7 @@ export class Sessions implements UpstreamListener {
       session.asked.set(id, onOutcome);
     }
     const message = encode(requestFields({ type: QUERY, id, name, traceparent: undefined, input })).slice();
-    const queued = this.send(session, message, true);
+    const queued = this.send(session, message, true, name === 'aeron.follow' ? id : undefined);
     return () => {
       session.asked.delete(id);
       if (queued !== undefined) {
@@ -250,7 +262,18 @@ export class Sessions implements UpstreamListener {
     }
     const onOutcome = session?.asked.get(answer.id);
     session?.asked.delete(answer.id);
+    if (session?.followIds.includes(answer.id)) {
+      session.followIds.splice(session.followIds.indexOf(answer.id), 1);
+      this.#endFollows(session.line, 1);
+    }
     onOutcome?.(answer.outcome);
+  }
+
+  #endFollows(line: Line, count: number): void {
+    line.followCount -= count;
+    if (count > 0 && line.busy.size > 0) {
+      this.#retrySoon();
+    }
   }
 
   #newSession(caller: string, listener: SessionListener | undefined): Session {
@@ -264,6 +287,7 @@ export class Sessions implements UpstreamListener {
       listener,
       waiting: new Set(),
       asked: new Map(),
+      followIds: [],
       wasAnnounced: false,
       waitingLength: 0,
       id: undefined,
@@ -280,6 +304,7 @@ export class Sessions implements UpstreamListener {
     session.asked.clear();
     session.waitingLength = 0;
     this.#markIdle(session);
+    this.#endFollows(session.line, session.followIds.splice(0).length);
   }
 
   #dequeue(session: Session, queued: Queued): void {
@@ -354,7 +379,7 @@ export class Sessions implements UpstreamListener {
       if (first === undefined || sentLength >= TURN_LENGTH) {
         break;
       }
-      const result = this.#offer(session, first.message, first.isQuery);
+      const result = this.#offer(session, first.message, first.isQuery, first.followId);
       if (result !== 'sent') {
         if (result === 'later') {
           this.#retrySoon();
@@ -370,8 +395,13 @@ export class Sessions implements UpstreamListener {
     return sentLength;
   }
 
-  #offer({ id, line }: Session, message: Uint8Array, isQuery: boolean): 'sent' | 'later' | 'held' {
-    if (id === undefined || this.#heldCallers.has(line.caller)) {
+  #offer(
+    { id, line, followIds }: Session,
+    message: Uint8Array,
+    isQuery: boolean,
+    followId: number | undefined,
+  ): 'sent' | 'later' | 'held' {
+    if (id === undefined || this.#heldCallers.has(line.caller) || line.followCount >= MAX_FOLLOW_COUNT) {
       return 'held';
     }
     const nowMs = this.#host.nowMs();
@@ -383,6 +413,10 @@ export class Sessions implements UpstreamListener {
       return 'later';
     }
     line.periodCount++;
+    if (followId !== undefined) {
+      followIds.push(followId);
+      line.followCount++;
+    }
     return 'sent';
   }
 }

@@ -137,6 +137,23 @@ it('a reference gives no cached message beyond its end, and waits only briefly f
   expect(asked.map(({ sessionId }) => sessionId)).toEqual([held?.sessionId, eve?.sessionId]);
 });
 
+it('a caller starts only a few loops at a time, and an answer or a closed connection makes room', () => {
+  const { asked, answer, connect, turn } = open();
+  const [first, second] = [connect('eve'), connect('eve')];
+  for (const { ask } of [first, second]) {
+    range(20).forEach((reader) => void ask('aeron.read', { ...READ, topic: 'news', reader }));
+  }
+  const followCount = (): number => {
+    turn();
+    return asked.filter(({ name }) => name === 'aeron.follow').length;
+  };
+  expect(followCount()).toBe(16);
+  answer(asked[0], { start, end: start, audience: 1, isReadAlike: true });
+  expect(followCount()).toBe(17);
+  first.connection.close();
+  expect(followCount()).toBe(33);
+});
+
 it('followers that wait long for their turn still get a message from the shared read', () => {
   const { scene, asked, answer, connect, turn } = open();
   const [first] = range(10).map((index) => {

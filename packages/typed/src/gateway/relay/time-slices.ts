@@ -110,7 +110,7 @@ export class TimeSlices {
 
   #runSlice(): void {
     const endMs = this.#host.nowMs() + SLICE_MS;
-    this.#isTurnOfTopic = !this.#isTurnOfTopic;
+    this.#isTurnOfTopic = !this.#isTurnOfTopic && this.#byTopic.callerCount > 1;
     const [, tasks] = (this.#isTurnOfTopic ? this.#byTopic : this.#queue).nextTurn();
     // A task stays first until it is done, because tasks that are half done take much memory.
     for (const task of tasks) {

@@ -111,7 +111,7 @@ const HANDLERS: QueryHandlers = {
     if (reader === null) {
       return readNow();
     }
-    origin.readers.add({ ...origin, readerId: reader, topic }, () => ({
+    origin.readers.add({ session: origin.session, requestId: origin.requestId, readerId: reader, topic }, () => ({
       call: 'aeron.read',
       from: topics.readerOf(topic).locate(from === 'last' ? 'now' : from, consumer),
       maxBytes,

@@ -72,12 +72,14 @@ export function shownConsumers(topics: Topics): { readonly topic: Topic; readonl
 }
 
 function rankedConsumers({ all }: Topics) {
-  return [...all.values()].flatMap((topic) =>
-    Array.from(topic.consumers.values(), (consumer) => {
-      const rank = deadLetterCountOf(topic, consumer.name) > 0 ? Number.MAX_SAFE_INTEGER : lagOf(topic, consumer);
-      return { topic, consumer, owner: consumer.owner, rank };
-    }),
-  );
+  return [...all.values()]
+    .filter(({ consumers }) => consumers.size > 0)
+    .flatMap((topic) =>
+      Array.from(topic.consumers.values(), (consumer) => {
+        const rank = deadLetterCountOf(topic, consumer.name) > 0 ? Number.MAX_SAFE_INTEGER : lagOf(topic, consumer);
+        return { topic, consumer, owner: consumer.owner, rank };
+      }),
+    );
 }
 
 /**

@@ -42,7 +42,7 @@ export class Grants {
   }
 
   allows(caller: string, right: TopicRight, topic: string): boolean {
-    const patterns = [topic, ...Array.from(this.#prefixLengths, (length) => `${topic.slice(0, length)}*`)];
+    const patterns = [topic, ...[...this.#prefixLengths].map((length) => `${topic.slice(0, length)}*`)];
     return namesFor(caller).some((name) => patterns.some((pattern) => this.rightsOf(name, pattern).includes(right)));
   }
 }
