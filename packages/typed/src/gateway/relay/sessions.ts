@@ -29,7 +29,7 @@ export const WAITING_OVERHEAD_LENGTH = 256;
 const PERIOD_MESSAGE_COUNT = 256;
 const PERIOD_MS = 4;
 /**
- * A caller's messages wait while this many of its `aeron.follow` have no answer. The leader would admit hundreds at once,
+ * A caller's messages wait while this many of its `aeron.follow` have no answer. The leader would admit hundreds,
  * and the calls of all others would wait behind them.
  */
 const MAX_FOLLOW_COUNT = 16;

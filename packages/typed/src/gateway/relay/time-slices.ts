@@ -19,7 +19,7 @@ export interface Task {
   readonly caller: string;
   /**
    * The topic whose messages the task delivers. One publisher can make work for thousands of callers, which would leave
-   * any other caller a thousandth of the time. So every second slice goes to the next topic, and not to the next caller.
+   * any other caller a thousandth of the time. So every second slice goes to the next topic, not the next caller.
    */
   readonly topic?: string;
   /** Does a short part of the work. @returns whether work is left. */
