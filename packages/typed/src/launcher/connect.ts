@@ -160,7 +160,7 @@ function explainSilence(error: unknown, { config }: MediaDriver, peers: readonly
   const aboutKeys =
     config.securityKeyFile === undefined
       ? 'This client has no key, so members with keys ignore it'
-      : `Also check that their peers file lists the key ${config.securityKeyFile}`;
+      : `Also check that their peers file lists the key ${config.securityKeyFile}, and that this key names their cluster`;
   const text = `no member has answered: peers=${peers}. Check that they run at these addresses. ${aboutKeys}.`;
   return new AeronError('TIMEOUT', `${text}\nIn detail: ${error.message}`, { cause: error });
 }
