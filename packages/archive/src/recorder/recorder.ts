@@ -134,7 +134,7 @@ export class Recorder implements Agent {
 
   onClose(): void {
     this.#stopListening();
-    for (const { sync } of this.#sessions.filter(({ awaitsSync }) => awaitsSync)) {
+    for (const { sync } of this.#sessions().filter(({ awaitsSync }) => awaitsSync)) {
       try {
         sync.finishNow();
         this.#reportDurable(sync);
@@ -142,7 +142,7 @@ export class Recorder implements Agent {
         this.#failSync(sync, error);
       }
     }
-    for (const session of this.#sessions) {
+    for (const session of this.#sessions()) {
       this.#end(session);
     }
     for (const { sync } of this.#recordings.values()) {
@@ -150,7 +150,7 @@ export class Recorder implements Agent {
     }
   }
 
-  get #sessions(): RecordingSession[] {
+  #sessions(): RecordingSession[] {
     return [...this.#recordings.values()].flatMap(({ session }) => session ?? []);
   }
 
@@ -380,7 +380,7 @@ export class Recorder implements Agent {
   }
 
   #checkDisk(): void {
-    const sessions = this.#sessions;
+    const sessions = this.#sessions();
     this.#dependencies.fileIo?.publish();
     this.#watchSpace({ isShort: sessions.some((session) => session.writer.isSpaceShort) });
     for (const session of sessions) {

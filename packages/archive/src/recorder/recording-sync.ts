@@ -314,7 +314,8 @@ export class RecordingSync {
     try {
       // Note the position before the write, because a write that fails halfway may still have stored it.
       this.#notedPosition = Math.max(this.#notedPosition, position);
-      this.#commitFile.write(0, putConfirmation(sector, { ...protection, position }), 0, SECTOR_LENGTH);
+      const { epoch, boot } = protection;
+      this.#commitFile.write(0, putConfirmation(sector, { position, epoch, boot }), 0, SECTOR_LENGTH);
       return sync?.(this.#commitFile);
     } finally {
       if (sync !== undefined) {

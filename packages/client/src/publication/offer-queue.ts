@@ -253,21 +253,21 @@ export class OfferQueue {
     }
   }
 
-  get #stream(): string {
+  #stream(): string {
     const { channel, streamId } = this.#publication;
     return `channel=${channel} streamId=${streamId}`;
   }
 
   #timeout(result: number): AeronError {
-    const details = `lastResult=${errorString(result)} ${this.#stream}`;
+    const details = `lastResult=${errorString(result)} ${this.#stream()}`;
     const causes = result === NOT_CONNECTED ? connectionAdvice(this.#publication.channel, 'publication') : '';
     return new AeronError('TIMEOUT', `offer timed out: ${details}: ${offerAdvice(result)}${causes}`);
   }
 
   #finalError(result: number): AeronError {
     return result === MAX_POSITION_EXCEEDED
-      ? new AeronError('MAX_POSITION_EXCEEDED', `the stream has reached its last possible position: ${this.#stream}`)
-      : closedError(`the publication is closed: ${this.#stream}`, this.#conductor.closeReason);
+      ? new AeronError('MAX_POSITION_EXCEEDED', `the stream has reached its last possible position: ${this.#stream()}`)
+      : closedError(`the publication is closed: ${this.#stream()}`, this.#conductor.closeReason);
   }
 
   #fail(entry: Entry, reason: unknown): void {

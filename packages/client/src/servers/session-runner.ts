@@ -131,7 +131,7 @@ export class SessionRunner {
     this.#waiter.cancel();
   }
 
-  get #isAwaited(): boolean {
+  #isAwaited(): boolean {
     return this.#conditions.size > 0 || this.#polled.isAwaited;
   }
 
@@ -150,7 +150,7 @@ export class SessionRunner {
   #pollOnce(): boolean {
     const polled = this.#polled;
     const waiter = this.#waiter;
-    if (this.#isAwaited) {
+    if (this.#isAwaited()) {
       invokeAgents(polled.aeron, this.#config);
     }
     const workCount = polled.poll();
@@ -178,7 +178,7 @@ export class SessionRunner {
     // Read `aeron` and `subscription` each time, because both are replaced when the media driver restarts.
     const { aeron, subscription, awaitsOnlyMessages, nextPollNs } = this.#polled;
     const waiter = this.#waiter;
-    const isAwaited = this.#isAwaited;
+    const isAwaited = this.#isAwaited();
     const mustPoll = hasInvokedAgents(aeron, this.#config);
     const ownSource = awaitsOnlyMessages || !isAwaited ? subscription?.wakeSource : undefined;
     waiter.source = ownSource ?? aeron.waits.anything;

@@ -134,7 +134,7 @@ export class WaitSchedule {
     if (!this.schedule.isDue) {
       this.#cancelTurn();
     }
-    if (this.#nextDeadlineNs === Number.POSITIVE_INFINITY) {
+    if (this.#nextDeadlineNs() === Number.POSITIVE_INFINITY) {
       this.#timer.clear();
     }
     this.#planNextPass();
@@ -201,7 +201,7 @@ export class WaitSchedule {
    * The time of the next pass if nothing signals. The sweep, which finds lost wake-ups, counts only if there is a wake
    * pipe. Without a wake pipe, all waiters poll, so no wake-up can be lost.
    */
-  get #nextDeadlineNs(): number {
+  #nextDeadlineNs(): number {
     const { nextDeadlineNs, nextSweepNs } = this.schedule;
     return this.#sleeper.wakePipe === undefined ? nextDeadlineNs : Math.min(nextDeadlineNs, nextSweepNs);
   }
@@ -249,7 +249,7 @@ export class WaitSchedule {
     } else if (this.schedule.isDue) {
       this.#requestTurn(isHeld);
     } else {
-      this.#timer.cover(this.#nextDeadlineNs, isHeld && wakePipe === undefined);
+      this.#timer.cover(this.#nextDeadlineNs(), isHeld && wakePipe === undefined);
     }
   }
 

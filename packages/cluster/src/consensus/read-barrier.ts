@@ -50,7 +50,7 @@ export class ReadRules<Query extends Read> {
 
   /** Whether another read may be added now. Waiting reads of an earlier term do not count against the limit. */
   get hasRoom(): boolean {
-    return !this.#leadsTerm || (this.#waiting.length < MAX_WAITING_COUNT && this.#waitingLength < MAX_WAITING_LENGTH);
+    return !this.#leadsTerm() || (this.#waiting.length < MAX_WAITING_COUNT && this.#waitingLength < MAX_WAITING_LENGTH);
   }
 
   /** Adds a read to the queue. Call it only on a leader that is appending to the log. */
@@ -93,7 +93,7 @@ export class ReadRules<Query extends Read> {
    * @returns the work count.
    */
   poll(nowMs: number, release: (query: Query) => boolean, divert: (query: Query) => boolean): number {
-    if (!this.#leadsTerm) {
+    if (!this.#leadsTerm()) {
       this.#clear();
       return 0;
     }
@@ -113,7 +113,7 @@ export class ReadRules<Query extends Read> {
     return workCount + count;
   }
 
-  get #leadsTerm(): boolean {
+  #leadsTerm(): boolean {
     return this.#view.role === 'LEADER' && this.#view.leadershipTermId === this.#termId;
   }
 

@@ -235,7 +235,7 @@ export class Executor implements TopicHost {
         () => handler && success(this.#call(handler, this.#context, input, name)),
       );
       const { timerLength = 0 } = (this.#effects as Effects | undefined) ?? {};
-      return code === null && !this.#hasMessages && tables.heapBytes + timerLength < heapBytes;
+      return code === null && !this.#hasMessages() && tables.heapBytes + timerLength < heapBytes;
     } finally {
       tables.rollBack();
     }
@@ -386,7 +386,7 @@ export class Executor implements TopicHost {
     return true;
   }
 
-  get #hasMessages(): boolean {
+  #hasMessages(): boolean {
     return this.#effects?.hasEvents === true || this.#effects?.topicNames !== undefined;
   }
 
@@ -396,7 +396,7 @@ export class Executor implements TopicHost {
    * limit, and a timer that sets itself again adds only to the log.
    */
   #requireNoDisk(growthLength: number): void {
-    if (this.#hasMessages || (growthLength > 0 && this.#state.scalars.diskLevel === DISK_EXHAUSTED)) {
+    if (this.#hasMessages() || (growthLength > 0 && this.#state.scalars.diskLevel === DISK_EXHAUSTED)) {
       throw new Rejection(refusal('DISK_FULL', DISK_FULL_TEXT));
     }
   }

@@ -218,10 +218,10 @@ export class ServiceLink {
 
   /** Like `send`, but it fails while posted messages are waiting, and it leaves some room in the stream free. */
   sendForReader<Name extends ClusterMessageName>(name: Name, fields: ClusterMessageFields<Name>): boolean {
-    return this.#hasRoomForReader && this.send(name, fields);
+    return this.#hasRoomForReader() && this.send(name, fields);
   }
 
-  get #hasRoomForReader(): boolean {
+  #hasRoomForReader(): boolean {
     return this.isFlushed && this.#publication.availableWindow >= 2 * CHUNK_LENGTH;
   }
 
@@ -230,7 +230,7 @@ export class ServiceLink {
     if (query.payload.length <= CHUNK_LENGTH) {
       return this.sendForReader('ReaderQuery', { ...query, isLast: true });
     }
-    if (!this.#hasRoomForReader) {
+    if (!this.#hasRoomForReader()) {
       return false;
     }
     for (const chunk of chunksOf(query.payload)) {

@@ -46,7 +46,8 @@ export function applyBuiltIn(
     hasRun = true;
     return { outcome: { code: null, result: resultCodecOf(name).pack(change()) }, length: 0 };
   });
-  return { ...execution, hasRun };
+  // On Node 20, a property after a spread takes a slow path of V8. `runBuiltIn` sets no `hasRun`.
+  return { hasRun, ...execution };
 }
 
 /** Runs only the checks of a command, on the leader alone. */

@@ -128,7 +128,7 @@ export class Guard {
     if (isOwnerMember || owner === this.caller) {
       return 'trusted';
     }
-    const isVouchedFor = this.#isOpen || TOPIC_ACTIONS.some((right) => this.#isGranted(right, name));
+    const isVouchedFor = this.#isOpen() || TOPIC_ACTIONS.some((right) => this.#isGranted(right, name));
     return !isVouchedFor && this.#has('create', name) ? 'contested' : 'foreign';
   }
 
@@ -140,7 +140,7 @@ export class Guard {
    * @returns undefined if the caller gets all records, so that the member need not decode them.
    */
   filterOf(topic: Topic, only: readonly string[] | null, consumer: string | null): RecordFilter | undefined {
-    if (rootOf(topic).kind === 'messages' || (only === null && !this.#areEventsGuarded)) {
+    if (rootOf(topic).kind === 'messages' || (only === null && !this.#areEventsGuarded())) {
       return undefined;
     }
     return (record) => {
@@ -161,12 +161,12 @@ export class Guard {
   isReadAlike(topic: Topic): boolean {
     const { events, permissions } = this.#host.rules;
     if (rootOf(topic).kind === 'messages') {
-      return !this.#isOpen && !permissions.has('*');
+      return !this.#isOpen() && !permissions.has('*');
     }
-    return topic.kind !== 'deadLetters' && events.size > 0 && !this.#areEventsGuarded;
+    return topic.kind !== 'deadLetters' && events.size > 0 && !this.#areEventsGuarded();
   }
 
-  get #areEventsGuarded(): boolean {
+  #areEventsGuarded(): boolean {
     const { events, permissions } = this.#host.rules;
     return permissions.has('*') || [...permissions.keys()].some((name) => events.has(name));
   }
@@ -174,12 +174,12 @@ export class Guard {
   /**
    * Whether the caller has the key of a backup or a standby. Such a caller may change nothing, whatever it was granted.
    */
-  get #isReplica(): boolean {
+  #isReplica(): boolean {
     return this.#session.keyRole === 'replica';
   }
 
   /** Whether the code of the service decides who uses topics, so that no grant is needed. */
-  get #isOpen(): boolean {
+  #isOpen(): boolean {
     return this.#host.rules.permissions.has('topics');
   }
 
@@ -190,7 +190,7 @@ export class Guard {
       case 'member':
         return mayBeMember(this.#session);
       case 'admin':
-        return !this.#isReplica && this.#allows('admin', undefined, this.isMember);
+        return !this.#isReplica() && this.#allows('admin', undefined, this.isMember);
     }
   }
 
@@ -266,13 +266,13 @@ export class Guard {
     // consume.
     const isHarmless = limits.whenEventsFull === 'drop' && events.size > 0 && this.#owns(topic, consumer);
     return (
-      (!this.#isReplica && this.#allows('consumers', consumer, this.isMember || isHarmless)) || this.#hasRole('admin')
+      (!this.#isReplica() && this.#allows('consumers', consumer, this.isMember || isHarmless)) || this.#hasRole('admin')
     );
   }
 
   /** Whether the caller has one right on the topic with this name, which need not exist. */
   #has(right: TopicRight, name: string): boolean {
-    if ((this.#isReplica && right !== 'read') || (right === 'create' && !this.#host.rules.hasTopics)) {
+    if ((this.#isReplica() && right !== 'read') || (right === 'create' && !this.#host.rules.hasTopics)) {
       return false;
     }
     const isGiven = this.#isGranted(right, name) || this.#isLetIn(right, this.#topics.all.get(name));
@@ -284,7 +284,7 @@ export class Guard {
   }
 
   #isLetIn(right: TopicRight, topic: Topic | undefined): boolean {
-    const isOpened = this.#isOpen && OPENED_RIGHTS.includes(right);
+    const isOpened = this.#isOpen() && OPENED_RIGHTS.includes(right);
     if (topic === undefined || right === 'create') {
       return isOpened;
     }
@@ -325,7 +325,7 @@ export class Guard {
     if (way === undefined || (rootName === EVENTS_TOPIC && right === 'publish')) {
       return 'Only the cluster writes events and dead letters';
     }
-    if (this.#isReplica && way.some((each) => each !== 'read')) {
+    if (this.#isReplica() && way.some((each) => each !== 'read')) {
       return 'The key of a replica changes nothing. Use a key with the role client';
     }
     if (rootName === EVENTS_TOPIC) {
@@ -344,7 +344,7 @@ export class Guard {
     }
     const adviceOf = (rights: string) =>
       `An operator allows it with: aeron-topics grant ${this.caller} ${rights} ${rootName}`;
-    if (this.#isReplica) {
+    if (this.#isReplica()) {
       return `The key of a replica can only read. ${adviceOf('read')}`;
     }
     if (right === 'see') {
