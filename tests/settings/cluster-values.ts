@@ -122,6 +122,7 @@ export const CLUSTER_VALUES: Rows = {
   'aeron.cluster.leadership.transfer.timeout': scripted(['1s']),
   'aeron.cluster.leadership.transfer.on.signal': real([false]),
   'aeron.cluster.snapshot.log.bytes': scripted(['100k']),
+  'aeron.cluster.snapshot.replay.time': scripted(['200ms']),
   'aeron.cluster.snapshot.interval': scripted(['3s']),
   'aeron.cluster.retention.snapshots': scripted([1, 3], { 'aeron.cluster.retention.interval': '200ms' }),
   'aeron.cluster.retention.interval': anywhere(['200ms']),

@@ -22,6 +22,7 @@ export {
   type WaitLimits,
 } from './servers/session-runner.ts';
 export { MessageReader, type ReadMode } from './subscription/message-reader.ts';
+export { MAX_RUN_COUNT, MessageRun } from './subscription/message-run.ts';
 export { DriverShutdownError } from './waiting/client-errors.ts';
 export { delay } from './waiting/delay.ts';
 export * from './waiting/resource-conductor.ts';

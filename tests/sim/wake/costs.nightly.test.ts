@@ -12,7 +12,7 @@ const MAX_GROWTH = 1.1;
  * The sums over three members and their client. `print-costs.ts` shows which folder has grown. Function calls have no
  * bound, because a refactoring changes their number.
  */
-const BOUNDS: [table: 'alone' | 'mebibyte', measure: Measure, bound: number][] = [
+const BOUNDS: [table: 'alone' | 'mebibyte' | 'shortMessages', measure: Measure, bound: number][] = [
   ['alone', 'visits', 41],
   ['alone', 'systemCalls', 28],
   ['alone', 'fileCalls', 11],
@@ -21,6 +21,8 @@ const BOUNDS: [table: 'alone' | 'mebibyte', measure: Measure, bound: number][] =
   ['mebibyte', 'systemCalls', 190],
   ['mebibyte', 'wakeUps', 28],
   ['mebibyte', 'bytes', 42 * MIB],
+  ['shortMessages', 'systemCalls', 85],
+  ['shortMessages', 'fileCalls', 27],
 ];
 
 let tables: CostTables;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { buildSync } from 'esbuild';
 import type { Costs, Measure } from './meters.ts';
 
-export interface CostTables extends Record<'alone' | 'mebibyte' | 'crowded', Costs> {
+export interface CostTables extends Record<'alone' | 'mebibyte' | 'crowded' | 'shortMessages', Costs> {
   readonly errors: readonly string[];
 }
 
@@ -19,5 +19,7 @@ export function countCosts(root: string): CostTables {
   const entryPoints = [join(root, 'tests', 'sim', 'wake', 'counted-cluster.ts')];
   const sources = { entryPoints, absWorkingDir: root, tsconfig: join(root, 'tsconfig.json') };
   buildSync({ ...sources, outfile, bundle: true, packages: 'external', platform: 'node', format: 'esm' });
-  return JSON.parse(execFileSync(process.execPath, [outfile], { encoding: 'utf8' }));
+  const run = (kind: string) => JSON.parse(execFileSync(process.execPath, [outfile, kind], { encoding: 'utf8' }));
+  const [typed, raw] = [run('typed'), run('raw')];
+  return { ...typed, ...raw, errors: [...typed.errors, ...raw.errors] };
 }

@@ -2,10 +2,10 @@
 /**
  * The program behind costs.ts. Three simulated nodes, in the threads of real ones, serve one client. It prints what
  * each folder of the packages does for a lone command, for a MiB of a topic under load, and for a lone command beside
- * idle clients and recordings.
+ * idle clients and recordings. With the argument `raw`, it counts for 1,000 short messages to a clustered service.
  */
 import { Archive, ArchiveClient } from '@aeron/archive';
-import { ClusterClient, ClusteredServiceContainer, ConsensusModule } from '@aeron/cluster';
+import { ClusterClient, type ClusteredService, ClusteredServiceContainer, ConsensusModule } from '@aeron/cluster';
 import { createIdleStrategy, runAgent, threadPlatform } from '@aeron/core/internal';
 import { MediaDriver } from '@aeron/driver';
 import { connect, defineService, table } from '@aeron/typed';
@@ -27,6 +27,9 @@ const LONG_MESSAGE = new Uint8Array(16 * 1024);
 const IN_FLIGHT = 200;
 const LOAD_MIB = 8;
 const MESSAGES_PER_MIB = 64;
+const SHORT_IN_FLIGHT = 1000;
+const SHORT_ROUNDS = 20;
+const isRaw = process.argv[2] === 'raw';
 
 const echo = defineService({ version: 1, topics: true, state: { last: table<Uint8Array, number>() } }).command(
   'echo',
@@ -36,6 +39,9 @@ const echo = defineService({ version: 1, topics: true, state: { last: table<Uint
     return bytes;
   },
 );
+const rawEcho: ClusteredService = {
+  onSessionMessage: (session, _time, buffer, offset, length) => session?.send(buffer, offset, length),
+};
 const MESSAGE = new Uint8Array(32);
 const members = HOSTS.map((host, id) => [id, ...[9002, 9003, 9004, 9005, 9001].map((port) => `${host}:${port}`)]);
 const ingressEndpoints = HOSTS.map((host, id) => `${id}=${host}:9002`).join();
@@ -66,15 +72,39 @@ for (const [clusterMemberId, host] of HOSTS.entries()) {
   await startNode(host, clusterMemberId);
 }
 const options = () => ({ ...world.process('client'), ingressEndpoints, egressChannel: 'aeron:udp?endpoint=client:0' });
-const client = await world.within(10_000, connect(echo, { ...options(), aeron: world.client('client') }));
-const alone = await countCommands();
-const mebibyte = await countLoad();
-const archive = await world.within(1000, ArchiveClient.connect(world.process('a')));
-for (let i = 0; i < IDLE_COUNT; i++) {
-  await world.within(1000, ClusterClient.connect({ ...options(), ingressChannel: 'aeron:udp?term-length=64k' }));
-  await world.within(1000, archive.addRecordedPublication('aeron:ipc', 2000 + i));
+const connectTyped = () => connect(echo, { ...options(), aeron: world.client('client') });
+type EchoClient = Awaited<ReturnType<typeof connectTyped>>;
+const tables = isRaw ? { shortMessages: await countShortMessages() } : await countTyped();
+console.log(JSON.stringify({ ...tables, errors: world.errors.map(String) }));
+
+async function countTyped(): Promise<Record<string, Costs>> {
+  const client = await world.within(10_000, connectTyped());
+  const alone = await countCommands(client);
+  const mebibyte = await countLoad(client);
+  const archive = await world.within(1000, ArchiveClient.connect(world.process('a')));
+  for (let i = 0; i < IDLE_COUNT; i++) {
+    await world.within(1000, ClusterClient.connect({ ...options(), ingressChannel: 'aeron:udp?term-length=64k' }));
+    await world.within(1000, archive.addRecordedPublication('aeron:ipc', 2000 + i));
+  }
+  return { alone, mebibyte, crowded: await countCommands(client) };
 }
-console.log(JSON.stringify({ alone, mebibyte, crowded: await countCommands(), errors: world.errors.map(String) }));
+
+async function countShortMessages(): Promise<Costs> {
+  const client = await world.within(10_000, ClusterClient.connect(options()));
+  const loop = async (): Promise<void> => {
+    for (let i = 0; i < SHORT_ROUNDS; i++) {
+      await client.request(MESSAGE, () => true);
+    }
+  };
+  const send = async (): Promise<void> => {
+    await world.within(10_000, Promise.all(Array.from({ length: SHORT_IN_FLIGHT }, loop)));
+    await world.pass(HELD_MS);
+  };
+  await send();
+  meters.begin();
+  await send();
+  return meters.end(SHORT_ROUNDS);
+}
 
 async function startNode(host: string, clusterMemberId: number): Promise<void> {
   const { callingThread: _, ...server } = world.server(host);
@@ -89,11 +119,11 @@ async function startNode(host: string, clusterMemberId: number): Promise<void> {
   node.add('archive', (await world.within(100, Archive.launch({ ...invoked, controlChannel }))).invoker);
   const module = ConsensusModule.launch({ ...common, clusterMemberId, callingThread: 'invoked' });
   node.add('module', (await world.within(100, module)).invoker);
-  const service = serviceOfRules({ rules: () => echo.rules });
+  const service = isRaw ? rawEcho : serviceOfRules({ rules: () => echo.rules });
   await world.within(100, ClusteredServiceContainer.launch({ ...world.server(host), service }));
 }
 
-async function countCommands(): Promise<Costs> {
+async function countCommands(client: EchoClient): Promise<Costs> {
   await world.within(1000, client.echo(MESSAGE));
   await world.pass(1000);
   meters.begin();
@@ -104,7 +134,7 @@ async function countCommands(): Promise<Costs> {
   return meters.end(COMMAND_COUNT);
 }
 
-async function countLoad(): Promise<Costs> {
+async function countLoad(client: EchoClient): Promise<Costs> {
   const topic = await world.within(1000, client.topic('load'));
   let leftCount = 0;
   const loop = async (): Promise<void> => {

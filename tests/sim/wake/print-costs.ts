@@ -13,9 +13,10 @@ const MEASURES: Record<Measure, string> = {
 };
 
 const measures = Object.keys(MEASURES) as Measure[];
-const { alone, mebibyte, errors } = countCosts(fileURLToPath(new URL('../../..', import.meta.url)));
+const { alone, mebibyte, shortMessages, errors } = countCosts(fileURLToPath(new URL('../../..', import.meta.url)));
 print('one typed command', alone, { name: 'bytes touched', length: 1 });
 print('one MiB under load', mebibyte, { name: 'MiB touched', length: 1024 ** 2 });
+print('1,000 short messages', shortMessages, { name: 'KiB touched', length: 1024 });
 for (const error of errors) {
   console.error(error);
 }

@@ -35,6 +35,10 @@ export class Header {
   fragmentedFrameLength: number = NULL_LENGTH;
   /** For a run of fragments: the payload length of each fragment. Otherwise 0. See `Image.pollRuns`. @internal */
   runFragmentLength = 0;
+  /** The term offset before which the messages of a `MessageRun` must begin. It is 0 outside `pollRuns`. @internal */
+  runLimitOffset = 0;
+  /** The bytes after this frame that the handler has consumed as a `MessageRun`. @internal */
+  consumedRunLength = 0;
 
   /** @internal */
   constructor(initialTermId: number, positionBitsToShift: number, context?: unknown) {

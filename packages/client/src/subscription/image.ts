@@ -27,6 +27,7 @@ import type { BlockHandler, ControlledFragmentHandler, FragmentHandler, RawBlock
 import { ControlledAction } from './handlers.ts';
 import { Header } from './header.ts';
 import { corruptFrame, corruptPosition, type ImageParameters, ImageState } from './image-state.ts';
+import { TERM_ID_WORD, WHOLE_MESSAGE } from './message-run.ts';
 
 const ALIGNMENT_MASK = FRAME_ALIGNMENT - 1;
 /** The second word of a frame holds version, flags and, in its upper half, the type. */
@@ -34,15 +35,12 @@ const TYPE_SHIFT = 16;
 const NOTHING_READABLE = -1;
 const NO_TERM = AtomicBuffer.allocate(0);
 const NO_HEADER = new Header(0, 0);
-/** Second word of the header of an unfragmented message: version 0, both flags, type DATA. */
-const WHOLE_MESSAGE = 0x0001c000;
 /**
  * The second header word of a fragment that is neither the first nor the last. `ENDS_MESSAGE` is the bit that marks the
  * last fragment.
  */
 const MIDDLE_FRAGMENT = 0x00010000;
 const ENDS_MESSAGE = 0x00004000;
-const TERM_ID_WORD = DATA_HEADER_TERM_ID_OFFSET >> 2;
 const TWO_POW_32 = 4294967296;
 
 /** The stream of one publisher as a subscription receives it. @source aeron-client/Image */
@@ -111,7 +109,7 @@ export class Image extends ImageState {
   /**
    * As `boundedControlledPoll`, but adjacent fragments of a message are passed in one call, as a run. The last fragment
    * of a message is passed separately. A run counts as one fragment, and its length is the sum of its payload lengths.
-   * Only assemblers can read a run.
+   * Only assemblers can read a run of fragments. The handler of a whole message may also consume a `MessageRun`.
    *
    * @internal
    */
@@ -295,6 +293,7 @@ export class Image extends ImageState {
     const termId = this.#termId;
     const header = this.#header;
     const headerLength = DATA_HEADER_BLOCK_LENGTH;
+    header.runLimitOffset = hasRuns ? Math.max(offsetLimit, 0) | 0 : 0;
     let offset = publishedOffset;
     let fragmentsRead = 0;
     try {
@@ -326,6 +325,10 @@ export class Image extends ImageState {
           length *= count;
         }
         const action = handler(termBuffer, frameOffset + headerLength, length, header);
+        if (hasRuns) {
+          offset += header.consumedRunLength;
+          header.consumedRunLength = 0;
+        }
         if (action === ControlledAction.COMMIT) {
           publishedOffset = offset;
           this.#publishInTerm(termId, offset);
@@ -340,6 +343,9 @@ export class Image extends ImageState {
     } catch (error) {
       this.#onError(error);
     } finally {
+      offset += header.consumedRunLength; // the handler may have thrown after it consumed a run
+      header.consumedRunLength = 0;
+      header.runLimitOffset = 0;
       header.runFragmentLength = 0;
       header.fragmentedFrameLength = -1;
       if (offset > publishedOffset) {

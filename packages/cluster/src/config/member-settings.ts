@@ -96,6 +96,11 @@ export const operatingSettings = settingsTable(
       default: '0',
       doc: 'The leader takes a snapshot when the last one is this old, and the log has grown. 0: never. `serve` and `aeron-cluster node` have one hour, under the same condition.',
     }),
+    snapshotReplayTimeNs: duration({
+      property: 'aeron.cluster.snapshot.replay.time',
+      default: '0',
+      doc: 'The leader takes a snapshot when its Node services have spent this long on the log since the last one, and three times as long as on that snapshot. 0: never. `serve` and `aeron-cluster node` have 4s, under the same condition.',
+    }),
     retentionSnapshotCount: integer({
       property: 'aeron.cluster.retention.snapshots',
       isBasic: true,

@@ -58,13 +58,13 @@ export const sessionSettings = settingsTable(
       property: 'aeron.cluster.ingress.fragment.limit',
       default: 250,
       min: 1,
-      doc: "Most fragments of clients in a duty cycle. Those of one message count as two. Java Aeron's default is 50.",
+      doc: "Most fragments of clients in a duty cycle. Those of one message count as two, and a run of short messages as one. Java Aeron's default is 50.",
     }),
     logFragmentLimit: integer({
       property: 'aeron.cluster.log.fragment.limit',
       default: 1000,
       min: 1,
-      doc: "Most fragments of the log in a duty cycle. Those of one entry count as two. Java Aeron's default is 50.",
+      doc: "Most fragments of the log in a duty cycle. Those of one entry count as two, and a run of short entries as one. Java Aeron's default is 50.",
     }),
     authenticatorSupplier: text({
       property: 'aeron.cluster.authenticator.supplier',

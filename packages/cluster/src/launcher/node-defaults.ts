@@ -17,11 +17,13 @@ export interface NodeSources {
 const RESERVED_SEGMENTS = 4;
 
 /**
- * The defaults that keep disk usage bounded. A node uses them only if it knows that all its services take snapshots.
+ * The defaults that bound disk usage and the time of a restart. A node uses them only if it knows that all its services
+ * take snapshots.
  */
 export const SNAPSHOT_DEFAULTS = {
   'aeron.cluster.snapshot.log.bytes': '128m',
   'aeron.cluster.snapshot.interval': '3600s',
+  'aeron.cluster.snapshot.replay.time': '4s',
   'aeron.cluster.retention.snapshots': '2',
 } as const;
 

@@ -48,6 +48,7 @@ import type { StartedMember } from './recovery/start-member.ts';
 import { BackupRequests } from './sessions/backup-requests.ts';
 import { ClientSide } from './sessions/client-side.ts';
 import { extensionControl } from './sessions/extension-control.ts';
+import { GroupCommit } from './sessions/group-commit.ts';
 import { IngressThrottle } from './sessions/ingress-throttle.ts';
 import { Queries } from './sessions/queries.ts';
 
@@ -90,6 +91,7 @@ export class ActiveMember {
   readonly #now: CycleTime;
   readonly #commitWaitQueue: WaitQueue;
   readonly #throttle = new IngressThrottle();
+  readonly #groupCommit = new GroupCommit();
   #nextSampleNs = 0;
 
   /**
@@ -325,6 +327,9 @@ export class ActiveMember {
     publishCommitPosition(this.#logDependencies, view, this.#commitWaitQueue);
     workCount += this.#queries.poll(nowNs, this.#clients.admission);
     this.#clients.admission.checkDelay(nowNs);
+    if (this.#groupCommit.isReleasedBy(view.commitPosition)) {
+      this.#ingressJob.wake();
+    }
     const sentCount = this.#links.sendDue(nowNs);
     // The job runs again if it has done work. On a follower, it also runs again if the new recorded position lets the
     // follower read entries that were committed meanwhile.
@@ -400,8 +405,16 @@ export class ActiveMember {
       this.#ingressJob.poll();
       return 0;
     }
+    const { config, publisher } = this.#logDependencies;
+    if (this.#groupCommit.mustWait(this.#now.ns, commitPosition, publisher)) {
+      this.#ingressJob.wakeAt(this.#groupCommit.deadlineNs);
+      return 0;
+    }
     const isOpen = isAppending ? !this.#reserve.isClosed : this.view.role !== 'LEADER';
     const fragmentCount = isOpen ? this.#clients.ingress.poll(this.#now.ns) : 0;
+    if (isAppending && fragmentCount > 0 && fragmentCount < config.ingressFragmentLimit) {
+      this.#groupCommit.onIngressDrained(this.#now.ns, commitPosition, publisher);
+    }
     this.housekeeping.hasHeardClient ||= fragmentCount > 0;
     return fragmentCount;
   }

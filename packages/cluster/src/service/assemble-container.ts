@@ -52,6 +52,7 @@ import { LogEntries, LogReader } from './log-entries.ts';
 import { ModuleLink } from './module-link.ts';
 import { ModuleRequests } from './module-requests.ts';
 import { OnlineFileRepair } from './online-file-repair.ts';
+import { ReplayCost } from './replay-cost.ts';
 import { ServiceCallbacks } from './service-callbacks.ts';
 import type { ServiceDependencies } from './service-dependencies.ts';
 import { EntryProgress, type PastEntries, readPastEntries, ServiceFailures } from './service-failures.ts';
@@ -218,7 +219,13 @@ async function assemble(
       files,
     }),
     entries,
-    reader: new LogReader(entries, { link, meter, callbacks, store }, config.logFragmentLimit, platform.clock),
+    reader: new LogReader(
+      entries,
+      { link, meter, callbacks, sessions, store },
+      config.logFragmentLimit,
+      platform.clock,
+    ),
+    replayCost: new ReplayCost(counters),
     readiness,
     cycleTracker: counters.cycles,
     snapshotTracker: counters.snapshots,
@@ -344,7 +351,7 @@ class ServiceAgent implements Agent {
   }
 
   /** Whether the container has nothing to do until the consensus module gives it more work. */
-  get #isWaiting(): boolean {
+  #isWaiting(): boolean {
     const { service, sessions, readers, link } = this.#dependencies;
     const isReading = this.#stepName === 'READ_LOG' && !this.#life.snapshots.isWriting && !this.#life.isBehind;
     return isReading && link.isFlushed && !sessions.isBusy && !readers.isBusy && service.doBackgroundWork === undefined;
@@ -383,7 +390,7 @@ class ServiceAgent implements Agent {
       meter.poll(nowNs);
       link.hold.poll(nowNs);
       this.#dependencies.entries.versions.poll(nowNs, this.#dependencies.readiness);
-      this.#isResting = inputCount === 0 && !files.isBusy && this.#isWaiting;
+      this.#isResting = inputCount === 0 && !files.isBusy && this.#isWaiting();
       if (this.#isResting) {
         job.wakeAt(this.#nextTickNs, TICK_SLACK_NS);
       } else if (workCount > 0) {

@@ -10,13 +10,15 @@ import {
   type Publication,
 } from '@aeron/client';
 import type { PendingResource } from '@aeron/client/internal';
-import { keyRoleOf } from '@aeron/codecs/internal';
-import { AeronError, type ErrorHandler, toError } from '@aeron/core/internal';
+import { SessionMessageHeaderFlyweight } from '@aeron/codecs/cluster';
+import { keyRoleOf, type PayloadSource } from '@aeron/codecs/internal';
+import { AeronError, AtomicBuffer, type ErrorHandler, toError } from '@aeron/core/internal';
 import type { AnswerHold } from '../divergence/answer-hold.ts';
 import { withSecurity } from '../protocol/client-security.ts';
 import { addConcurrentPublication, EGRESS_ADDS_AT_ONCE } from '../protocol/concurrent-publication.ts';
 import { copyOf, viewOf } from '../protocol/copy-of.ts';
-import { newSessionHeader, offerWithHeader } from '../protocol/session-header.ts';
+import { MAX_BATCHED_LENGTH, type SessionBatch } from '../protocol/session-batch.ts';
+import { newSessionHeader, offerWithHeader, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import type { LogState } from '../state/service-log-state.ts';
 import { gatewayIdOf, isKeyless, sessionOwner } from '../state/session-owner.ts';
 import type { Claims, ClaimWriter } from './claims.ts';
@@ -41,6 +43,7 @@ export class ClientSession {
   /** Whether the service has asked for the end of the session. */
   isClosing = false;
   readonly #egress: SessionEgress;
+  #isKeyless: boolean | undefined;
 
   /** @internal For the container. */
   constructor(info: ClientSessionInfo, egress: SessionEgress) {
@@ -59,7 +62,8 @@ export class ClientSession {
 
   /** Whether the client has no security key, although the cluster had such keys when the session opened. */
   get isKeyless(): boolean {
-    return isKeyless(this);
+    this.#isKeyless ??= isKeyless(this);
+    return this.#isKeyless;
   }
 
   /**
@@ -169,6 +173,8 @@ export class SessionEgress {
   readonly #dependencies: EgressDependencies;
   readonly #info: ClientSessionInfo;
   readonly #header = newSessionHeader();
+  #headerTermId = -1;
+  #headerTimestamp: number | bigint = 0;
   /**
    * For a relayed session, `#gateway` is the gateway's session, whose stream it uses. For a gateway's session,
    * `#relayed` has the connected sessions that use its stream.
@@ -180,6 +186,8 @@ export class SessionEgress {
   #publication: Publication | undefined;
   #waiting: WaitingMessage[] = [];
   #waitingLength = 0;
+  /** Gathers the short answers during a run of this session's entries. It has messages only while none wait. */
+  #batch: SessionBatch | undefined;
   /** Set while the session is closing, and `count` queued messages must still be sent first. */
   #closing: { count: number; deadlineNs: number | undefined } | undefined;
 
@@ -248,6 +256,7 @@ export class SessionEgress {
       this.#gateway.#relayed?.delete(this);
     }
     this.#isLeader = false;
+    this.#batch?.clear();
     this.#dependencies.adding.delete(this);
     this.#pending?.cancel();
     this.#pending = undefined;
@@ -265,6 +274,7 @@ export class SessionEgress {
    * that notice must not overtake them.
    */
   close(): void {
+    this.#sendBatch();
     if (this.#waiting.length === 0) {
       this.#postClose();
     } else {
@@ -275,30 +285,66 @@ export class SessionEgress {
   send(message: MessageBytes | MessageParts, offset = 0, length?: number): void {
     const { claims, tap } = this.#dependencies;
     claims.checkNotWriting();
-    const bytes = viewOf(message);
+    const isBuffer = message instanceof AtomicBuffer;
+    const bytes = isBuffer ? message.bytes : viewOf(message);
     tap.onOutput('send', this.#info.clusterSessionId, bytes, offset, length);
-    this.#deliver(bytes, offset, length ?? bytes.length - offset);
+    if (this.#isLeader) {
+      this.#deliver(isBuffer ? message : bytes, offset, length ?? bytes.length - offset);
+    }
   }
 
-  #deliver(message: Uint8Array, offset: number, length: number): void {
-    if (!this.#isLeader) {
-      return;
+  /** Sends what the current batch has gathered, and gathers in `batch` from now on. */
+  setBatch(batch: SessionBatch | undefined): void {
+    this.#sendBatch();
+    this.#batch = batch;
+  }
+
+  #deliver(message: PayloadSource, offset: number, length: number): void {
+    const { hold, state } = this.#dependencies;
+    const { leadershipTermId } = state;
+    const { isHolding, failedPosition } = hold;
+    const timestamp = state.timeExact ?? state.time;
+    const batch = length <= MAX_BATCHED_LENGTH && !isHolding ? this.#batch : undefined;
+    if (batch === undefined) {
+      this.#sendBatch();
     }
-    const { leadershipTermId, time, timeExact } = this.#dependencies.state;
-    const timestamp = timeExact ?? time;
-    if (this.#waiting.length === 0 && this.#publication !== undefined && !this.#dependencies.hold.isHolding) {
+    if (this.#waiting.length === 0 && this.#publication !== undefined && !isHolding) {
       this.#setTermIdAndTimestamp(leadershipTermId, timestamp);
-      if (this.#offer(this.#publication, message, offset, length)) {
+      if (batch?.add(this.#header.buffer, message, offset, length) === false) {
+        this.#sendBatch();
+      }
+      if (batch !== undefined || this.#offer(this.#publication, message, offset, length)) {
         return;
       }
     }
-    const bytes = copyOf(message, offset, length);
-    const { busy, hold, maxTotalLength, maxWaitingLength, waitingByOwner, waitingTotal } = this.#dependencies;
-    this.#waiting.push({ bytes, leadershipTermId, timestamp, failedPosition: hold.failedPosition });
+    this.#enqueue({ bytes: copyOf(message, offset, length), leadershipTermId, timestamp, failedPosition });
+  }
+
+  /** Messages that the publication does not take go to the queue, whose next offer finds the reason. */
+  #sendBatch(): void {
+    const batch = this.#batch;
+    if (batch === undefined || batch.messages.length === 0 || this.#publication === undefined) {
+      return;
+    }
+    const unsent = batch.messages.slice(batch.offerTo(this.#publication));
+    batch.clear();
+    for (const { offset, length } of unsent) {
+      const { leadershipTermId, timestampExact } = new SessionMessageHeaderFlyweight().wrap(batch.buffer, offset);
+      const bytes = copyOf(batch.buffer, offset + SESSION_HEADER_LENGTH, length - SESSION_HEADER_LENGTH);
+      this.#enqueue({ bytes, leadershipTermId, timestamp: timestampExact, failedPosition: 0 });
+    }
+  }
+
+  #enqueue(message: WaitingMessage): void {
+    if (!this.#isLeader) {
+      return;
+    }
+    const { busy, maxTotalLength, maxWaitingLength, waitingByOwner, waitingTotal } = this.#dependencies;
+    this.#waiting.push(message);
     busy.add(this);
-    const ownersLength = this.#count(WAITING_OVERHEAD_LENGTH + bytes.length);
+    const ownersLength = this.#count(WAITING_OVERHEAD_LENGTH + message.bytes.length);
     if (this.#waitingLength > maxWaitingLength || ownersLength > SESSIONS_PER_CALLER * maxWaitingLength) {
-      this.#closeSlowestOf(this.#owner);
+      this.#closeSlowestOf(this.#owner());
     }
     while (waitingTotal.length > maxTotalLength) {
       const [owner] = [...waitingByOwner].reduce((a, b) => (b[1] > a[1] ? b : a));
@@ -308,7 +354,7 @@ export class SessionEgress {
 
   #closeSlowestOf(owner: string): void {
     const slowest = [...this.#dependencies.busy]
-      .filter((each) => each.#owner === owner)
+      .filter((each) => each.#owner() === owner)
       .reduce((a, b) => (b.#waitingLength > a.#waitingLength ? b : a));
     const advice = 'If the client does read, raise rcv-wnd and so-rcvbuf in its egress channel';
     slowest.#giveUp(
@@ -317,7 +363,7 @@ export class SessionEgress {
     );
   }
 
-  get #owner(): string {
+  #owner(): string {
     return sessionOwner(this.#info) ?? `session:${this.#info.clusterSessionId}`;
   }
 
@@ -328,7 +374,7 @@ export class SessionEgress {
    */
   #count(changeLength: number): number {
     const { waitingByOwner, waitingTotal } = this.#dependencies;
-    const owner = this.#owner;
+    const owner = this.#owner();
     const length = (waitingByOwner.get(owner) ?? 0) + changeLength;
     this.#waitingLength += changeLength;
     waitingTotal.length += changeLength;
@@ -342,11 +388,13 @@ export class SessionEgress {
 
   claim(length: number, write: ClaimWriter): void {
     const { claims, tap, state } = this.#dependencies;
+    claims.checkNotWriting();
+    this.#sendBatch();
     const maySend = this.#waiting.length === 0 && !this.#dependencies.hold.isHolding;
     this.#setTermIdAndTimestamp(state.leadershipTermId, state.timeExact ?? state.time);
     const tapped = tap.claimWriter('send', this.#info.clusterSessionId, length, write);
     const unsent = claims.write(maySend ? this.#publication : undefined, this.#header, length, tapped);
-    if (unsent !== undefined) {
+    if (unsent !== undefined && this.#isLeader) {
       this.#deliver(unsent.bytes, 0, length);
     }
   }
@@ -436,8 +484,10 @@ export class SessionEgress {
   }
 
   #setTermIdAndTimestamp(leadershipTermId: number, timestamp: number | bigint): void {
-    this.#header.leadershipTermId = leadershipTermId;
-    this.#header.timestamp = timestamp;
+    if (leadershipTermId !== this.#headerTermId || timestamp !== this.#headerTimestamp) {
+      this.#header.leadershipTermId = this.#headerTermId = leadershipTermId;
+      this.#header.timestamp = this.#headerTimestamp = timestamp;
+    }
   }
 
   /** @returns false if the message has to wait. */

@@ -4,9 +4,13 @@
 import { CloseSessionFlyweight } from '@aeron/codecs/cluster';
 import { AeronError } from '@aeron/core/internal';
 import { NULL_VALUE } from '../consensus/messages.ts';
+import { SessionBatch } from '../protocol/session-batch.ts';
 import { gatewayIdOf } from '../state/session-owner.ts';
 import { ClientSession, type ClientSessionInfo, type EgressDependencies, SessionEgress } from './client-session.ts';
 import type { ModuleLink } from './module-link.ts';
+
+/** The answers to this many entries of a run leave one by one, so that no answer waits unless there is load. */
+const UNBATCHED_COUNT = 4;
 
 interface Entry {
   readonly session: ClientSession;
@@ -20,6 +24,10 @@ export class ClientSessions {
   #isSorted = true;
   /** The sessions that have work. */
   readonly #busy = new Set<SessionEgress>();
+  /** The session whose entries the service is applying one after the other, and their number so far. */
+  #run: Entry | undefined;
+  #runCount = 0;
+  #batch: SessionBatch | undefined;
 
   constructor(
     link: ModuleLink,
@@ -51,6 +59,28 @@ export class ClientSessions {
 
   get(clusterSessionId: number): ClientSession | undefined {
     return this.#entries.get(clusterSessionId)?.session;
+  }
+
+  /**
+   * Like `get`, for the next entry of the log. While the entries are from one session, the short answers to that
+   * session are gathered, until `endRun`. So they never wait for the entry of another session.
+   */
+  continueRun(clusterSessionId: number): ClientSession | undefined {
+    if (this.#run?.session.id !== clusterSessionId) {
+      this.endRun();
+      this.#run = this.#entries.get(clusterSessionId);
+    } else if (++this.#runCount === UNBATCHED_COUNT) {
+      this.#batch ??= new SessionBatch();
+      this.#run.egress.setBatch(this.#batch);
+    }
+    return this.#run?.session;
+  }
+
+  /** Sends the gathered answers. */
+  endRun(): void {
+    this.#run?.egress.setBatch(undefined);
+    this.#run = undefined;
+    this.#runCount = 0;
   }
 
   /** Yields the sessions in the order of their ids. They are sorted only here, so that opening one stays cheap. */

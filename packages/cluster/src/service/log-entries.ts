@@ -101,6 +101,7 @@ export class LogEntries {
    */
   handle(buffer: AtomicBuffer, offset: number, length: number, header: Header): void {
     if (!isSessionMessage(buffer, offset, length)) {
+      this.#dependencies.sessions.endRun();
       refuseNewerMessage(CLUSTER_SCHEMA, buffer, offset, length);
       this.#router.route(buffer, offset, length, header);
       return;
@@ -109,7 +110,9 @@ export class LogEntries {
     const { timestamp, clusterSessionId } = this.#message.wrap(buffer, offset);
     this.#advance(header, this.#message);
     this.versions.check(state.logPosition);
-    const session = sessions.get(clusterSessionId);
+    // An entry of a typed service is already a batch of calls, with one answer.
+    const session =
+      service.hasTypedCalls === true ? sessions.get(clusterSessionId) : sessions.continueRun(clusterSessionId);
     const payloadOffset = offset + SESSION_HEADER_LENGTH;
     const payloadLength = length - SESSION_HEADER_LENGTH;
     meter.onMessage(session, payloadLength);
@@ -205,9 +208,13 @@ export class LogEntries {
  * driver times out the service's Aeron client.
  */
 export const LONGEST_POLL_NS = 10_000_000;
+/** Gathered answers are sent after the first entry that ends beyond this time. */
+const LONGEST_RUN_NS = 500_000;
 
 /** Reads an image of the log entry by entry, never beyond what the cluster has committed. */
 export class LogReader {
+  /** The time that the entries of the last poll have taken. */
+  durationNs = 0;
   /**
    * All images share one assembler, because an entry can span two images. The next image begins at the commit position,
    * which may lie between two fragments of an entry.
@@ -216,7 +223,9 @@ export class LogReader {
   readonly #fragmentLimit: number;
   readonly #clock: Clock;
   readonly #meter: CostMeter;
+  readonly #sessions: ClientSessions;
   #endNs = 0;
+  #runEndNs = 0;
   #failure: { readonly error: unknown } | undefined;
 
   constructor(
@@ -225,12 +234,14 @@ export class LogReader {
       link,
       meter,
       callbacks,
+      sessions,
       store,
-    }: Pick<LogEntriesDependencies, 'link' | 'meter' | 'callbacks'> & { readonly store: FileStore },
+    }: Pick<LogEntriesDependencies, 'link' | 'meter' | 'callbacks' | 'sessions'> & { readonly store: FileStore },
     fragmentLimit: number,
     clock: Clock,
   ) {
     this.#meter = meter;
+    this.#sessions = sessions;
     this.#clock = clock;
     this.#fragmentLimit = fragmentLimit;
     this.#assembler = new ImageControlledFragmentAssembler((buffer, offset, length, header) => {
@@ -244,6 +255,10 @@ export class LogReader {
       }
       const nowNs = clock.nanoTime();
       meter.lap(nowNs, callbacks.isWithinEntry);
+      if (nowNs >= this.#runEndNs) {
+        this.#runEndNs = nowNs + LONGEST_RUN_NS;
+        sessions.endRun();
+      }
       // Requests of the service must reach the consensus module before the next entry is handled.
       const continues = link.isFlushed && !entries.isUnfinished && store.failure === undefined && nowNs < this.#endNs;
       return continues ? ControlledAction.CONTINUE : ControlledAction.BREAK;
@@ -257,9 +272,13 @@ export class LogReader {
    * @throws AgentTerminationError if an entry fails, because no later entry may be applied then.
    */
   poll(image: Image, limitPosition: number): number {
-    this.#meter.startNs = this.#clock.nanoTime();
-    this.#endNs = this.#meter.startNs + LONGEST_POLL_NS;
+    const startNs = this.#clock.nanoTime();
+    this.#meter.startNs = startNs;
+    this.#endNs = startNs + LONGEST_POLL_NS;
+    this.#runEndNs = startNs + LONGEST_RUN_NS;
     const fragments = image.pollRuns(this.#assembler.onFragment, this.#fragmentLimit, limitPosition);
+    this.#sessions.endRun();
+    this.durationNs = this.#meter.startNs - startNs;
     if (this.#failure !== undefined) {
       const { error: cause } = this.#failure;
       throw cause instanceof AgentTerminationError

@@ -126,7 +126,8 @@ export class EntryProgress {
    */
   begin(logPosition: number): boolean {
     const { entry, markFile, skipPositions } = this.#dependencies;
-    entry.set(logPosition);
+    // A plain store is enough, because the module acts only on a value that it has seen for seconds.
+    entry.setPlain(logPosition);
     if (skipPositions.length === 0 || !skipPositions.includes(logPosition)) {
       return true;
     }
@@ -149,7 +150,7 @@ export class EntryProgress {
   }
 
   end(logPosition: number): void {
-    this.#dependencies.entry.set(0);
+    this.#dependencies.entry.setPlain(0);
     if (logPosition > this.#appliedPosition) {
       this.#appliedPosition = logPosition;
       this.#dependencies.markFile.putFloat64(APPLIED_POSITION, logPosition);

@@ -315,7 +315,7 @@ export class ServiceLife {
 
   /** Applies a batch of committed entries. @returns the number of fragments read. */
   *#readSome(image: Image, endPosition: number): Task<number> {
-    const { reader, entries, files, link, callbacks, clock, meter } = this.#dependencies;
+    const { reader, entries, files, link, callbacks, clock, meter, replayCost } = this.#dependencies;
     if (!link.isFlushed || (files.store.failure !== undefined && files.store.isFull)) {
       return 1; // there is more to read, but it must wait
     }
@@ -323,12 +323,17 @@ export class ServiceLife {
     const fragments = reader.poll(image, limitPosition);
     this.isBehind = image.position < limitPosition;
     this.workCount += fragments;
+    if (fragments > 0) {
+      replayCost.onApplied(reader.durationNs);
+    }
     while (callbacks.isWithinEntry) {
       this.workCount++;
       yield 'CONTINUE_ENTRY';
       meter.startNs = clock.nanoTime();
       callbacks.step();
-      meter.lap(clock.nanoTime(), callbacks.isWithinEntry);
+      const nowNs = clock.nanoTime();
+      replayCost.onApplied(nowNs - meter.startNs);
+      meter.lap(nowNs, callbacks.isWithinEntry);
     }
     if (entries.snapshotRequest !== undefined) {
       const { flags } = entries.snapshotRequest;

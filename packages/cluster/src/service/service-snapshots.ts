@@ -88,6 +88,7 @@ export class ServiceSnapshots {
   *take(): Task<void> {
     this.#isAcknowledged = false; // This makes an earlier background snapshot stop pausing between its steps.
     yield* until('AWAIT_EARLIER_SNAPSHOT', () => !this.isWriting || undefined);
+    this.#dependencies.replayCost.onSnapshotBegin();
     this.#task = this.#write();
     yield* until('AWAIT_SNAPSHOT', () => this.#isAcknowledged || undefined);
   }
@@ -107,6 +108,7 @@ export class ServiceSnapshots {
     const { done, value } = this.#task.next();
     const endNs = clock.nanoTime();
     this.longestStepNs = Math.max(this.longestStepNs, endNs - startNs);
+    this.#dependencies.replayCost.onSnapshotStep(endNs - startNs);
     this.#restUntilNs = endNs + Math.min(REST_FACTOR * (endNs - startNs), LONGEST_REST_NS);
     this.#step = done ? '' : value;
     if (done) {

@@ -136,6 +136,8 @@ export interface ContainerCounters {
   readonly problems: Counter;
   readonly entry: Counter;
   readonly steps: Counter;
+  readonly replayTime: Counter;
+  readonly snapshotTime: Counter;
   readonly damagedBytes: Counter;
   readonly cycles: DutyCycleTracker;
   readonly snapshots: DutyCycleTracker;
@@ -162,25 +164,41 @@ export async function addContainerCounters(
     const details = serviceCounter(name, config.clusterId, config.serviceId, label);
     return aeron.addCounter(details.typeId, details);
   };
-  const [errors, problems, maxCycle, longCycles, maxSnapshot, longSnapshots, entry, steps, counter, damagedBytes] =
-    await Promise.all([
-      add('CONTAINER_ERRORS'),
-      add('PROBLEMS'),
-      add('CONTAINER_MAX_CYCLE_TIME'),
-      add('CONTAINER_CYCLE_TIME_THRESHOLD_EXCEEDED', cycleThresholdNs),
-      add('CONTAINER_MAX_SNAPSHOT_DURATION'),
-      add('CONTAINER_SNAPSHOT_DURATION_THRESHOLD_EXCEEDED', snapshotDurationThresholdNs),
-      add('CONTAINER_ENTRY'),
-      add('CONTAINER_ENTRY_STEPS'),
-      add('CONTAINER_PAUSES'),
-      add('CONTAINER_DAMAGED_BYTES'),
-    ]);
+  const [
+    errors,
+    problems,
+    maxCycle,
+    longCycles,
+    maxSnapshot,
+    longSnapshots,
+    entry,
+    steps,
+    counter,
+    damagedBytes,
+    replayTime,
+    snapshotTime,
+  ] = await Promise.all([
+    add('CONTAINER_ERRORS'),
+    add('PROBLEMS'),
+    add('CONTAINER_MAX_CYCLE_TIME'),
+    add('CONTAINER_CYCLE_TIME_THRESHOLD_EXCEEDED', cycleThresholdNs),
+    add('CONTAINER_MAX_SNAPSHOT_DURATION'),
+    add('CONTAINER_SNAPSHOT_DURATION_THRESHOLD_EXCEEDED', snapshotDurationThresholdNs),
+    add('CONTAINER_ENTRY'),
+    add('CONTAINER_ENTRY_STEPS'),
+    add('CONTAINER_PAUSES'),
+    add('CONTAINER_DAMAGED_BYTES'),
+    add('CONTAINER_REPLAY_TIME'),
+    add('CONTAINER_SNAPSHOT_TIME'),
+  ]);
   const pauses = new Pauses({ subject: `service ${config.serviceId}`, counter, platform: aeron.platform, notice });
   return {
     errors,
     problems,
     entry,
     steps,
+    replayTime,
+    snapshotTime,
     damagedBytes,
     pauses,
     cycles: tracker(aeron, maxCycle, longCycles, cycleThresholdNs, pauses.onStall),

@@ -333,6 +333,22 @@ export const CLUSTER_COUNTERS = {
     owner: 'service',
     doc: 'Steps of entries that take several duty cycles, such as migrations.',
   },
+  CONTAINER_REPLAY_TIME: {
+    typeId: 10_242,
+    label: 'Cluster container replay time in ns',
+    kind: 'gauge',
+    unit: 'ns',
+    owner: 'service',
+    doc: 'Time that the service has spent on the log since the last snapshot. A restart repeats that work.',
+  },
+  CONTAINER_SNAPSHOT_TIME: {
+    typeId: 10_243,
+    label: 'Cluster container snapshot time in ns',
+    kind: 'gauge',
+    unit: 'ns',
+    owner: 'service',
+    doc: 'Time that the service has spent on its last snapshot, without waits for the archive.',
+  },
   INCARNATION_ID: {
     typeId: 10_233,
     label: 'Cluster incarnation id',

@@ -7,6 +7,7 @@
  */
 
 import { ADMIN_ACTION, BufferClaim, type ExclusivePublication, MAX_POSITION_EXCEEDED } from '@aeron/client';
+import type { MessageRun } from '@aeron/client/internal';
 import {
   ClusterAction,
   ClusterActionRequestFlyweight,
@@ -18,6 +19,7 @@ import {
 import { AeronError, AtomicBuffer } from '@aeron/core';
 import type { ClusterActionName } from '../../consensus/inputs.ts';
 import { type ClusterMessageFields, MessageWriter } from '../../protocol/message-writer.ts';
+import { SessionBatch } from '../../protocol/session-batch.ts';
 import { SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
 
 const ATTEMPTS = 3;
@@ -36,6 +38,9 @@ export class LogPublisher {
   publication: ExclusivePublication | undefined;
   /** End of the last entry that was appended. */
   endPosition = 0;
+  /** The number of entries that were appended since this member's start. */
+  entryCount = 0;
+  readonly #batch = new SessionBatch();
   readonly #claim = new BufferClaim();
   readonly #writer = new MessageWriter();
   readonly #header = new SessionMessageHeaderFlyweight();
@@ -61,6 +66,29 @@ export class LogPublisher {
       result = publication.offer(this.#headerBuffer, 0, SESSION_HEADER_LENGTH, payload, offset, length);
     }
     return this.#onResult(result);
+  }
+
+  /**
+   * Appends the run of ingress that follows the message of the last `appendMessage`, with that message's header.
+   *
+   * @returns how many of the first `count` messages the log has taken.
+   */
+  appendRun(buffer: AtomicBuffer, { offsets, lengths }: MessageRun, count: number): number {
+    const { publication } = this;
+    if (publication === undefined) {
+      return 0;
+    }
+    this.#batch.clear();
+    for (let i = 0; i < count; i++) {
+      const offset = (offsets[i] as number) + SESSION_HEADER_LENGTH;
+      this.#batch.add(this.#headerBuffer, buffer, offset, (lengths[i] as number) - SESSION_HEADER_LENGTH);
+    }
+    const appendedCount = this.#batch.offerTo(publication);
+    if (appendedCount > 0) {
+      this.endPosition = publication.endPosition;
+      this.entryCount += appendedCount;
+    }
+    return appendedCount;
   }
 
   appendSessionOpen(fields: ClusterMessageFields<'SessionOpenEvent'>): number | undefined {
@@ -140,6 +168,7 @@ export class LogPublisher {
       return undefined;
     }
     this.endPosition = result;
+    this.entryCount++;
     return result;
   }
 }

@@ -17,6 +17,7 @@ import { AgentTerminationError } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { ClusterActionName, Input } from '../../consensus/inputs.ts';
+import { newSessionRun } from '../../protocol/session-batch.ts';
 import { isSessionMessage, SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
 import type { ClusterClock } from '../../state/cluster-clock.ts';
 import { serviceIdOf } from '../../state/pending-service-messages.ts';
@@ -50,6 +51,7 @@ export class ModuleLogReader {
     toExtension?: FragmentHandler,
   ) {
     const router = new SbeRouter(CLUSTER_SCHEMA, handlers);
+    const run = newSessionRun();
     let isWhole = false;
     let skipsPayload = false;
     // One assembler serves all images, so that it keeps a partial entry from one image to the next. The next image
@@ -77,7 +79,12 @@ export class ModuleLogReader {
       if (!isWhole && (flags & DATA_HEADER_END_FLAG) !== 0) {
         onRest(header.position);
       }
-      toExtension?.(buffer, offset, length, header);
+      if (toExtension !== undefined) {
+        toExtension(buffer, offset, length, header);
+      } else if (skipsPayload) {
+        // Further messages with the same session header would change nothing in the module.
+        run.consume(header, run.scan(header, length));
+      }
       return action;
     };
   }

@@ -21,10 +21,13 @@ interface ServiceClient {
   readonly counterId: number;
 }
 
+type TimeCounter = 'CONTAINER_REPLAY_TIME' | 'CONTAINER_SNAPSHOT_TIME';
+
 /** Notices the death of a service, by seeing that the media driver has removed the service's Aeron client. */
 export class ServiceWatch {
   readonly #counters: CountersReader;
   readonly #clients: readonly ServiceClient[];
+  readonly #timeCounterIds: Readonly<Record<TimeCounter, readonly number[]>>;
 
   /** @param clientIds the Aeron client id of each service, indexed by service id; -1 if its start has failed. */
   constructor(counters: CountersReader, clientIds: readonly number[]) {
@@ -38,6 +41,19 @@ export class ServiceWatch {
       clientId,
       counterId: findHeartbeatCounterId(counters, clientId),
     }));
+    const idsOf = (name: TimeCounter): number[] =>
+      readCounters(counters, CLUSTER_COUNTERS[name].typeId, (id) =>
+        clientIds.includes(counters.getCounterOwnerId(id)) ? id : undefined,
+      );
+    this.#timeCounterIds = {
+      CONTAINER_REPLAY_TIME: idsOf('CONTAINER_REPLAY_TIME'),
+      CONTAINER_SNAPSHOT_TIME: idsOf('CONTAINER_SNAPSHOT_TIME'),
+    };
+  }
+
+  /** Adds up a counter of all services. A Java service has neither of them. */
+  totalNs(name: TimeCounter): number {
+    return this.#timeCounterIds[name].reduce((sum, id) => sum + this.#counters.getCounterValue(id), 0);
   }
 
   /** @throws AgentTerminationError if a service is gone: without it the member can't follow the log. */

@@ -21,9 +21,12 @@ import type { ServiceAcks } from '../base/service-acks.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 import { moduleEntries } from '../log/module-snapshot.ts';
 import { repairServiceMessages } from '../log/service-requests.ts';
+import type { ServiceWatch } from '../log/service-watch.ts';
 import type { DivergenceGuard } from './divergence-guard.ts';
 
 const CHECK_INTERVAL_NS = 100_000_000;
+/** The services work this many times as long on the log as on snapshots, however large their state is. */
+const REPLAY_TIME_PER_SNAPSHOT_TIME = 3;
 
 export interface SetDependencies {
   readonly state: ReplicatedState;
@@ -138,7 +141,7 @@ function* awaitWritten(acks: ServiceAcks, logPosition: number, acknowledgedIds: 
   return recordingIds;
 }
 
-/** Makes the leader take a snapshot when the log has grown by a set length, or when a set time has passed. */
+/** Makes the leader take a snapshot when the log since the last one is long, old, or costly to replay. */
 export class SnapshotSchedule {
   readonly #dependencies: ModuleDependencies;
   readonly #view: ConsensusView;
@@ -154,10 +157,11 @@ export class SnapshotSchedule {
     this.#trySnapshot = trySnapshot;
   }
 
-  poll(nowNs: number): void {
+  poll(nowNs: number, services: ServiceWatch): void {
     const { clusterClock, config, recordingLog } = this.#dependencies;
-    const { snapshotLogBytes, snapshotIntervalNs } = config;
-    if ((snapshotLogBytes === 0 && snapshotIntervalNs === 0) || nowNs < this.#checkAtNs || !this.#view.isAppending) {
+    const { snapshotLogBytes, snapshotIntervalNs, snapshotReplayTimeNs } = config;
+    const isOff = snapshotLogBytes === 0 && snapshotIntervalNs === 0 && snapshotReplayTimeNs === 0;
+    if (isOff || nowNs < this.#checkAtNs || !this.#view.isAppending) {
       return;
     }
     this.#checkAtNs = nowNs + CHECK_INTERVAL_NS;
@@ -168,7 +172,11 @@ export class SnapshotSchedule {
     const age = now.timestamp - Math.max((last ?? recordingLog.terms[0])?.timestamp ?? 0, this.#lastAttempt.timestamp);
     const isLong = snapshotLogBytes > 0 && length >= snapshotLogBytes;
     const isOld = snapshotIntervalNs > 0 && (age / UNITS_PER_MS[config.timeUnit]) * NS_PER_MS >= snapshotIntervalNs;
-    if ((isLong || (isOld && length > 0)) && this.#trySnapshot()) {
+    const worthwhileNs = REPLAY_TIME_PER_SNAPSHOT_TIME * services.totalNs('CONTAINER_SNAPSHOT_TIME');
+    const isCostly =
+      snapshotReplayTimeNs > 0 &&
+      services.totalNs('CONTAINER_REPLAY_TIME') >= Math.max(snapshotReplayTimeNs, worthwhileNs);
+    if ((isLong || ((isOld || isCostly) && length > 0)) && this.#trySnapshot()) {
       this.#lastAttempt = now;
     }
   }

@@ -9,8 +9,12 @@
  * This file only chooses the way of a message. `Fairness`, `Validation`, `FullDiskAdmission` and `BatchSplitter` do the
  * work.
  */
+
+import type { Header } from '@aeron/client';
 import type { ServiceCostsFields } from '@aeron/codecs/cluster';
 import type { Job } from '@aeron/core/internal';
+import { newSessionRun } from '../../protocol/session-batch.ts';
+import { SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
 import type { CostListener, ServiceLink } from '../base/service-link.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
 import { Fairness } from './admission-fairness.ts';
@@ -31,6 +35,7 @@ export class Admission implements CostListener, DiversionListener {
   readonly #validation: Validation;
   readonly #fullDisk: FullDiskAdmission;
   readonly #splitter: BatchSplitter;
+  readonly #run = newSessionRun();
 
   /** @param ingressJob is woken when a waiting message may be able to pass. */
   constructor(dependencies: SessionDependencies, serviceLink: ServiceLink, queries: Queries, ingressJob: Job) {
@@ -92,6 +97,32 @@ export class Admission implements CostListener, DiversionListener {
     }
     this.#fairness.countAsHeld(session);
     return false;
+  }
+
+  /**
+   * Like `offerMessage`, but if the message is appended, the short messages of the same session that directly follow it
+   * share its checks and its turn. Messages that need a price or a validation of their own form no run.
+   */
+  offerRun(arrival: Arrival, header: Header): boolean {
+    const { publisher } = this.#dependencies;
+    const { entryCount } = publisher;
+    if (!this.offerMessage(arrival)) {
+      return false;
+    }
+    if (this.#serviceLink.traits.hasTypedCalls || this.isDiskFull || publisher.entryCount === entryCount) {
+      return true;
+    }
+    const session = this.#fairness.findSession(arrival.clusterSessionId);
+    const maxCount = session && (session.caller.debtBytes > 0 ? 0 : this.#fairness.turns.runLimitOf(session));
+    const foundCount = this.#run.scan(header, SESSION_HEADER_LENGTH + arrival.length, maxCount);
+    const startPosition = publisher.endPosition;
+    const callCount = foundCount > 0 ? publisher.appendRun(header.buffer, this.#run, foundCount) : 0;
+    this.#run.consume(header, callCount);
+    if (session !== undefined && callCount > 0) {
+      const load = { callCount, pricedNs: 0, length: publisher.endPosition - startPosition, isRun: true };
+      this.#fairness.onAdmitted(session, load, 'log', publisher.endPosition, true);
+    }
+    return true;
   }
 
   /** Like `offerMessage`, for a query that bypasses the log. */

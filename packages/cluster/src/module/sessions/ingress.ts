@@ -366,7 +366,7 @@ export class ClientRequests {
     const isQuery = timestamp === QUERY_MARK && this.#queries.accepts(payloadLength);
     let isTaken: boolean;
     if (lane === undefined) {
-      isTaken = isQuery ? this.#admission.offerQuery(arrival) : this.#admission.offerMessage(arrival);
+      isTaken = isQuery ? this.#admission.offerQuery(arrival) : this.#admission.offerRun(arrival, header);
     } else {
       isTaken = this.#relayed.onMessage(lane, arrival, isQuery);
     }

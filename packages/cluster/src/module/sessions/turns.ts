@@ -102,7 +102,12 @@ class Line {
     const lowestNs = this.#lowestNs === Number.POSITIVE_INFINITY ? account.spentNs : this.#lowestNs;
     this.clockNs = Math.max(this.clockNs, lowestNs);
     account.spentNs = Math.max(account.spentNs, this.clockNs);
-    return account.spentNs + account.aheadNs + wantedNs <= this.turnNs + TURN_SLACK_NS;
+    return wantedNs <= this.leftNsOf(account);
+  }
+
+  /** The service time that an account may still take before its turn ends. */
+  leftNsOf({ spentNs, aheadNs }: Account): number {
+    return this.turnNs + TURN_SLACK_NS - spentNs - aheadNs;
   }
 }
 
@@ -158,13 +163,28 @@ export interface Load {
   /** The sum of the prices (expected run times) of the message's calls; 0 if the service reports no prices. */
   readonly pricedNs: number;
   readonly length: number;
+  /** Whether each call is an entry of its own. Then `length` is the length of all these entries in the log. */
+  readonly isRun?: boolean;
 }
 
 interface Admitted extends Load {
   readonly session: SessionAccount;
   /** The log position at the end of the message, or the id of the query. */
   readonly place: number;
+  /** The calls that were already counted as done. */
+  doneCount: number;
   next: Admitted | undefined;
+}
+
+/**
+ * Returns how many calls of a load are done at a place. A service can report from within a run. That counts in
+ * proportion, so that the estimate rises at once if the calls turn out to be costly.
+ */
+function doneCountOf({ callCount, isRun, length, place: end }: Admitted, place: number): number {
+  if (place >= end) {
+    return callCount;
+  }
+  return isRun === true ? Math.min(Math.ceil((callCount * (place - end + length)) / length), callCount - 1) : 0;
 }
 
 /** The two routes to the services. Each route keeps its messages in order. */
@@ -233,8 +253,21 @@ export class Turns {
     // The window grows by the unfinished work of the other sessions. Otherwise this session would get less service time
     // than they do.
     const usefulNs = BUSY_NS + DELAYS_PER_WINDOW * this.#peakDelayNs + this.aheadNs - session.aheadNs;
-    const earned = session.earnedWindow(this.#nowNs, this.#periodNs);
+    const earned = session.earnedWindow(this.#nowNs, this.#periodNs());
     return Math.max(SESSION_WINDOW, Math.min(earned, Math.ceil(usefulNs / Math.max(session.callNs, 1))));
+  }
+
+  /**
+   * Returns how many more calls may share the turn in which a session was just admitted. They fit into the windows and
+   * the room that are left, and into the session's and the caller's turn.
+   */
+  runLimitOf(session: SessionAccount): number {
+    const { caller } = session;
+    const callerWindow = Math.max(CALLER_WINDOW, caller.earnedWindow(this.#nowNs, this.#periodNs()));
+    const roomNs = this.#hasRoom() ? this.#maxAheadNs + this.#delayNs - this.aheadNs : 0;
+    const leftNs = Math.min(roomNs, this.#line.leftNsOf(caller), caller.line.leftNsOf(session));
+    const affordableCount = Math.floor(leftNs / Math.max(session.callNs, 1));
+    return Math.min(this.windowOf(session) - session.aheadCount, callerWindow - caller.aheadCount, affordableCount);
   }
 
   /**
@@ -243,7 +276,7 @@ export class Turns {
    */
   staysHeld(session: SessionAccount): boolean {
     const staysHeld =
-      this.held.size > 0 && this.held.has(session) && !(this.#hasRoom && this.#isWithinWindows(session));
+      this.held.size > 0 && this.held.has(session) && !(this.#hasRoom() && this.#isWithinWindows(session));
     if (staysHeld) {
       session.heldPass = this.#pass;
     }
@@ -258,7 +291,7 @@ export class Turns {
     session.wantedNs = Math.max(callCount * session.callNs, pricedNs) + length * BYTE_NS;
     const isCallersTurn = this.#line.isTurnOf(caller, session.wantedNs);
     const isTurn = caller.line.isTurnOf(session, session.wantedNs) && isCallersTurn;
-    return (isTurn && this.#hasRoom && this.#isWithinWindows(session)) || this.hold(session);
+    return (isTurn && this.#hasRoom() && this.#isWithinWindows(session)) || this.hold(session);
   }
 
   /**
@@ -271,8 +304,13 @@ export class Turns {
     return false;
   }
 
-  onAdmitted(session: SessionAccount, { callCount, pricedNs, length }: Load, way: Way, place: number): void {
-    const admitted = { session, place, callCount, pricedNs, length, next: undefined };
+  onAdmitted(
+    session: SessionAccount,
+    { callCount, pricedNs, length, isRun = false }: Load,
+    way: Way,
+    place: number,
+  ): void {
+    const admitted = { session, place, callCount, pricedNs, length, isRun, doneCount: 0, next: undefined };
     const queue = this.#ways[way];
     if (queue.last === undefined) {
       queue.first = admitted;
@@ -320,11 +358,11 @@ export class Turns {
     this.#peakDelayNs = Math.min(Math.max(delayNs, PEAK_DECAY * this.#peakDelayNs), MAX_DELAY_NS);
   }
 
-  get #periodNs(): number {
+  #periodNs(): number {
     return WINDOW_PERIOD_NS + 2 * this.#delayNs;
   }
 
-  get #hasRoom(): boolean {
+  #hasRoom(): boolean {
     return this.aheadNs < this.#maxAheadNs + this.#delayNs && this.#aheadLength < MAX_AHEAD_LENGTH;
   }
 
@@ -332,7 +370,7 @@ export class Turns {
     const { caller } = session;
     return (
       (session.aheadCount < FIRST_WINDOW || session.aheadCount < this.windowOf(session)) &&
-      (caller.aheadCount < CALLER_WINDOW || caller.aheadCount < caller.earnedWindow(this.#nowNs, this.#periodNs))
+      (caller.aheadCount < CALLER_WINDOW || caller.aheadCount < caller.earnedWindow(this.#nowNs, this.#periodNs()))
     );
   }
 
@@ -352,7 +390,7 @@ export class Turns {
       }
     }
     for (const caller of callers) {
-      if (caller.aheadCount < Math.max(CALLER_WINDOW, caller.earnedWindow(this.#nowNs, this.#periodNs))) {
+      if (caller.aheadCount < Math.max(CALLER_WINDOW, caller.earnedWindow(this.#nowNs, this.#periodNs()))) {
         this.#line.add(caller, caller.wantedNs);
       }
     }
@@ -360,12 +398,19 @@ export class Turns {
 
   #takeDone(way: Way, place: number, sessions: SessionAccount[]): void {
     const queue = this.#ways[way];
-    for (let done = queue.first; done !== undefined && done.place <= place; done = done.next) {
+    for (let done = queue.first; done !== undefined; done = done.next) {
       const { session } = done;
-      if (session.newCount === 0) {
-        sessions.push(session);
+      const count = doneCountOf(done, place) - done.doneCount;
+      if (count > 0) {
+        if (session.newCount === 0) {
+          sessions.push(session);
+        }
+        session.newCount += count;
+        done.doneCount += count;
       }
-      session.newCount += done.callCount;
+      if (done.place > place) {
+        break;
+      }
       session.pricedNs -= done.pricedNs;
       this.#aheadLength -= done.length;
       queue.first = done.next;

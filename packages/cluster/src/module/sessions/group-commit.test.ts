@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+import { GroupCommit } from './group-commit.ts';
+
+const MS = 1e6;
+
+function afterBatch(log: { endPosition: number; entryCount: number }): GroupCommit {
+  const group = new GroupCommit();
+  group.onIngressDrained(0, 0, log);
+  return group;
+}
+
+it('never holds back calls that come one at a time', () => {
+  const group = new GroupCommit();
+  for (let entryCount = 0; entryCount < 100; entryCount++) {
+    const commitPosition = 96 * entryCount;
+    expect(group.mustWait(0, commitPosition, { endPosition: commitPosition, entryCount })).toBe(false);
+    const log = { endPosition: commitPosition + 96, entryCount: entryCount + 1 };
+    group.onIngressDrained(0, commitPosition, log);
+    expect(group.mustWait(0, commitPosition, log)).toBe(false);
+  }
+});
+
+it('holds back the next batch until the commit, but only for a few milliseconds', () => {
+  const log = { endPosition: 9600, entryCount: 100 };
+  expect(afterBatch(log).mustWait(MS, 9504, log)).toBe(true);
+  expect(afterBatch(log).isReleasedBy(9600)).toBe(true);
+  expect(afterBatch(log).mustWait(MS, 9600, log)).toBe(false);
+  expect(afterBatch(log).mustWait(10 * MS, 0, log)).toBe(false);
+});
+
+it('does not wait for a long batch', () => {
+  const log = { endPosition: 1024 ** 2, entryCount: 100 };
+  expect(afterBatch(log).mustWait(0, 0, log)).toBe(false);
+});

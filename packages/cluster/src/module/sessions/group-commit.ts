@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Lets the commits of a busy leader grow. Each commit costs all members a write, a sync and several wake-ups, however
+ * few entries it has. So while a batch of entries is being replicated, the leader lets the next batch gather in its
+ * ingress, as Nagle's algorithm does. See ADR 266.
+ */
+import { NS_PER_MS } from '@aeron/core/internal';
+
+/** Fewer uncommitted entries than this are no load, so nothing waits for them. */
+const MIN_ENTRY_COUNT = 16;
+/** A batch of this length gains little from growing. The next one is replicated beside it. */
+const FULL_BATCH_LENGTH = 256 * 1024;
+/** The longest wait. With distant members or slow disks, several batches are on their way at once. */
+const MAX_WAIT_NS = 5 * NS_PER_MS;
+
+interface AppendedLog {
+  readonly endPosition: number;
+  readonly entryCount: number;
+}
+
+export class GroupCommit {
+  /** The time at which the current wait ends at the latest. */
+  deadlineNs = 0;
+  /** The end of the batch for whose commit the ingress waits; 0 if it does not wait. */
+  #awaitedPosition = 0;
+  /** The number of entries that were appended before the current batch. */
+  #startCount = 0;
+
+  /** Whether the leader leaves its ingress unread now. */
+  mustWait(nowNs: number, commitPosition: number, log: AppendedLog): boolean {
+    if (commitPosition >= log.endPosition) {
+      this.#startCount = log.entryCount;
+    }
+    if (commitPosition >= this.#awaitedPosition || nowNs >= this.deadlineNs) {
+      this.#awaitedPosition = 0;
+    }
+    return this.#awaitedPosition > 0;
+  }
+
+  /** Whether this commit position ends a wait. */
+  isReleasedBy(commitPosition: number): boolean {
+    return this.#awaitedPosition > 0 && commitPosition >= this.#awaitedPosition;
+  }
+
+  /** Call it when the leader has appended all that its ingress had. */
+  onIngressDrained(nowNs: number, commitPosition: number, { endPosition, entryCount }: AppendedLog): void {
+    if (entryCount - this.#startCount >= MIN_ENTRY_COUNT) {
+      this.#startCount = entryCount;
+      this.#awaitedPosition = endPosition - commitPosition < FULL_BATCH_LENGTH ? endPosition : 0;
+      this.deadlineNs = nowNs + MAX_WAIT_NS;
+    }
+  }
+}

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Collects short session messages, so that a publication takes them with one claim and wakes its readers once. */
+import type { Publication } from '@aeron/client';
+import { MAX_RUN_COUNT, MessageRun } from '@aeron/client/internal';
+import { DirectBufferVector } from '@aeron/client/low-level';
+import { copyPayload, type PayloadSource } from '@aeron/codecs/internal';
+import { AtomicBuffer, copyLongs } from '@aeron/core/internal';
+import { SESSION_HEADER_LENGTH } from './session-header.ts';
+
+/** A batch copies each payload twice. For a longer payload, that costs more than an offer of its own. */
+export const MAX_BATCHED_LENGTH = 512;
+const MAX_MESSAGE_LENGTH = SESSION_HEADER_LENGTH + MAX_BATCHED_LENGTH;
+/** Messages begin at multiples of 8, so that they are copied by words. */
+const WORD_MASK = 7;
+
+/** Returns a reader for runs of messages that have the same session header, and fit into one `SessionBatch`. */
+export function newSessionRun(): MessageRun {
+  return new MessageRun(SESSION_HEADER_LENGTH, MAX_MESSAGE_LENGTH);
+}
+
+export class SessionBatch {
+  readonly buffer = AtomicBuffer.allocate(MAX_RUN_COUNT * MAX_MESSAGE_LENGTH);
+  /** The ranges of the messages in `buffer`, each with its session header. */
+  messages: DirectBufferVector[] = [];
+  readonly #vectors = Array.from({ length: MAX_RUN_COUNT }, () => new DirectBufferVector(this.buffer));
+  #end = 0;
+
+  /**
+   * Copies a message whose payload has at most `MAX_BATCHED_LENGTH` bytes. The caller has checked the range.
+   *
+   * @returns false if the batch is full now.
+   */
+  add(header: AtomicBuffer, payload: PayloadSource, offset: number, length: number): boolean {
+    const vector = this.#vectors[this.messages.length] as DirectBufferVector;
+    vector.offset = this.#end;
+    vector.length = SESSION_HEADER_LENGTH + length;
+    copyLongs(this.buffer, vector.offset, header, 0, SESSION_HEADER_LENGTH);
+    copyPayload(this.buffer, vector.offset + SESSION_HEADER_LENGTH, payload, offset, length);
+    this.#end = (vector.offset + vector.length + WORD_MASK) & ~WORD_MASK;
+    return this.messages.push(vector) < MAX_RUN_COUNT;
+  }
+
+  /** @returns how many of the messages, from the first on, the publication has taken. */
+  offerTo(publication: Publication): number {
+    const count = Math.max(publication.offerBatch(this.messages), 0);
+    // An offer also stops at the end of a term. The next term usually has room.
+    return count + (count < this.messages.length ? Math.max(publication.offerBatch(this.messages, count), 0) : 0);
+  }
+
+  clear(): void {
+    this.messages = [];
+    this.#end = 0;
+  }
+}

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Snapshots follow the work that a replay would take, so a restart has a bound however short the log is. */
+import type { ClusteredService } from '@aeron/cluster';
+import { simulate, simulateWork } from '@aeron/cluster/testing';
+
+const CALL_MS = 20;
+const CALL_COUNT = 70;
+
+it.each([
+  { snapshotMs: 0, periodMs: 300 },
+  { snapshotMs: 250, periodMs: 750 },
+])('a snapshot of $snapshotMs ms follows after $periodMs ms of work', async ({ snapshotMs, periodMs }) => {
+  const workBetweenMs: number[] = [];
+  let workMs = 0;
+  const service = (): ClusteredService => ({
+    onSessionMessage(session) {
+      simulateWork(CALL_MS);
+      workMs += CALL_MS;
+      session?.send('done');
+    },
+    onTakeSnapshot() {
+      simulateWork(snapshotMs);
+      workBetweenMs.push(workMs);
+      workMs = 0;
+      return [];
+    },
+  });
+  const properties = { 'aeron.cluster.snapshot.replay.time': '300ms' };
+  await simulate({ service, nodes: 1, properties }, async (cluster) => {
+    const client = await cluster.connect();
+    for (let i = 0; i < CALL_COUNT; i++) {
+      await client.request('work', () => true);
+    }
+    await cluster.advance(1000);
+  });
+  expect(workBetweenMs.length).toBeGreaterThan(1);
+  expect(Math.min(...workBetweenMs.slice(1))).toBeGreaterThanOrEqual(periodMs - CALL_MS);
+  expect(Math.max(...workBetweenMs, workMs)).toBeLessThanOrEqual(periodMs + 150);
+});
