@@ -4,11 +4,13 @@ import type { ClusteredService } from '@aeron/cluster';
 import { simulate, simulateWork } from '@aeron/cluster/testing';
 
 const CALL_MS = 20;
-const CALL_COUNT = 70;
+const CALL_COUNT = 150;
+/** The leader checks every 100 ms, its timer may be 100 ms late, and a call may be running. */
+const MAX_LATE_MS = 200 + CALL_MS;
 
 it.each([
-  { snapshotMs: 0, periodMs: 300 },
-  { snapshotMs: 250, periodMs: 750 },
+  { snapshotMs: 0, periodMs: 900 },
+  { snapshotMs: 500, periodMs: 1500 },
 ])('a snapshot of $snapshotMs ms follows after $periodMs ms of work', async ({ snapshotMs, periodMs }) => {
   const workBetweenMs: number[] = [];
   let workMs = 0;
@@ -25,7 +27,7 @@ it.each([
       return [];
     },
   });
-  const properties = { 'aeron.cluster.snapshot.replay.time': '300ms' };
+  const properties = { 'aeron.cluster.snapshot.replay.time': '900ms' };
   await simulate({ service, nodes: 1, properties }, async (cluster) => {
     const client = await cluster.connect();
     for (let i = 0; i < CALL_COUNT; i++) {
@@ -35,5 +37,5 @@ it.each([
   });
   expect(workBetweenMs.length).toBeGreaterThan(1);
   expect(Math.min(...workBetweenMs.slice(1))).toBeGreaterThanOrEqual(periodMs - CALL_MS);
-  expect(Math.max(...workBetweenMs, workMs)).toBeLessThanOrEqual(periodMs + 150);
+  expect(Math.max(...workBetweenMs, workMs)).toBeLessThanOrEqual(periodMs + MAX_LATE_MS);
 });

@@ -53,7 +53,7 @@ export class Housekeeping {
     parts.links.poll(nowNs);
     parts.timeKeeper.poll();
     parts.divergence.poll(nowNs);
-    this.#snapshotSchedule.poll(nowNs, parts.started.serviceWatch);
+    this.#snapshotSchedule.poll(nowNs, parts.started.serviceWatch, parts.actions.isStoringSnapshot);
     parts.changes.poll(nowNs);
     parts.configurations.poll(nowNs);
     parts.maintenance.poll(nowNs);

@@ -147,6 +147,9 @@ export class SnapshotSchedule {
   readonly #view: ConsensusView;
   readonly #trySnapshot: () => boolean;
   #checkAtNs = Number.NEGATIVE_INFINITY;
+  #storingSinceNs: number | undefined;
+  /** A slow disk rests for as long as it has stored the last snapshot, before the replay time asks for another. */
+  #restUntilNs = Number.NEGATIVE_INFINITY;
   /** The position and time of the last attempt, so that a failed snapshot is retried only after another full period. */
   #lastAttempt = { logPosition: 0, timestamp: 0 };
 
@@ -157,7 +160,13 @@ export class SnapshotSchedule {
     this.#trySnapshot = trySnapshot;
   }
 
-  poll(nowNs: number, services: ServiceWatch): void {
+  poll(nowNs: number, services: ServiceWatch, isStoring: boolean): void {
+    if (isStoring) {
+      this.#storingSinceNs ??= nowNs;
+      this.#restUntilNs = nowNs + (nowNs - this.#storingSinceNs);
+    } else {
+      this.#storingSinceNs = undefined;
+    }
     const { clusterClock, config, recordingLog } = this.#dependencies;
     const { snapshotLogBytes, snapshotIntervalNs, snapshotReplayTimeNs } = config;
     const isOff = snapshotLogBytes === 0 && snapshotIntervalNs === 0 && snapshotReplayTimeNs === 0;
@@ -175,6 +184,7 @@ export class SnapshotSchedule {
     const worthwhileNs = REPLAY_TIME_PER_SNAPSHOT_TIME * services.totalNs('CONTAINER_SNAPSHOT_TIME');
     const isCostly =
       snapshotReplayTimeNs > 0 &&
+      nowNs > this.#restUntilNs &&
       services.totalNs('CONTAINER_REPLAY_TIME') >= Math.max(snapshotReplayTimeNs, worthwhileNs);
     if ((isLong || ((isOld || isCostly) && length > 0)) && this.#trySnapshot()) {
       this.#lastAttempt = now;

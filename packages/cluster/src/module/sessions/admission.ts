@@ -113,12 +113,16 @@ export class Admission implements CostListener, DiversionListener {
       return true;
     }
     const session = this.#fairness.findSession(arrival.clusterSessionId);
-    const maxCount = session && (session.caller.debtBytes > 0 ? 0 : this.#fairness.turns.runLimitOf(session));
+    // With Java services a session has no window, so only the fragment limit keeps it from delaying the others.
+    if (session === undefined || session.caller.debtBytes > 0) {
+      return true;
+    }
+    const maxCount = this.#fairness.turns.runLimitOf(session);
     const foundCount = this.#run.scan(header, SESSION_HEADER_LENGTH + arrival.length, maxCount);
     const startPosition = publisher.endPosition;
     const callCount = foundCount > 0 ? publisher.appendRun(header.buffer, this.#run, foundCount) : 0;
     this.#run.consume(header, callCount);
-    if (session !== undefined && callCount > 0) {
+    if (callCount > 0) {
       const load = { callCount, pricedNs: 0, length: publisher.endPosition - startPosition, isRun: true };
       this.#fairness.onAdmitted(session, load, 'log', publisher.endPosition, true);
     }

@@ -365,10 +365,12 @@ export class ClientRequests {
     state.sessions.onActivity(senderId, platform.clock.nanoTime() / NS_PER_MS);
     const isQuery = timestamp === QUERY_MARK && this.#queries.accepts(payloadLength);
     let isTaken: boolean;
-    if (lane === undefined) {
-      isTaken = isQuery ? this.#admission.offerQuery(arrival) : this.#admission.offerRun(arrival, header);
-    } else {
+    if (lane !== undefined) {
       isTaken = this.#relayed.onMessage(lane, arrival, isQuery);
+    } else if (timestamp === QUERY_MARK) {
+      isTaken = isQuery ? this.#admission.offerQuery(arrival) : this.#admission.offerMessage(arrival);
+    } else {
+      isTaken = this.#admission.offerRun(arrival, header);
     }
     if (!isTaken) {
       this.#isHeldUp = true;
