@@ -263,7 +263,12 @@ export class SendChannelEndpoint implements DestinationSocket {
 
   /** @cold */
   addPublication(publication: SenderPublication): void {
-    const { streamId, sessionId } = publication.spec;
+    const { streamId, sessionId, owner } = publication.spec;
+    const isReused = this.#publicationsByStream.size > 0 && this.isOpen && this.#address.port !== 0;
+    if (isReused && owner === undefined && this.destinations === undefined) {
+      // A new stream must not inherit the back-off of an earlier one, whose receiver may have been restarting.
+      this.hastenHandshakes([this.#address]);
+    }
     let bySession = this.#publicationsByStream.get(streamId);
     if (bySession === undefined) {
       bySession = new Map();
