@@ -2,7 +2,7 @@
 /** One suite for the client over UDP and the thin client, on three members with gateways. */
 
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { chmodSync, writeFileSync } from 'node:fs';
 import { createConnection } from 'node:net';
 import { join } from 'node:path';
 import { AeronError } from '@aeron/core';
@@ -127,6 +127,8 @@ it('aeron-topics takes its token from a file or a variable, and a revoked token 
   const far = ['list', '--url', url.replace('localhost', '0.0.0.0'), '--token-file', pathOf('app.token')];
   expect(await new Child(TOOL, far).ended).toMatchObject({ code: 2, stderr: expect.stringContaining('without TLS') });
   expect((await new Child(TOOL, [...far, '--allow-insecure-token']).ended).stderr).not.toContain('without TLS');
+  chmodSync(pathOf('app.token'), 0o644);
+  expect((await list('', '--token-file', pathOf('app.token'))).stderr).toContain('Run chmod 600');
 
   const grant = ['grant', 'app', 'create,publish,read,consume', 'jobs', '--peers', self, '--timeout', '100s'];
   expect(await new Child(TOOL, grant).ended).toMatchObject({ code: 0 });

@@ -145,7 +145,8 @@ describe('an identity provider', () => {
     const forged = `${Buffer.from('{"typ":"aeron-key+jwt"}').toString('base64url')}.a.a`;
     await expect(Promise.race(Array.from({ length: 257 }, () => admit(forged)))).rejects.toThrow('too many tokens');
     const token = await sign();
-    expect(await until(() => admit(token).catch(() => undefined), 'a pass')).toMatchObject({ caller: 'user:ann' });
+    const expectQueueFull = ({ message }: Error) => void expect(message).toContain('too many tokens');
+    expect(await until(() => admit(token).catch(expectQueueFull), 'a pass')).toMatchObject({ caller: 'user:ann' });
   });
 
   it('may name the audience in client_id or azp, but only in a token without aud', async () => {
@@ -312,7 +313,7 @@ onLinux('a stopped process keeps its session only while its own kernel reaches t
     return performance.now();
   };
   await freeze(direct.url, direct.sessions);
-  // Behind a tunnel, a stopped process looks like a dead machine.
+  // A tunnel does not pass on TCP keep-alives, so the gateway takes a stopped client for a dead machine.
   for (let count = 0; count < 2; count++) {
     const sinceMs = await freeze(await tunnelTo(tunnelled.port, 0), tunnelled.sessions);
     await until(() => tunnelled.sessions.size === 0, 'the end of the session');

@@ -33,7 +33,7 @@ export async function judge(plan: RoundPlan) {
     [`--plan '${JSON.stringify(plan)}'`, details.join(' '), ...faults.map((text) => `FAULT: ${text}`)].join('\n  '),
   );
   const harm = growthMiB / MAX_GROWTH_MIB + Math.max(0, p99Ms - quietP99Ms) / MAX_P99_MS;
-  // The first MiB is free, or noise would make an attack that sends nothing the best one.
+  // One MiB is added to the bytes sent. Otherwise noise would give the highest score to an attack that sends nothing.
   return { plan, isFault: faults.length > 0, harmPerMiB: harm / (1 + sentBytes / 1024 ** 2) };
 }
 

@@ -84,7 +84,11 @@ export class Child {
   /** Sends a message, and waits for the next one from the process. */
   async ask(message: number | string): Promise<unknown> {
     this.process.send(message);
-    const failed = this.ended.then(() => Promise.reject(new Error(`a process has ended: ${this.errors}`)));
+    const failed = this.ended.then(() =>
+      Promise.reject(
+        new Error(`a child process has ended before it answered: pid=${this.process.pid}: ${this.errors}`),
+      ),
+    );
     return (await Promise.race([once(this.process, 'message'), failed]))[0];
   }
 

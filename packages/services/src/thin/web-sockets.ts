@@ -131,7 +131,7 @@ function prefersOwnWebSocket(): boolean {
  */
 async function nodeSockets(urls: readonly URL[]): Promise<CreateSocket | undefined> {
   const libraries = prefersOwnWebSocket() ? undefined : (await import('./load-ws.cjs')).default;
-  // A bundle for browsers or edge runtimes has only a stub of `ws`.
+  // Bundlers for browsers and edge runtimes take the browser build of `ws`, which can't open a socket.
   if (libraries?.WebSocket?.prototype?.terminate === undefined) {
     return undefined;
   }
