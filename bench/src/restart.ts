@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `npm run bench -- --restart`: the longest call while a member restarts after SIGTERM. See ADR 288. */
+/**
+ * `npm run bench -- --restart`: the longest call while a member restarts after SIGTERM. See
+ * docs/internals/consensus.md#leadership-transfer.
+ */
 import { join } from 'node:path';
 import { ours } from './contenders/contender.ts';
 import { Program } from './contenders/program.ts';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `npm run bench -- --tail`: latency at fixed rates, beside NATS and Java Aeron. See ADR 235. */
+/**
+ * `npm run bench -- --tail`: latency at fixed rates, beside NATS and Java Aeron. See
+ * docs/internals/testing.md#measuring.
+ */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ours } from './contenders/contender.ts';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `aeron-topics serve` with the programs and the checker of the simulation, and with one restore. See ADR 244. */
+/**
+ * `aeron-topics serve` with the programs and the checker of the simulation, and with one restore. See
+ * docs/internals/testing.md#random-runs.
+ */
 import { execFile } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -104,7 +107,8 @@ export class TopicsWorkload implements Workload {
       rmSync(dataDirectory, { recursive: true });
       await tool('restore', `${dataDirectory}/cluster`, `${dataDirectory}/archive`);
     }
-    // A bare majority can begin only one incarnation (ADR 216). The others start later, and must copy the topics.
+    // A bare majority can begin only one incarnation (docs/internals/recovery.md#incarnations). The others start later,
+    // and must copy the topics.
     const majority = this.#machines.slice(0, Math.floor(this.#machines.length / 2) + 1);
     for (const machine of majority) {
       machine.start();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The health endpoints of the built programs: they answer from a thread of their own, and notice what is stuck. See
- * ADR 225.
+ * docs/internals/transport.md#observability.
  */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

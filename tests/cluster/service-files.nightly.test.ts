@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, this feature is tested by sim/cluster-nodes/service-files, service-files-repair and backup/service-files.
-/** The files of a service with real processes, threads and disks. See ADR 237 and ADR 238. */
+/** The files of a service with real processes, threads and disks. See docs/internals/recovery.md#service-files. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';

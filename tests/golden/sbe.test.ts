@@ -37,7 +37,7 @@ const MESSAGES: ReadonlyMap<string, SbeMessageRow & { readonly schema: SbeSchema
 );
 /** Messages that Java Aeron does not have. */
 const EXTENSIONS = Object.values(extensions).map(({ schema, templateId }) => `${schema.id}/${templateId}`);
-/** Template ids from 1000; see ADR 62. */
+/** Template ids from 1000; see docs/internals/consensus.md#messages-between-members. */
 const OWN_CLUSTER_MESSAGE = /^111\/\d{4}$/;
 /** The newest release does not have the last field yet. */
 const LONGER = ['111/42'];

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Three members behind published ports, and clients behind NAT, in the kernel's own network stack. It runs with and
- * without keys. Needs Linux, root, iproute2 and nftables. See ADR 276.
+ * without keys. Needs Linux, root, iproute2 and nftables. See docs/internals/consensus.md#client-sessions.
  *
  *     office 192.168.7.2 ─ router 10.1.0.2 (NAT) ─ host 10.1.0.1 (ports 19000 …) ─ members 172.17.0.10 … (port 9000)
  */

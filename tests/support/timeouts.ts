@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The liveness timeouts of all tests that run in real time (ADR 214). A pause of a busy machine must not end a client,
- * a stream or a term, so the long timeouts apply unless a test asks for others. tools/tidy refuses such a timeout in
- * any other file of these tests.
+ * The liveness timeouts of all tests that run in real time (docs/internals/testing.md#repository-checks). A pause of a
+ * busy machine must not end a client, a stream or a term, so the long timeouts apply unless a test asks for others.
+ * tools/tidy refuses such a timeout in any other file of these tests.
  */
 
 type Properties = Readonly<Record<string, string>>;
@@ -29,7 +29,7 @@ export const LONG_TIMEOUTS: Properties = {
 
 /**
  * For a cluster whose leader does not fail. They are no defaults, because a heartbeat timeout that is set switches off
- * the timeout that adapts itself (ADR 100).
+ * the timeout that adapts itself (docs/internals/consensus.md#elections).
  */
 export const LONG_LEADER_TIMEOUTS: Properties = {
   'aeron.cluster.leader.heartbeat.timeout': '30s',

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A stranger at the health port can't fail a probe, and the probes still notice a stuck process. See ADR 225. */
+/**
+ * A stranger at the health port can't fail a probe, and the probes still notice a stuck process. See
+ * docs/internals/transport.md#observability.
+ */
 import { EventEmitter, once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { MAX_CONNECTIONS, serveHealth } from '../../packages/driver/src/health/health-server.ts';

@@ -22,7 +22,7 @@ const NIGHTLY_STEP_MINUTES = 30;
 /**
  * The last argument of `step` is the minutes that it may take on two cores. The first four steps give a first verdict,
  * and leave everything installed and built. Then the steps that only compute run in the background, while the tests
- * with real processes and real timeouts wait (ADR 153).
+ * with real processes and real timeouts wait (docs/internals/testing.md#tiers).
  */
 const CI_STEPS = [
   step('start', 'npm start', 3),

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Runs a test file in the realm of its worker, as the product runs in a program, and not in a sandbox of its own
- * (ADR 153). Only then can test files share modules: see runtime.cjs.
+ * (docs/internals/testing.md#tiers). Only then can test files share modules: see runtime.cjs.
  */
 const { readFileSync } = require('node:fs');
 

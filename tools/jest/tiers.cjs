@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * When a test file runs (ADR 153). Its suffix says so, as in `replay.slow.test.ts`. Without one, its folder does.
+ * When a test file runs (docs/internals/testing.md#tiers). Its suffix says so, as in `replay.slow.test.ts`. Without
+ * one, its folder does.
  *
  *     quick      `npm test`, CI and the nightly run
  *     slow       CI and the nightly run

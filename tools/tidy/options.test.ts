@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Each option that a command accepts is read by code that its row leads to. See ADR 258. */
+/**
+ * Each option that a command accepts is read by code that its row leads to. See
+ * docs/internals/testing.md#repository-checks.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import ts from 'typescript';

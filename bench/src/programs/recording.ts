@@ -10,7 +10,10 @@ import { ArchiveProbe } from './archive-probe.ts';
 import { connect, integer } from './arguments.ts';
 import { report } from './window.ts';
 
-/** One turn can meet the compiler or the collector while no core is free, and then takes twice as long (ADR 139). */
+/**
+ * One turn can meet the compiler or the collector while no core is free, and then takes twice as long
+ * (docs/internals/testing.md#measuring).
+ */
 const TURNS = 5;
 
 const turnCount = Math.floor(integer('count') / TURNS);

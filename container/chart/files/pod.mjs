@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The first process of a pod: pod.mjs COMMAND…
-// It runs the member, and makes the members of the cluster follow the replicas of the stateful set. See ADR 207.
+// It runs the member, and makes the members of the cluster follow the replicas of the stateful set. See
+// docs/internals/consensus.md#membership-changes.
 import { execFile, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';

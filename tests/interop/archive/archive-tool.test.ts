@@ -16,7 +16,7 @@ const SHORT_ID = 1;
 /** The file of this recording ends in its first frame, in a copy of the directory. */
 const CUT_ID = 2;
 const MARK_FILE_VERSION_OFFSET = 8;
-/** Our programs have one table of exit statuses instead (ADR 250). */
+/** Our programs have one table of exit statuses instead (docs/internals/testing.md#repository-checks). */
 const JAVA_FAILURE = 255;
 const CRC32 = 'org.agrona.checksum.Crc32';
 const CRC32C = 'org.agrona.checksum.Crc32c';

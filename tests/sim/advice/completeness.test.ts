@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** No advice enters the sources without a test, and none names an unknown command or option. See ADR 264. */
+/**
+ * No advice enters the sources without a test, and none names an unknown command or option. See
+ * docs/internals/testing.md#testing-advice.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join, sep } from 'node:path';
 import { COMMANDS as ARCHIVE_COMMANDS } from '@aeron/archive/tools/archive-tool';

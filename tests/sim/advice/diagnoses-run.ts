@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The scenario `diagnoses`: one fault at a time, so that each line that is printed can be judged. See ADR 264. */
+/**
+ * The scenario `diagnoses`: one fault at a time, so that each line that is printed can be judged. See
+ * docs/internals/testing.md#testing-advice.
+ */
 import { createHash } from 'node:crypto';
 import { SimulationFailure, simulate } from '@aeron/cluster/testing';
 import { MemoryPool, SeededRandom } from '@aeron/core/testing';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Judges what members and clients have printed in a random run, against the faults of that run. See ADR 264. */
+/**
+ * Judges what members and clients have printed in a random run, against the faults of that run. See
+ * docs/internals/testing.md#testing-advice.
+ */
 import { REMEDIES } from '@aeron/cluster/consensus/refusals';
 import type { AeronErrorCode } from '@aeron/core';
 import { type Claim, claimsOf } from './truth.ts';

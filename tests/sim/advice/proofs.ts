@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Each place in a server's code that names a command or a remedy, and the test that follows it. See ADR 264. */
+/**
+ * Each place in a server's code that names a command or a remedy, and the test that follows it. See
+ * docs/internals/testing.md#testing-advice.
+ */
 import type { TroubleName } from './troubles.ts';
 
 interface OtherTest {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The errors with which a member refuses to start or to serve, their causes, and what they offer. See ADR 264. */
+/**
+ * The errors with which a member refuses to start or to serve, their causes, and what they offer. See
+ * docs/internals/testing.md#testing-advice.
+ */
 import { ExclusivePublication, MAX_POSITION_EXCEEDED } from '@aeron/client';
 import { NO_INCARNATION } from '@aeron/cluster/consensus/plan-rejoin';
 import { REFUSALS } from '@aeron/cluster/consensus/refusals';

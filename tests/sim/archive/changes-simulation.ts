@@ -20,7 +20,7 @@ import type { RunSummary } from '../simulation.ts';
 
 const LIVES = 5;
 const SEGMENT_LENGTH = 64 * 1024;
-/** After this time the last confirmation is on the disk: see ADR 103. */
+/** After this time the last confirmation is on the disk: see docs/internals/archive.md#protected-recordings. */
 const CHECKPOINT_MS = 70;
 
 interface Model {
@@ -192,7 +192,8 @@ export class ChangesSimulation implements SimulatedRun {
   async #crash(): Promise<void> {
     const { random } = this.world;
     const end = random.pick(['stop', 'kill', 'lost', 'random'] as const);
-    // Without the setting and without a recording, nothing shows that the directory is a protected one: see ADR 103.
+    // Without the setting and without a recording, nothing shows that the directory is a protected one: see
+    // docs/internals/archive.md#protected-recordings.
     const isDamaging = this.#isProtected && random.chance(0.6) && (this.#protectsAll || this.#models.size > 0);
     await this.#stage.advance(isDamaging && end !== 'kill' ? CHECKPOINT_MS : random.nextInt(4));
     this.#log.note('crash', end);

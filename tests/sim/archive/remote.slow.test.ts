@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The calls of the archive guide, with default options, from machines that have media drivers of their own. See ADR 241
- * and 242.
+ * The calls of the archive guide, with default options, from machines that have media drivers of their own. See
+ * docs/internals/archive.md#syncs and docs/internals/archive.md#readers-and-copies.
  */
 import { Archive, ArchiveClient, type ArchiveOptions, type RecordedPublication } from '@aeron/archive';
 import { AERON_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * In an archive with keys, a recording belongs to its key, and the archive lends its own key to nobody. See ADR 224.
+ * In an archive with keys, a recording belongs to its key, and the archive lends its own key to nobody. See
+ * docs/internals/archive.md#rights.
  */
 import { ArchiveClient, type ArchiveOptions } from '@aeron/archive';
 import { compact } from '@aeron/archive/tool';

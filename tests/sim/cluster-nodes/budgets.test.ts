@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The limits of `LIMITS`, with their defaults unless a test says otherwise. See ADR 193. */
+/**
+ * The limits of `LIMITS`, with their defaults unless a test says otherwise. See
+ * docs/internals/transport.md#limits-for-peers.
+ */
 import { Aeron } from '@aeron/client';
 import type { PublicationErrorFrame } from '@aeron/client/low-level';
 import { type SimulatedCluster, simulate } from '@aeron/cluster/testing';

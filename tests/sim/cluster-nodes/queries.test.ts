@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Queries are linearizable, and pass the log. See ADR 125. */
+/** Queries are linearizable, and pass the log. See docs/internals/consensus.md#queries. */
 import { once } from 'node:events';
 import type { ClientSession, ClusterClient, ClusterClientOptions, ClusteredService } from '@aeron/cluster';
 import { ReadBarrier } from '@aeron/cluster/consensus/read-barrier';

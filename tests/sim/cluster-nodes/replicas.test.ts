@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The key of a replica serves a standby or a backup, and nothing more. See ADR 223. */
+/**
+ * The key of a replica serves a standby or a backup, and nothing more. See
+ * docs/internals/transport.md#keys-and-identities.
+ */
 import { type ClientSession, type ClusterClient, ClusterTool } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { KEY_PROPERTIES, testKey, writeKeys } from '@aeron/driver/testing/security-harness';

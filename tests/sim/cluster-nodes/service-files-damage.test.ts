@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Damage in the files of a service costs only the blocks that it has hit. See ADR 261. */
+/**
+ * Damage in the files of a service costs only the blocks that it has hit. See docs/internals/recovery.md#service-files.
+ */
 import { BACKUP, BackupStage, VAULT } from './backup/backup-stage.ts';
 import { hasReported } from './counter-service.ts';
 import {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A member that lacks a part of its service's files gets it from the others. See ADR 238. */
+/**
+ * A member that lacks a part of its service's files gets it from the others. See
+ * docs/internals/recovery.md#service-files.
+ */
 import { hasReported } from './counter-service.ts';
 import { type FileNode, type FileSite, onFileSite, PURGING, pathOf, writeAndPurge } from './file-site.ts';
 

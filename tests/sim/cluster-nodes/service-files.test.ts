@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The files of a service on whole nodes: snapshots, starts, deletion and disks that fail. See ADR 237. */
+/**
+ * The files of a service on whole nodes: snapshots, starts, deletion and disks that fail. See
+ * docs/internals/recovery.md#service-files.
+ */
 import { hasReported } from './counter-service.ts';
 import { contentOf, createService } from './file-service.ts';
 import { FILES_DIRECTORY, onFileSite, pathOf } from './file-site.ts';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** In virtual time, work is almost free. So a long call here has waited for a timer. See ADR 288. */
+/**
+ * In virtual time, work is almost free. So a long call here has waited for a timer. See
+ * docs/internals/consensus.md#leadership-transfer.
+ */
 import { ClusterTool } from '@aeron/cluster';
 import { FOLLOW_AFTER_TRANSFER_MS } from '@aeron/cluster/launcher/cluster-node';
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';

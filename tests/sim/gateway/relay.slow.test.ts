@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Sessions that share the streams of a gateway keep their own rights, turns and order. See ADR 280 to 282. */
+/**
+ * Sessions that share the streams of a gateway keep their own rights, turns and order. See
+ * docs/internals/typed-services.md#the-gateway.
+ */
 
 import { simulateWork } from '@aeron/cluster/testing';
 import { ANSWER_FRAME, encode, encodeControlFrame, frameOf, QUERY, QUERY_FRAME } from '@aeron/services/internal';

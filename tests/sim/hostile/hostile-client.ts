@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A client that may use the cluster, and sends well-formed messages with extreme lengths, counts, ids and channel
- * parameters. It needs only a socket, so it runs in simulations and on real networks. See ADR 194.
+ * parameters. It needs only a socket, so it runs in simulations and on real networks. See
+ * docs/internals/testing.md#random-runs.
  */
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
 import { CLUSTER_SCHEMA, EventCode } from '@aeron/codecs/cluster';

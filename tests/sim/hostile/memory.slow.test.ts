@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Fills the queues that peers control, in the way that costs most, and compares their limits with what V8 really holds.
- * See ADR 230.
+ * See docs/internals/transport.md#limits-for-peers.
  */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';

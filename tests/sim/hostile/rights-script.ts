@@ -23,7 +23,10 @@ export const RESERVE_LENGTH = 8 * KIB * KIB;
 const SMALL_DISK_LENGTH = 3 * RESERVE_LENGTH;
 /** Something else has filled these large disks. */
 const FREE_LENGTHS = { filling: 1.5 * RESERVE_LENGTH, full: 0.75 * RESERVE_LENGTH };
-/** ADR 221 allows one window of invalid requests, and then 1 KiB a second. The owner's messages take another. */
+/**
+ * docs/internals/typed-services.md#validation allows one window of invalid requests, and then 1 KiB a second. The
+ * owner's messages take another.
+ */
 const INVALID_LENGTH = 160 * KIB;
 const INVALID_LENGTH_PER_MS = 2;
 const WAIT = { timeoutMs: 5000 };

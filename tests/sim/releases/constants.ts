@@ -7,7 +7,7 @@ import ts from 'typescript';
 
 export const ADVICE =
   'Members of an earlier release would diverge. Raise newestLevel in packages/cluster/src/config/feature-levels.ts, and keep ' +
-  'the old rule wherever scalars.featureLevel is lower. See docs/adr/0286-feature-levels.md.';
+  'the old rule wherever scalars.featureLevel is lower. See docs/internals/typed-services.md#feature-levels.';
 
 /** The code that runs in entries of the log, or that decides what members compare. */
 const REPLICATED = [

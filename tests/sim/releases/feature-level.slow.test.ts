@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Members of two builds, and the level that rises through the log. See ADR 286. */
+/**
+ * Members of two builds, and the level that rises through the log. See docs/internals/typed-services.md#feature-levels.
+ */
 import type { SupportedLevels } from '@aeron/cluster/config/feature-levels';
 import type { Cluster } from '@aeron/cluster/service/cluster';
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';

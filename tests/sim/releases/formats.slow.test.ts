@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a newer release has written is refused by name, and nothing repairs or skips it. See ADR 287. */
+/**
+ * What a newer release has written is refused by name, and nothing repairs or skips it. See
+ * docs/internals/typed-services.md#formats.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { basename } from 'node:path/posix';

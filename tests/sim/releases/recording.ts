@@ -106,7 +106,7 @@ function formatHeadersIn(files: Files, path: string): string[] {
 
 /** A recording holds its level. Its release must be able to start here until the level rises, and not afterwards. */
 async function checkFormatHeaders(cluster: SimulatedCluster, recorded: Files): Promise<void> {
-  const advice = 'See docs/adr/0287-formats-have-versions.md';
+  const advice = 'See docs/internals/typed-services.md#formats';
   const held = filesOf(cluster, HOST, '/data');
   for (const path of Object.keys(recorded)) {
     const known = formatHeadersIn(recorded, path);

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** No change of a replicated rule passes without a new feature level, and no text is such a rule. See ADR 286. */
+/**
+ * No change of a replicated rule passes without a new feature level, and no text is such a rule. See
+ * docs/internals/typed-services.md#feature-levels.
+ */
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A single server with a damaged log or snapshot names a command, and works after it. See ADR 263. */
+/**
+ * A single server with a damaged log or snapshot names a command, and works after it. See
+ * docs/internals/recovery.md#salvage.
+ */
 import type { ClusterToolOptions } from '@aeron/cluster';
 import { REMEDIES } from '@aeron/cluster/consensus/refusals';
 import { variants } from '../../support/variants.ts';

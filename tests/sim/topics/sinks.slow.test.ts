@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One cluster in which a sink runs a command for each message, and that command publishes. See ADR 273 and ADR 274. */
+/**
+ * One cluster in which a sink runs a command for each message, and that command publishes. See
+ * docs/internals/typed-services.md#consumers.
+ */
 
 import { type Definition, defineService, table } from '@aeron/typed';
 import { type ServiceSimulation, simulateService } from '@aeron/typed/testing';

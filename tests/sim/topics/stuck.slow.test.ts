@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What an operator sees of a consumer that is stuck, and what gets it going. See ADR 275. */
+/**
+ * What an operator sees of a consumer that is stuck, and what gets it going. See
+ * docs/internals/typed-services.md#consumers.
+ */
 import * as v from 'valibot';
 import { follow, run } from './stage.ts';
 

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What is checked is what is stored, and who decides the settings of a topic. See ADR 272. */
+/**
+ * What is checked is what is stored, and who decides the settings of a topic. See
+ * docs/internals/typed-services.md#validation.
+ */
 
 import type { TopicClient, TopicOptions } from '@aeron/topics';
 import { COMMANDS, type ToolCall } from '@aeron/topics/tool/commands';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Workers and consumers whose handlers block, hang, crash and publish. See ADR 268 to 271. */
+/**
+ * Workers and consumers whose handlers block, hang, crash and publish. See docs/internals/typed-services.md#workers and
+ * docs/internals/typed-services.md#consumers.
+ */
 import type { SimulatedPlatform } from '@aeron/core/testing';
 import type { Topic, TopicClient, WorkMessage } from '@aeron/topics';
 import * as v from 'valibot';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** At a full disk a typed service refuses commands that need space, and serves all else. See ADR 259. */
+/**
+ * At a full disk a typed service refuses commands that need space, and serves all else. See
+ * docs/internals/recovery.md#low-disks.
+ */
 import { healthOf } from '@aeron/cluster/launcher/node-health';
 import type { SimulatedNode } from '@aeron/cluster/testing';
 import { defineService, table } from '@aeron/typed';

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A cluster with keys whose ingress is open to clients without one. See ADR 230. */
+/**
+ * A cluster with keys whose ingress is open to clients without one. See docs/internals/transport.md#limits-for-peers.
+ */
 
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
 import { defineService, table } from '@aeron/typed';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Clients behind NAT and firewalls, and members behind published ports. See ADR 276. */
+/**
+ * Clients behind NAT and firewalls, and members behind published ports. See
+ * docs/internals/consensus.md#client-sessions.
+ */
 import type { ClusterConnectOptions } from '@aeron/cluster';
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, this feature is tested by wake/cluster-wake-ups and the allocation tests, without these bounds.
-/** The cost of the replicated path as counts, which are the same on each machine. See ADR 265. */
+/**
+ * The cost of the replicated path as counts, which are the same on each machine. See
+ * docs/internals/testing.md#measuring.
+ */
 import { join } from 'node:path';
 import { type CostTables, countCosts, totalOf } from './costs.ts';
 import type { Measure } from './meters.ts';

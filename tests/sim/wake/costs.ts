@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Counts what the replicated path costs. See ADR 265. */
+/** Counts what the replicated path costs. See docs/internals/testing.md#measuring. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';

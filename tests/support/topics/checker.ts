@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Judges a history by the guarantees in docs/reference/TOPICS.md. It is pure, and knows nothing of the product. See
- * ADR 244.
+ * docs/internals/testing.md#random-runs.
  *
  * Each restore begins an era, in which offsets are used again. So a place is an offset and the era in which it was
  * filled.

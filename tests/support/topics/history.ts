@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the programs of a random run have done and seen with topics. It is plain data. See ADR 244. */
+/**
+ * What the programs of a random run have done and seen with topics. It is plain data. See
+ * docs/internals/testing.md#random-runs.
+ */
 
 /** A moment of the run. `step` orders moments that have the same time. */
 export interface Moment {

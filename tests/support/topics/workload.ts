@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Programs that use topics, and come, crash and go. The simulation and the chaos run both drive it. See ADR 244. */
+/**
+ * Programs that use topics, and come, crash and go. The simulation and the chaos run both drive it. See
+ * docs/internals/testing.md#random-runs.
+ */
 import type { SeededRandom } from '@aeron/core/testing';
 import type { CallError, StandbyTopicClient, Topic } from '@aeron/topics';
 import { laggardsOf } from './checker.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The checksums that protect recorded frames and catalog entries. Native code computes the checksums of long ranges
- * (ADR 41). A lookup table is used for short ranges, and on machines for which there is no native build.
+ * (ADR 20). A lookup table is used for short ranges, and on machines for which there is no native build.
  *
  * @source aeron-archive/Checksums
  */

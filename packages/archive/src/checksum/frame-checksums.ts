@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The frame checksums of protected recordings (ADR 103). A frame checksum covers header, payload and epoch. It is
- * stored in the field of the session id, which is free because every replay overwrites it.
+ * The frame checksums of protected recordings (docs/internals/archive.md#protected-recordings). A frame checksum covers
+ * header, payload and epoch. It is stored in the field of the session id, which is free because every replay overwrites
+ * it.
  *
  * Each start or extension of a recording has a new epoch. A frame that a truncation has removed may reappear with an
  * old copy of its file. Its old epoch then distinguishes it from the frame that was later recorded at the same

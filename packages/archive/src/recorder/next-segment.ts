@@ -15,7 +15,8 @@ const STEP_LENGTH = 1024 * 1024;
 const STEPS_PER_CALL = 8;
 /**
  * A step that takes longer than this counts as slow. On a disk, reserving one step takes microseconds. On a file system
- * in memory, it takes as long as writing the bytes, and each step is slower than the one before (ADR 43).
+ * in memory, it takes as long as writing the bytes, and each step is slower than the one before
+ * (docs/internals/archive.md#syncs).
  */
 const STEP_MAX_NS = 150_000;
 /**

@@ -2,7 +2,7 @@
 /**
  * Decides what remains of a recording after a crash, from the details that recording-end.ts has gathered. It touches no
  * file. The first row of `END_ROWS` that applies says where the recording ends. For a protected recording, each row of
- * `DAMAGE_ROWS` that applies adds to the damage that is noted. See ADR 212.
+ * `DAMAGE_ROWS` that applies adds to the damage that is noted. See docs/internals/archive.md#repair-at-the-start.
  *
  * Everything before the durable position was synced, so each flaw there is damage. A flaw after that position counts as
  * a harmless torn tail only if it looks like an unfinished write. Any other flaw is damage too, because the stored

@@ -189,7 +189,8 @@ function giveUp(catalog: Catalog, recordingId: number, entry: RecordingDescripto
 
 /**
  * Rebuilds a lost list of epochs from the frames. Each extension has a new epoch, and only the commit file lists the
- * epochs. Without that list, truncated frames in an old copy of a segment would pass as valid. See ADR 103.
+ * epochs. Without that list, truncated frames in an old copy of a segment would pass as valid. See
+ * docs/internals/archive.md#protected-recordings.
  *
  * A record that was restored from the catalog accepts many epochs at each position. The result accepts only the epoch
  * of the frame that is there now. This reads the whole recording. An ordinary crash loses no epoch, and then only the

@@ -4,7 +4,8 @@ import { widenTexts } from './widen-texts.ts';
 
 /**
  * The codes of warnings, and of the reasons why a member is not ready. Each row is the condition under which its code
- * may be reported. A message must claim no more than that, and must word any other cause as possible. See ADR 264.
+ * may be reported. A message must claim no more than that, and must word any other cause as possible. See
+ * docs/internals/testing.md#testing-advice.
  *
  * These rows are apart from `ERROR_CODES`, so that a bundle for browsers does not carry their texts.
  */

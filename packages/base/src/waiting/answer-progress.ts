@@ -2,7 +2,7 @@
 /**
  * Remembers when requests were answered, so that a queued request does not time out while earlier requests of its
  * client are still being answered. Answers to later requests do not count, so a request that was lost still times out.
- * See ADR 222.
+ * See docs/internals/consensus.md#admission.
  */
 
 /** The length of a period. All answers within one period share a record. */

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Waits until the connected receivers of a publication have received everything that was offered. The client waits like
- * this in `flush`, when it closes, and when the program is about to exit. See ADR 176.
+ * this in `flush`, when it closes, and when the program is about to exit. See
+ * docs/internals/transport.md#delivery-at-close.
  */
 import { type DeliveryState, DRIVER_COUNTERS, NO_CHANNEL_STATUS_ID, Receipts } from '@aeron/codecs/internal';
 import { AeronError, NULL_COUNTER_ID } from '@aeron/core';

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Reads the requests that peers send to an archive or a cluster. The peers take turns. All images with the same
- * identity count as one peer, so a peer gets no more turns by opening more streams (ADR 199). If the thread has the
- * idle strategy `wake`, an image is read only after it has signalled new frames.
+ * identity count as one peer, so a peer gets no more turns by opening more streams
+ * (docs/internals/transport.md#limits-for-peers). If the thread has the idle strategy `wake`, an image is read only
+ * after it has signalled new frames.
  *
  * @hot
  */

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs the `Schedule` of one client on the event loop, one pass in a turn (ADR 211). It needs one wake pipe, one
- * immediate and one timer, however much is awaited. The schedule has two stages:
+ * Runs the `Schedule` of one client on the event loop, one pass in a turn
+ * (docs/internals/transport.md#waiting-in-a-client). It needs one wake pipe, one immediate and one timer, however much
+ * is awaited. The schedule has two stages:
  *
  *     a wait queue is signalled ─▶ the job of its `WakeSource` ─▶ the job of each `Waiter` that sleeps on this source
  */

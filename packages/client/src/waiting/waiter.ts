@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * How code in the application's event loop waits (ADR 211). A `Waiter` is the job of one loop, and decides when that
- * loop polls next. `waitUntil` is the loop of every call that waits for a condition.
+ * How code in the application's event loop waits (docs/internals/transport.md#waiting-in-a-client). A `Waiter` is the
+ * job of one loop, and decides when that loop polls next. `waitUntil` is the loop of every call that waits for a
+ * condition.
  */
 
 import { AeronError } from '@aeron/core';

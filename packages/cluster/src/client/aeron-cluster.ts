@@ -82,7 +82,10 @@ interface EarlyClose {
   readNs: number;
 }
 
-/** The state shared by all sessions that one Aeron client has with the same cluster. See ADR 206. */
+/**
+ * The state shared by all sessions that one Aeron client has with the same cluster. See
+ * docs/internals/consensus.md#client-sessions.
+ */
 interface Siblings {
   /** The session that last sent a keep-alive to all members. */
   caller: AeronCluster | undefined;

@@ -9,7 +9,7 @@
  * ```
  *
  * The timeout counts from the last progress. A member that does not answer may only be slow, so its answer still counts
- * after another member was asked. See ADR 187.
+ * after another member was asked. See docs/internals/consensus.md#client-sessions.
  */
 import type { Aeron, Image, Subscription } from '@aeron/client';
 import { addSubscription, RETRY_SOON } from '@aeron/client/internal';

@@ -2,7 +2,7 @@
 /**
  * Lets the clients of one thread connect to a cluster a few at a time. If hundreds connected at once, they would all
  * wait for the same media drivers, and none would finish in time. Later clients ask only the leader that an earlier
- * client has found. See ADR 206.
+ * client has found. See docs/internals/consensus.md#client-sessions.
  */
 
 /**

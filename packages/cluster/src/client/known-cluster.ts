@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * What a client has learnt about its cluster: the members and the incarnation. This object outlives the client's
- * sessions. It also decides when the client changes to another incarnation. See ADR 227.
+ * sessions. It also decides when the client changes to another incarnation. See
+ * docs/internals/consensus.md#client-sessions.
  */
 import { incarnationIdOf, maxMessageLengthOf } from '../state/session-owner.ts';
 import type { ClusterClientConfig } from './cluster-client-options.ts';

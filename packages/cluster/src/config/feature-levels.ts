@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Feature levels are the versions of our own replicated rules: those of typed services and topics. The log says which
- * level applies, so members of two builds compute the same results. See ADR 286, which also says how to change a rule.
+ * level applies, so members of two builds compute the same results. See
+ * docs/internals/typed-services.md#feature-levels, which also says how to change a rule.
  */
 import { AgentTerminationError, COMMIT, VERSION } from '@aeron/core/internal';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The settings that decide which clients a member admits, and what those clients may do. All members need the same
- * values. See ADR 228.
+ * values. See docs/internals/consensus.md#messages-between-members.
  */
 
 const AUTHENTICATORS = ['none', 'custom'] as const;

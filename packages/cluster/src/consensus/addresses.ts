@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The configuration as a member stores it, with the addresses of the members. See ADR 204 and ADR 205.
+ * The configuration as a member stores it, with the addresses of the members. See
+ * docs/internals/consensus.md#membership-changes.
  *
  * No quorum depends on an address, so a member can move to another address without a leader. If two addresses of a
  * member conflict, the one with the higher move count wins.

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Decides what a member does when it receives the configuration of another member. See ADR 204 and ADR 218. */
+/**
+ * Decides what a member does when it receives the configuration of another member. See
+ * docs/internals/consensus.md#membership-changes.
+ */
 import { type MemberConfiguration, withMovesOf } from './addresses.ts';
 import { replaces, votersOf } from './configuration.ts';
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The members of a cluster, and which of them vote. See ADR 204.
+ * The members of a cluster, and which of them vote. See docs/internals/consensus.md#membership-changes.
  *
  * Each member keeps one configuration, and replaces it by any newer one that it hears of. Members take part in each
  * other's elections and logs only while their configurations come from the same change.

@@ -293,7 +293,8 @@ function observe(member: Member, input: Input): void {
   }
 }
 
-// The invariants that hold for a member after each step. ADR 54 derives the safety of the cluster from them.
+// The invariants that hold for a member after each step. docs/internals/consensus.md#why-it-is-safe derives the
+// safety of the cluster from them.
 
 /**
  * Checks the invariants. It runs before the effects of the step are carried out, so a member that breaks an invariant

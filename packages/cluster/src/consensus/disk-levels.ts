@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How full the disk of a member is, and what follows for the cluster. See ADR 259. */
+/** How full the disk of a member is, and what follows for the cluster. See docs/internals/recovery.md#low-disks. */
 
 export const DISK_OK = 0;
 /** The free space is less than the disk reserve. No data may grow. */

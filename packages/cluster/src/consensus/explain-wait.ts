@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Says why a starting member still waits. Lost data is stated only if the answers of the other members prove it. A
- * member that is silent, or is still starting itself, proves nothing. See ADR 264.
+ * member that is silent, or is still starting itself, proves nothing. See docs/internals/testing.md#testing-advice.
  */
 import type { Voters } from './configuration.ts';
 import type { DiskReport } from './messages.ts';

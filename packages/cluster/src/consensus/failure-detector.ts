@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides how long a leader may be silent. The timeout is short, and grows while machines or network are slow. See ADR
- * 100.
+ * Decides how long a leader may be silent. The timeout is short, and grows while machines or network are slow. See
+ * docs/internals/consensus.md#elections.
  */
 import type { ConsensusSettings } from './member-setup.ts';
 import type { Peers } from './peers.ts';

@@ -8,7 +8,7 @@
  * never an entry.
  *
  * A change of the members ends a term in the same way. The leader stores the new configuration, and is its own
- * transferee. The next election already counts the new voters. See ADR 204.
+ * transferee. The next election already counts the new voters. See docs/internals/consensus.md#membership-changes.
  */
 
 import { assert } from '@aeron/core/internal';

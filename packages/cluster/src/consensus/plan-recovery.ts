@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Judges the data on a member's disk: whether something is missing, and if not, what the member loads. The first row of
- * `ROWS` that applies gives the verdict. See ADR 180.
+ * `ROWS` that applies gives the verdict. See docs/internals/recovery.md#the-member-record.
  */
 import { assert } from '@aeron/core/internal';
 import { type LogTerm, withoutFillers } from './log-terms.ts';
@@ -145,7 +145,7 @@ const ROWS = {
   LOG_DAMAGED: ({ logDamage }) =>
     logDamage !== undefined && lacks(logDamage.isEndKnown ? 'DAMAGED' : 'LOST', logDamage.reason),
   // A stored term can be missing from the log if the archive's files have reverted to an older state. That brings back
-  // entries that the member had cut off. See ADR 160.
+  // entries that the member had cut off. See docs/internals/recovery.md#the-start.
   TERM_MISSING: ({ terms }) => {
     const { stored } = terms.find(({ logged }) => logged === undefined) ?? {};
     const details = `leadershipTermId=${stored?.leadershipTermId} position=${stored?.termBaseLogPosition}`;

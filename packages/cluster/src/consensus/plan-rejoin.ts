@@ -2,7 +2,8 @@
 /**
  * Uses the answers of the other members to decide which incarnation a member belongs to, and which snapshots it
  * installs. A member that has lost data has also forgotten its votes and the entries that it confirmed. So it learns
- * from the same answers what it may have promised. See ADR 181 and ADR 182.
+ * from the same answers what it may have promised. See docs/internals/recovery.md#incarnations and
+ * docs/internals/recovery.md#repairing-a-member.
  */
 
 import { MOST_BALLOT_DOUBLINGS } from './backoff.ts';

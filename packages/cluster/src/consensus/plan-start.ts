@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The decision at each start of a member. The member continues, bootstraps an incarnation, joins an incarnation, is
- * repaired, or refuses to start. See ADR 217.
+ * repaired, or refuses to start. See docs/internals/recovery.md#the-start.
  *
  * `identify` needs only the directory and the settings, and says which member starts. `planStart` also uses what that
  * member has heard from the others. In both functions, the first case that applies decides.
@@ -21,7 +21,10 @@ import { chooseIncarnation, incarnationText, NO_INCARNATION } from './plan-rejoi
 import { quorumSize } from './quorum.ts';
 import { type Refusal, refuse } from './refusals.ts';
 
-/** The data with which `restore` or `force-new-cluster` has told a member to begin a new incarnation. See ADR 216. */
+/**
+ * The data with which `restore` or `force-new-cluster` has told a member to begin a new incarnation. See
+ * docs/internals/recovery.md#incarnations.
+ */
 export interface IncarnationOrigin {
   /**
    * Identifies the restored data. It is equal on all members that were restored from the same backup with the same list
@@ -40,8 +43,8 @@ export interface IncarnationOrigin {
 /** What the record of a member says about its cluster. */
 export interface StartRecord {
   /**
-   * Identifies the cluster; see ADR 181. It is undefined until the member has asked the other members, and 0 in a
-   * cluster with Java members.
+   * Identifies the cluster; see docs/internals/recovery.md#incarnations. It is undefined until the member has asked the
+   * other members, and 0 in a cluster with Java members.
    */
   readonly incarnationId?: number | undefined;
   readonly origin?: IncarnationOrigin | undefined;

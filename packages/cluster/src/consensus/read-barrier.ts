@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Raft's ReadIndex: the rules that make a query safe without an entry in the log. See ADR 125.
+ * Raft's ReadIndex: the rules that make a query safe without an entry in the log. See
+ * docs/internals/consensus.md#queries.
  *
  *     arrival ─▶ a quorum acknowledges a later heartbeat ─▶ the log is committed to its end at arrival ─▶ release
  *

@@ -2,7 +2,7 @@
 /**
  * The reasons why a member refuses to start, and what the operator can do about each. In the randomised tests, a
  * simulated operator finds these remedies in the error messages and carries them out. So each remedy must work for
- * every refusal that offers it. See ADR 217 and ADR 264.
+ * every refusal that offers it. See docs/internals/recovery.md#the-start and docs/internals/testing.md#testing-advice.
  */
 import { ConfigurationError } from '@aeron/core';
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Hashes of what a service has done since its last snapshot, and the rules by which members vote on them. See ADR 67.
+ * Hashes of what a service has done since its last snapshot, and the rules by which members vote on them. See
+ * docs/internals/recovery.md#divergence.
  */
 
 /**

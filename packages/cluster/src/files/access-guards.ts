@@ -2,7 +2,8 @@
 /**
  * Keeps a member from starting without the access checks that it had before. One empty file in the cluster directory
  * records that the member has had an authenticator, and another file records an authorisation service. Without these
- * files, a forgotten setting would open the member's data to everybody. See ADR 228.
+ * files, a forgotten setting would open the member's data to everybody. See
+ * docs/internals/consensus.md#messages-between-members.
  */
 import { ConfigurationError, type Files } from '@aeron/core/internal';
 import { guardsOf, type MemberPolicy, POLICY_ROWS } from '../config/member-policy.ts';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Walks through the blocks of one copy of a file, in long reads, and finds its damage. See ADR 261. */
+/**
+ * Walks through the blocks of one copy of a file, in long reads, and finds its damage. See
+ * docs/internals/recovery.md#service-files.
+ */
 import { readAroundBadSectors } from '@aeron/archive/internal';
 import { type Files, type Task, toError, withOpenFile } from '@aeron/core/internal';
 import { type ByteRange, partsOutside } from './byte-ranges.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A file of a service is a sequence of blocks, one for each append. See ADR 261.
+ * A file of a service is a sequence of blocks, one for each append. See docs/internals/recovery.md#service-files.
  *
  *     u32 length with the header | u32 checksum of the previous block | u32 checksum | u32 check of the header | bytes
  *

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps the record of a member on its disk, and writes Java Aeron's files from it. See ADR 180.
+ * Keeps the record of a member on its disk, and writes Java Aeron's files from it. See
+ * docs/internals/recovery.md#the-member-record.
  *
  * A change is atomic, and durable when the call returns. It is synced after each of these steps:
  *

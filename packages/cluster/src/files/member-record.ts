@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The record of a member: its identity, and everything that it has promised. See ADR 180. Each of the two copies begins
- * with format headers, which are followed by this layout:
+ * The record of a member: its identity, and everything that it has promised. See
+ * docs/internals/recovery.md#the-member-record. Each of the two copies begins with format headers, which are followed
+ * by this layout:
  *
  *     0               20        24            28           32
  *     | commit position | CRC-32C | JSON length | log length | JSON | content of recording.log | unused |
@@ -59,7 +60,10 @@ export interface MemberRecord extends StartRecord {
    * election.
    */
   readonly isRejoining: boolean;
-  /** Snapshots that the member has begun to copy, and that recording.log may not list yet. See ADR 161. */
+  /**
+   * Snapshots that the member has begun to copy, and that recording.log may not list yet. See
+   * docs/internals/recovery.md#repairing-a-member.
+   */
   readonly pendingCopies: readonly { readonly minRecordingId: number; readonly sessionId: number }[];
   /**
    * The recordings that were replaced when the member installed another member's snapshots. They are deleted when the
@@ -68,7 +72,7 @@ export interface MemberRecord extends StartRecord {
   readonly retiredRecordingIds: readonly number[];
   /**
    * The log position at which a majority last disagreed with this member's services, and how many times in a row that
-   * has happened. See ADR 67.
+   * has happened. See docs/internals/recovery.md#divergence.
    */
   readonly divergence?: { readonly logPosition: number; readonly count: number } | undefined;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The files of a service: where they lie, how a snapshot names them, and whether a directory has them. See ADR 237.
+ * The files of a service: where they lie, how a snapshot names them, and whether a directory has them. See
+ * docs/internals/recovery.md#service-files.
  *
  *     service-files/SERVICE_ID/NAME.dat         the blocks
  *                              NAME.unverified  it may be damaged, so a start verifies it

@@ -14,7 +14,7 @@ const OWN_SOCKETS = /so[-_]rcvbuf|rcv[._]initial[._]window/i;
 
 /**
  * The default receive buffer and window of a driver that serves only a cluster. They are as large as the system allows,
- * up to the limits above. See ADR 266.
+ * up to the limits above. See docs/internals/consensus.md#replication.
  *
  * @param given the user's settings and channels. If they set either the buffer or the window, this function changes
  * neither.

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The options of V8 that a member sets: for its memory (ADR 197), and for a short warm-up (ADR 267). */
+/**
+ * The options of V8 that a member sets: for its memory (docs/internals/typed-services.md#state), and for a short
+ * warm-up (ADR 267).
+ */
 import v8 from 'node:v8';
 import { trimMalloc } from '@aeron/core/internal';
 

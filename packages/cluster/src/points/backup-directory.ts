@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A set of restore points. One process at a time changes it, and any number read it. See ADR 257.
+ * A set of restore points. One process at a time changes it, and any number read it. See
+ * docs/internals/recovery.md#backups.
  *
  *     points/ID.point        the manifests
  *     points/unfinished      the files that a run has copied for a point that it has not completed

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The manifest of a restore point. See ADR 257. Its file has two lines behind its format headers:
+ * The manifest of a restore point. See docs/internals/recovery.md#backups. Its file has two lines behind its format
+ * headers:
  *
  *     CRC-32 of the JSON
  *     JSON

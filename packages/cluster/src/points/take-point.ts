@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Takes points from one member, until something fails. See ADR 257.
+ * Takes points from one member, until something fails. See docs/internals/recovery.md#backups.
  *
  *     query ─▶ snapshots ─▶ log ─▶ files ─▶ older snapshots and log ─▶ check ─▶ manifest
  *

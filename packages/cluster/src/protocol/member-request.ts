@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The requests that list or change the members. Clients, tools and members all send the same ones. See ADR 205. */
+/**
+ * The requests that list or change the members. Clients, tools and members all send the same ones. See
+ * docs/internals/consensus.md#membership-changes.
+ */
 import type { MemberRequestFields } from '@aeron/codecs/cluster';
 import { AeronError } from '@aeron/core';
 import type { MemberRole } from '../consensus/configuration.ts';

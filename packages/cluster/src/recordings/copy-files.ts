@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Fills a directory with the files that a set of snapshots names. It verifies the local bytes, and fetches the blocks
- * that are missing or damaged. Repairs, standby snapshots, backups and restores all use it. See ADR 238.
+ * that are missing or damaged. Repairs, standby snapshots, backups and restores all use it. See
+ * docs/internals/recovery.md#service-files.
  */
 import { AeronError, directoryOf, type Platform, polling, startFileSync, type Task } from '@aeron/core/internal';
 import { rangesText } from '../files/byte-ranges.ts';

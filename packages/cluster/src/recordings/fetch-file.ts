@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads a file of a service from several sources. Each block comes from a source that has it intact. See ADR 261. */
+/**
+ * Reads a file of a service from several sources. Each block comes from a source that has it intact. See
+ * docs/internals/recovery.md#service-files.
+ */
 import type { Clock, Task } from '@aeron/core/internal';
 import { type ByteRange, withRange } from '../files/byte-ranges.ts';
 import { DISK_STEP, FileBlockReader, type ReadBytes, type Run, type Stretch } from '../files/file-block-reader.ts';

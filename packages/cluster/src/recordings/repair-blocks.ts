@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Writes intact blocks over the damaged stretches of a file, in place. A crash leaves each block repaired or still
- * damaged. See ADR 261.
+ * damaged. See docs/internals/recovery.md#service-files.
  */
 import { writeOverBadSectors } from '@aeron/archive/internal';
 import { type FileSync, type Files, startFileSync, type Task, until, withOpenFile } from '@aeron/core/internal';

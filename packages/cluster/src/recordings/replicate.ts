@@ -156,7 +156,7 @@ function stopReplication(archive: ArchiveSession, request: ArchiveRequest): void
 //
 // Before each copy, the member's record stores a random session id, which the archive then stores with the copy. So a
 // copy that never reached recording.log can be found and deleted, even after a crash, without the risk of deleting
-// another recording. See ADR 161.
+// another recording. See docs/internals/recovery.md#repairing-a-member.
 //
 // @source aeron-cluster/RecordingReplication, aeron-cluster/SnapshotReplication
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Measures how much of the service's time each session uses, and reports that to the consensus module. The module's
- * admission waits for these reports. See ADR 220.
+ * admission waits for these reports. See docs/internals/consensus.md#admission.
  */
 import { CallPriceFlyweight } from '@aeron/codecs/cluster';
 import { kindOf, NS_PER_MS } from '@aeron/core/internal';

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Maintains the files of a service outside the service's own calls. It truncates the files at a start, lists them for a
- * snapshot, writes and syncs them in the background, removes deleted files, and runs the scrub. See ADR 237.
+ * snapshot, writes and syncs them in the background, removes deleted files, and runs the scrub. See
+ * docs/internals/recovery.md#service-files.
  */
 import { DeletedFilesFlyweight } from '@aeron/codecs/cluster';
 import {

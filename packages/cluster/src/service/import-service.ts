@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Imports the module of a service. TypeScript is compiled in the same way on every version of Node. See ADR 126. */
+/** Imports the module of a service. TypeScript is compiled in the same way on every version of Node. See ADR 20. */
 
 const TYPESCRIPT_FILE = /^file:.*\.[cm]?ts$/;
 

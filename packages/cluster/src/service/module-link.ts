@@ -36,7 +36,7 @@ export class ModuleLink {
   /** Shared by all messages of the service, including those to clients. */
   readonly claims = new Claims();
   readonly hold = new AnswerHold();
-  /** Whether the module accepts the messages that Java Aeron lacks. See ADR 85. */
+  /** Whether the module accepts the messages that Java Aeron lacks. See docs/internals/consensus.md#time-and-timers. */
   hasExtendedProtocol = false;
   /** The longest message that the log takes. A longer message could never be appended, and would block every leader. */
   maxLogMessageLength = Number.POSITIVE_INFINITY;

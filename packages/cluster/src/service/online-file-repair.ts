@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Knows the damage in the files of a service, and repairs it while the service runs. See ADR 261.
+ * Knows the damage in the files of a service, and repairs it while the service runs. See
+ * docs/internals/recovery.md#service-files.
  *
  *     reported  ─▶ verify the file ─▶ ask the other members ─▶ ask whether the log can write it again ─▶ wait ─┐
  *                        ▲───────────────────────────────────────────────────────────────────────────────────┘

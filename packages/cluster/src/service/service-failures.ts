@@ -75,7 +75,7 @@ function printed(print: () => string): string {
 }
 
 // Shows which entry of the log a service is applying, so that the consensus module can name it if the service hangs.
-// It also decides which entries the service skips. See ADR 196.
+// It also decides which entries the service skips. See docs/internals/typed-services.md#bounded-work.
 
 /** Offsets in the service's mark file. They are the last fields before its error log. */
 const APPLIED_POSITION = 8176;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The files that are a part of a service's replicated state. See ADR 237 and ADR 261. */
+/** The files that are a part of a service's replicated state. See docs/internals/recovery.md#service-files. */
 import { AeronError } from '@aeron/core/internal';
 import { type ByteRange, partsOutside, rangeAt } from '../files/byte-ranges.ts';
 import { DISK_STEP, FileBlockReader } from '../files/file-block-reader.ts';

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Takes the snapshots of a service, one at a time, and tells the consensus module how they end. See ADR 231.
+ * Takes the snapshots of a service, one at a time, and tells the consensus module how they end. See
+ * docs/internals/consensus.md#snapshots.
  *
  * @source aeron-cluster/ServiceSnapshotTaker
  */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Passes the queries of readers to the service of a standby, together with the age of the service's state. See ADR 208.
+ * Passes the queries of readers to the service of a standby, together with the age of the service's state. See
+ * docs/internals/consensus.md#queries.
  *
  * A query that has to wait is stored here. If it stayed in the stream from the module, it would hold up the module's
  * request to join the next log.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Cluster time, and the wall clocks from which it is derived. A single wrong clock can't move cluster time. See ADR
- * 185.
+ * Cluster time, and the wall clocks from which it is derived. A single wrong clock can't move cluster time. See
+ * docs/internals/consensus.md#time-and-timers.
  */
 import { type Clock, elapsedNs, NS_PER_MS } from '@aeron/core/internal';
 import type { Voters } from '../consensus/configuration.ts';

@@ -137,7 +137,7 @@ export class ClusterTimers {
 }
 
 // The module reads the log ahead of its services. So a timer can expire in the log before the service of this member
-// schedules it. See ADR 85.
+// schedules it. See docs/internals/consensus.md#time-and-timers.
 
 /** A TimerEvent in the log. */
 export interface Expiry {

@@ -21,8 +21,8 @@ export interface SessionIdentity {
 /** The principal by which an authenticator gives a session the rights of a member. */
 export const MEMBER_PRINCIPAL = 'member';
 
-// A new leader has two proofs of who owns a session (ADR 190). Both use fields that also exist in the log and the
-// snapshots of Java Aeron.
+// A new leader has two proofs of who owns a session (docs/internals/transport.md#keys-and-identities). Both use fields
+// that also exist in the log and the snapshots of Java Aeron.
 //
 // The first proof is a secret: the correlation id of the request that opened the session. Our client chooses this id at
 // random, from a range that counters do not reach. It repeats the id in a `ChallengeResponse` to each new leader.
@@ -50,7 +50,7 @@ export function newSessionSecret(host: { randomInt32(): number }, mayBlock = fal
 
 /**
  * Whether the client runs in an event loop, which may block. Such a client has its own ingress stream, which shows that
- * the client is still alive (ADR 271).
+ * the client is still alive (docs/internals/typed-services.md#consumers).
  */
 export function mayBlock(correlationId: number | bigint): boolean {
   return isSessionSecret(correlationId) && correlationId % 2 === 1;
@@ -127,7 +127,8 @@ export function mayContinue(
   );
 }
 
-// A relayed session has no streams of its own. Its channel names the session of its gateway. See ADR 281.
+// A relayed session has no streams of its own. Its channel names the session of its gateway. See
+// docs/internals/typed-services.md#the-gateway.
 
 export const GATEWAY_PARAMETER = 'relayed-by';
 /**
@@ -159,7 +160,8 @@ export function gatewayIdOf({ responseChannel }: { readonly responseChannel: str
     : undefined;
 }
 
-// A reader is a client that has its session with a standby. That session is not in the log. See ADR 208.
+// A reader is a client that has its session with a standby. That session is not in the log. See
+// docs/internals/consensus.md#queries.
 //
 // The client asks for a reader session in the free text of its connect request. It can tell from the session id whether
 // it has got a reader session.

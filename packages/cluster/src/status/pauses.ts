@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Counts the pauses of a consensus module or a service, and names their causes in the log of the member. See ADR 232.
+ * Counts the pauses of a consensus module or a service, and names their causes in the log of the member. See
+ * docs/internals/consensus.md#pauses.
  */
 import type { Counter } from '@aeron/client';
 import { NS_PER_MS, type Platform, type ThreadTimes, type ThreadWatch } from '@aeron/core/internal';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * `force-new-cluster`: after a majority of the members is lost, makes this member the sole member of a new incarnation.
- * See ADR 216.
+ * See docs/internals/recovery.md#incarnations.
  */
 import { EXIT_SUCCESS } from '@aeron/core/internal';
 import { votersOf } from '../consensus/configuration.ts';

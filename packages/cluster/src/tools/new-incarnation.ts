@@ -2,7 +2,7 @@
 /**
  * The code that `restore`, `force-new-cluster` and `salvage` share. These commands record which members are to begin a
  * new incarnation with the data in a directory. The members begin it at their next start, unless they hear from the old
- * cluster. See ADR 216.
+ * cluster. See docs/internals/recovery.md#incarnations.
  */
 import { addressOf, memberWith } from '../config/cluster-members.ts';
 import type { MemberConfiguration } from '../consensus/addresses.ts';

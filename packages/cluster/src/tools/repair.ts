@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Repairs the files of a member's services from a backup. The member need not be stopped. See ADR 261. */
+/**
+ * Repairs the files of a member's services from a backup. The member need not be stopped. See
+ * docs/internals/recovery.md#service-files.
+ */
 
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * `salvage`: lets a member that no other member can repair continue from its newest intact snapshots, and the intact
- * log after them. The command copies these to new recordings, and then changes the member's record in one step. See ADR
- * 263.
+ * log after them. The command copies these to new recordings, and then changes the member's record in one step. See
+ * docs/internals/recovery.md#salvage.
  */
 import {
   type ArchivedRecording,

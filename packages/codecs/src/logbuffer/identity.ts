@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The identity of a stream's publisher. The driver determines it when it creates the log, and stores it in a part of
- * the log's metadata that Java Aeron does not use. See ADR 190.
+ * the log's metadata that Java Aeron does not use. See docs/internals/transport.md#keys-and-identities.
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { LOG_METADATA_IDENTITY_LENGTH_OFFSET, LOG_METADATA_IDENTITY_OFFSET } from './generated/log-metadata.ts';

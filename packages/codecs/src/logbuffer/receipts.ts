@@ -2,7 +2,7 @@
 /**
  * Lets a publisher learn how much of its stream the receivers have got. The publisher asks the driver's sender, and the
  * sender answers with a position. The fields for this are in a part of the log's metadata that Java Aeron does not use.
- * See ADR 176.
+ * See docs/internals/transport.md#delivery-at-close.
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {

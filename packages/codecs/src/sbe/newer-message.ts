@@ -2,7 +2,7 @@
 /**
  * Detects messages from a newer release of this project. Our own messages share Aeron's schemas, so we can't raise the
  * schema version in their header. Instead, a message that older releases must not misread gets a new template id. See
- * ADR 287.
+ * docs/internals/typed-services.md#formats.
  */
 import { type AeronError, type AtomicBuffer, tooNew } from '@aeron/core/internal';
 import type { SbeSchema } from './router.ts';

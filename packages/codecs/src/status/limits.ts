@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The limits on the resources that a peer can make a process spend, one row for each limit. `docs/reference/LIMITS.md`
- * is generated from the rows. Each row has a counter of refusals, and a `PeerQuotas` object that enforces it. See ADR
- * 193.
+ * is generated from the rows. Each row has a counter of refusals, and a `PeerQuotas` object that enforces it. See
+ * docs/internals/transport.md#limits-for-peers.
  */
 
 /** The type id of the counters of refusals. Java Aeron has no such counters. */

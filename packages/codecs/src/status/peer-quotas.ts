@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Tracks the quota of each peer for one resource that has a row in `LIMITS`. Check the quota before the resource is
- * spent. See ADR 193. docs/reference/LIMITS.md compares the three kinds of quotas.
+ * spent. See docs/internals/transport.md#limits-for-peers. docs/reference/LIMITS.md compares the three kinds of quotas.
  */
 import { LIMITS, type LimitName, type LimitRow, type LimitValue } from './limits.ts';
 
@@ -33,7 +33,7 @@ export function quotaBoundsOf(placeCount: number, each: number | undefined): Pee
 
 /**
  * Returns how many ordinary streams a stream with this term length counts as. Longer terms count more, because mapping
- * a log causes garbage collections in proportion to its length (ADR 189).
+ * a log causes garbage collections in proportion to its length (docs/internals/transport.md#memory-of-logs).
  */
 export function streamWeight(termLength: number): number {
   return Math.max(Math.ceil(termLength / ORDINARY_TERM_LENGTH), 1);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs only the parts of an agent that have work (ADR 203). Each part is a job. A pass visits the due jobs, stage by
- * stage. A job that is woken for a later stage runs in the same pass, so a message can cross all stages at once.
+ * Runs only the parts of an agent that have work (docs/internals/transport.md#schedules). Each part is a job. A pass
+ * visits the due jobs, stage by stage. A job that is woken for a later stage runs in the same pass, so a message can
+ * cross all stages at once.
  *
  *     wake(), a wait queue, a socket, a deadline ─▶ due ─▶ visit ─┬─ it has worked, or was woken again ─▶ due
  *                                                            ├─ it polls ─▶ visited in each pass, between short parks
@@ -352,7 +353,8 @@ export class Schedule implements JobWork {
 
   /**
    * Lets a simulation stop the passes of this agent between two stages, as an operating system stops a thread
-   * (ADR 210). Call it for each agent that can have a thread of its own. It has no effect on a real platform.
+   * (docs/internals/testing.md#simulation). Call it for each agent that can have a thread of its own. It has no effect
+   * on a real platform.
    *
    * @cold
    */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The formats that Java Aeron does not have. See docs/reference/FORMATS.md and ADR 287. A file begins with format
- * headers:
+ * The formats that Java Aeron does not have. See docs/reference/FORMATS.md and
+ * docs/internals/typed-services.md#formats. A file begins with format headers:
  *
  *     0                         18        22  23                       31
  *     | magic, and then spaces  | version |   | FNV-1a of bytes 0..21  | line feed |

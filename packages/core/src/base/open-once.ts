@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Clients and drivers that belong to the process instead of a module, so that a hot reload does not open them again.
- * See ADR 248.
+ * See docs/internals/transport.md#waiting-in-a-client.
  */
 import { AeronError } from '@aeron/base/internal';
 

@@ -19,7 +19,7 @@ export interface SettingInfo {
   readonly debugFactor?: number;
   /**
    * Whether a team needs to know this setting for production. `--help` and the settings page show such settings first
-   * (ADR 250).
+   * (docs/internals/testing.md#repository-checks).
    */
   readonly isBasic?: boolean;
   /**

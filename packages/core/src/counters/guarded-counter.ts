@@ -2,7 +2,8 @@
 /**
  * Safe access to a counter that another agent or process owns and may free at any time. The driver reuses the id of a
  * freed counter, but not within the first second. Checking the counter shortly before each write is therefore enough to
- * never overwrite another counter. For a read, the check comes after the read. See ADR 256.
+ * never overwrite another counter. For a read, the check comes after the read. See
+ * docs/internals/transport.md#files-and-processes.
  */
 import { storeInt32Release } from '../buffer/memory-order.ts';
 import { AtomicCounter } from './atomic-counter.ts';

@@ -462,8 +462,8 @@ export interface Threads {
   /** Blocks the calling thread. */
   park(durationNs: number): void;
   /**
-   * Creates a Lag, which decides when one agent falls behind the other agents (ADR 210). Only a simulation has this
-   * function.
+   * Creates a Lag, which decides when one agent falls behind the other agents (docs/internals/testing.md#simulation).
+   * Only a simulation has this function.
    */
   readonly newLag?: (() => Lag) | undefined;
 }

@@ -15,7 +15,10 @@ export interface CommandInfo {
    */
   readonly usage?: string;
   readonly doc: string;
-  /** The keys of the settings that the command reads. The options of all other settings are refused. See ADR 258. */
+  /**
+   * The keys of the settings that the command reads. The options of all other settings are refused. See
+   * docs/internals/testing.md#repository-checks.
+   */
   readonly options?: readonly string[];
   /** The options that the command's `--help` shows, if it has many. `--help-all` shows the rest. */
   readonly basicOptions?: readonly string[];

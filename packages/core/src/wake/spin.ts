@@ -8,7 +8,7 @@ import type { Clock, WakePipes } from '../platform/platform.ts';
 
 /**
  * How long a spin polls. The time that other threads use during a yield does not count, because they are often
- * producing the awaited work (ADR 164).
+ * producing the awaited work (docs/internals/transport.md#wake-ups).
  */
 const SPIN_NS = 50_000;
 /** The longest duration of a spin, including its yields. */

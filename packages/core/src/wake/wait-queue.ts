@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Something in shared memory that threads can wait for, such as new data in a log (ADR 110).
+ * Something in shared memory that threads can wait for, such as new data in a log
+ * (docs/internals/transport.md#wake-ups).
  *
  *     sleeper:   arm      ─▶ fence ─▶ poll once more ─▶ sleep
  *     producer:  publish  ─▶ fence ─▶ if armed: disarm, and wake the sleepers

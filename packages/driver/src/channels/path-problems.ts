@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Warnings about network faults that the operating system does not report. The sender and the receiver share these
- * texts. See ADR 251.
+ * texts. See docs/internals/transport.md#loss-and-flow-control.
  */
 import { AeronError, type DatagramSocket } from '@aeron/core/internal';
 import { type DroppedStream, LONG_DATAGRAMS } from './long-datagrams-text.ts';

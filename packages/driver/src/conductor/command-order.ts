@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Decides which commands may overtake a command that waits for a name server. Two commands keep their order if one
- * changes something that the other changes or uses. See ADR 255. Conductor only.
+ * changes something that the other changes or uses. See docs/internals/transport.md#the-conductor. Conductor only.
  */
 import type { CommandName } from '@aeron/codecs/internal';
 import type { ConductorDependencies } from './conductor-dependencies.ts';

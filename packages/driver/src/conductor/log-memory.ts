@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Keeps the memory of a log close to the size of its backlog, by giving unneeded pages back to the file system. A fast
- * stream keeps its pages, because a page fault costs ten times as much as writing the page. See ADR 177. Conductor
- * only.
+ * stream keeps its pages, because a page fault costs ten times as much as writing the page. See
+ * docs/internals/transport.md#memory-of-logs. Conductor only.
  *
  *     given back ┐     not needed     needed          written     reach
  *     ───────────┴──────────────────────┼────────────────┼──────────┼────▶ position

@@ -2,7 +2,8 @@
 /**
  * Limits what the driver spends on peers: images, and the publications that peers have asked for. The sparse log of
  * such a stream may be written only up to the end of its reservation, and memory is booked before a reservation is
- * extended. As a result, network traffic can't fill the file system. See ADR 193. Conductor only.
+ * extended. As a result, network traffic can't fill the file system. See docs/internals/transport.md#limits-for-peers.
+ * Conductor only.
  *
  *     given back ┐         written     reserved
  *     ───────────┴────────────┼─────────────┼────▶ position

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Runs the health server in a thread of its own, so that requests take no time from a service or a driver. The thread
- * that started the server writes a heartbeat to show that it is not stuck. See ADR 225.
+ * that started the server writes a heartbeat to show that it is not stuck. See
+ * docs/internals/transport.md#observability.
  */
 import { setPriority } from 'node:os';
 import {

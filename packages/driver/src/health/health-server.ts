@@ -2,7 +2,7 @@
 /**
  * Answers the probes of container engines, and the scrapes of Prometheus. Anybody may connect, so each connection gets
  * one answer and a bounded amount of work, and a new connection is always accepted. Node's HTTP server is not used,
- * because it would parse every pipelined request. See ADR 225.
+ * because it would parse every pipelined request. See docs/internals/transport.md#observability.
  */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Before an orderly close, a driver waits until its receivers have received, and its own subscribers have read, what
- * was published. This code inspects the driver's files from outside, so it works in every threading mode. See ADR 176.
+ * was published. This code inspects the driver's files from outside, so it works in every threading mode. See
+ * docs/internals/transport.md#delivery-at-close.
  */
 import {
   cncFilePath,

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Which members form a cluster, and why the consumers of its topics wait. See ADR 275. */
+/**
+ * Which members form a cluster, and why the consumers of its topics wait. See
+ * docs/internals/typed-services.md#consumers.
+ */
 import type { ConsumerState, Diagnosis, DriverState, MemberState } from './driver-state.ts';
 import { countText, durationText } from './wording.ts';
 

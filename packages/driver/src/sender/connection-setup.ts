@@ -129,7 +129,7 @@ export class ConnectionSetup {
 
   /**
    * Sends a SETUP to new destinations until data flows. After that this is not needed, because a receiver that gets
-   * data of an unknown stream asks for a SETUP. See ADR 288.
+   * data of an unknown stream asks for a SETUP. See docs/internals/consensus.md#leadership-transfer.
    *
    * @cold
    */

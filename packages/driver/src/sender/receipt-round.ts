@@ -2,7 +2,7 @@
 /**
  * Finds out whether the receivers of a stream have received it up to a position. Status messages alone do not show
  * this, because they report what was consumed, in steps of a quarter of the window. So the sender probes with a
- * heartbeat and an RTT request. See ADR 176.
+ * heartbeat and an RTT request. See docs/internals/transport.md#delivery-at-close.
  *
  * This project's receivers answer a probe with a status message for all that they have received.
  *

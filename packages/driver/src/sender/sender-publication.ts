@@ -247,7 +247,7 @@ export class SenderPublication {
   /**
    * Whether the position of a status message is plausible. It must be within half a term of the sender position, or
    * within data that is published but not sent yet. A receiver can reach such data by replaying a spy's recording. See
-   * ADR 130.
+   * docs/internals/transport.md#loss-and-flow-control.
    */
   isPositionPlausible(report: ReceiverReport): boolean {
     this.#position.getInto(cell);

@@ -2,7 +2,7 @@
 /**
  * Ownership of a driver's directory. The owner locks a file in the directory. The operating system releases that lock
  * however the thread ends, and the lock is visible to all containers. The file's content says whether the directory is
- * to be deleted when its driver ends. See ADR 178.
+ * to be deleted when its driver ends. See docs/internals/transport.md#files-and-processes.
  */
 import { defaultAeronDirectory, IMAGES_DIRECTORY, PUBLICATIONS_DIRECTORY } from '@aeron/codecs/internal';
 import { type Files, isRemoved, type OpenFile, type Platform } from '@aeron/core/internal';

@@ -98,8 +98,8 @@ const PATH_GAIN = 2;
 const RECOVERY_STEPS_PER_WINDOW = 16;
 
 /**
- * The window of a cluster's log. It has three parts, and the socket buffer needs room only for the first. See ADR 245
- * and ADR 266.
+ * The window of a cluster's log. It has three parts, and the socket buffer needs room only for the first. See
+ * docs/internals/consensus.md#replication.
  *
  *     initial window + what is on the path (rate times round trip) + backlog (what has arrived and is unread)
  */

@@ -174,7 +174,7 @@ export async function setLimit(calls: Calls, name: string, given: Size | null, o
 }
 
 // The code below is for clients that read from a standby. A standby sends the age of its state with each answer. See
-// ADR 208.
+// docs/internals/consensus.md#queries.
 
 /** The options of a query at a standby. */
 export interface StandbyOptions extends CallOptions {

@@ -2,7 +2,7 @@
 /**
  * Decides how much memory and disk a service may use. The limits are replicated, so all members refuse the same
  * commands. A value that an operator has set has the highest priority, and then a value that the service's code
- * declares. The default is a fraction of the first leader's heap or disk. See ADR 229.
+ * declares. The default is a fraction of the first leader's heap or disk. See docs/internals/typed-services.md#state.
  */
 import { isCount } from '../wire/fields.ts';
 import type { Rules } from './rules.ts';

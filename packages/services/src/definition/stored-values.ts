@@ -2,7 +2,7 @@
 /**
  * Decides in which form a value is stored after a schema has checked it. Each reader validates the stored value again,
  * with the schema of its own release. So validating the stored form must give the same result as the first check. See
- * ADR 272.
+ * docs/internals/typed-services.md#validation.
  */
 import { AeronError } from '@aeron/base/internal';
 import { BYTES } from '../wire/bytes.ts';

@@ -51,7 +51,7 @@ export const DEFAULT_TIMEOUT_MS = 30_000;
 export const MAX_REGISTRATIONS = 3;
 /**
  * Each command counts as at least this long, which limits a list to 125 commands. The limit is needed because the
- * leader validates a whole list within the work limit of one handler (ADR 221).
+ * leader validates a whole list within the work limit of one handler (docs/internals/typed-services.md#validation).
  */
 const MIN_ITEM_LENGTH = 64;
 /**

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tells a program once that its client has lost the cluster, and once that it is back. See ADR 279. */
+/**
+ * Tells a program once that its client has lost the cluster, and once that it is back. See
+ * docs/internals/typed-services.md#clients.
+ */
 import { AeronError, toError } from '@aeron/base/internal';
 import type { ClientHost } from './call-transport.ts';
 

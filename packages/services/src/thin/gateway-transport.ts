@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Carries the requests of a client through a gateway. A round is the time in which one session reaches one leader. At
- * the start of each round, the transport sends all unanswered requests again. See ADR 278.
+ * the start of each round, the transport sends all unanswered requests again. See
+ * docs/internals/typed-services.md#clients.
  */
 import {
   AeronError,

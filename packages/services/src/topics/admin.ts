@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The calls of an operator: for rights (ADR 254), damage (ADR 262), and consumers that are stuck (ADR 275). */
+/**
+ * The calls of an operator: for rights (docs/internals/typed-services.md#rights-and-quotas), damage
+ * (docs/internals/typed-services.md#topics), and consumers that are stuck (docs/internals/typed-services.md#consumers).
+ */
 import { type CallOptions, invalid } from '../session/calls.ts';
 import { CallError } from '../wire/call-error.ts';
 import { type Damage, type DamagedMessages, joinedLosses } from '../wire/damage.ts';

@@ -119,7 +119,8 @@ export function valueDecoder(topic: string, schema: Schema | undefined): Message
 
 /**
  * The error text of a dead letter whose worker was lost. The client adds it, because the members store no texts of
- * their own: rewording a stored text would change their replicated results (ADR 286).
+ * their own: rewording a stored text would change their replicated results
+ * (docs/internals/typed-services.md#feature-levels).
  */
 const LOST_ERROR = 'its worker has crashed, or was blocked or cut off, while it ran this message';
 

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Checks the topic settings that a program passes, and applies them when the program opens a topic. See ADR 272. */
+/**
+ * Checks the topic settings that a program passes, and applies them when the program opens a topic. See
+ * docs/internals/typed-services.md#validation.
+ */
 import { AeronError, isName } from '@aeron/base/internal';
 import { type CallOptions, invalid } from '../session/calls.ts';
 import {

@@ -4,7 +4,8 @@
  * the consumer in the same log entry. So the client holds no important state.
  *
  * Whenever the client is unsure which commands have run, it acquires the consumer's name again. That fences the
- * commands that are still in flight, and tells the client where to continue. See ADR 274.
+ * commands that are still in flight, and tells the client where to continue. See
+ * docs/internals/typed-services.md#consumers.
  */
 import { AeronError, fail } from '@aeron/base/internal';
 import type { Schema } from '../definition/shape.ts';

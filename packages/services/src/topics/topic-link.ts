@@ -158,8 +158,8 @@ export class TopicLink {
 
   /**
    * Runs the handler for a possible poison message, after all earlier such trials have ended. The workers of a client
-   * share a process, so only one trial may run at a time. Otherwise a crash could not be blamed on one message. See ADR
-   * 269.
+   * share a process, so only one trial may run at a time. Otherwise a crash could not be blamed on one message. See
+   * docs/internals/typed-services.md#workers.
    */
   inTrialTurn(run: () => Promise<void>): Promise<void> {
     const ended = this.#lastTrial.then(run);

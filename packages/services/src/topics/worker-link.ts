@@ -5,7 +5,7 @@
  * query.
  *
  * A take is sent without waiting for the answer to the previous one. Handlers that block the event loop delay that
- * answer, and the leases must still be renewed between them. See ADR 268.
+ * answer, and the leases must still be renewed between them. See docs/internals/typed-services.md#workers.
  */
 
 import { BYTES } from '../wire/bytes.ts';

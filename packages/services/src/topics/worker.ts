@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * One instance of a shared consumer. The worker decides when a handler starts, when a handler is overdue, and when
- * results are reported. The cluster decides what then happens to each message. See ADR 268 and ADR 269.
+ * results are reported. The cluster decides what then happens to each message. See
+ * docs/internals/typed-services.md#workers.
  */
 
 import { AeronError, type Duration } from '@aeron/base/internal';

@@ -2,7 +2,7 @@
 /**
  * A table with one row for each call that every typed service has. The rows decide how a call's fields and rights are
  * checked, how it is validated, and what it does on a full disk. The client's types and `docs/reference/CALLS.md` are
- * derived from them too. See ADR 253.
+ * derived from them too. See docs/internals/typed-services.md#rights-and-quotas.
  */
 
 import { LOSS, type Verified } from './damage.ts';

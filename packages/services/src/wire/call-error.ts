@@ -86,7 +86,7 @@ export function failure(code: CallErrorCode, message: string): Failure {
 
 /**
  * Returns the message of a failure, or a standard text for its code. Stored failures have no message, because rewording
- * a stored text would change the service's replicated results (ADR 286).
+ * a stored text would change the service's replicated results (docs/internals/typed-services.md#feature-levels).
  */
 export function failureText({ code, message }: Failure): string {
   const known = Object.hasOwn(CALL_ERRORS, code) ? CALL_ERRORS[code as CallErrorCode] : undefined;

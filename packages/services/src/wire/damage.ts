@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The types and texts for damaged messages, which no member can read, and for the losses that an operator accepts. See
- * ADR 262.
+ * docs/internals/typed-services.md#topics.
  */
 import { COUNT, type Field, mapOf } from './fields.ts';
 

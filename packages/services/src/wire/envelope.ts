@@ -55,7 +55,7 @@ export interface HandlerCall {
 
 /**
  * Marks a command that a sink sends for a message. The command then also moves the sink's consumer past that message.
- * See ADR 274.
+ * See docs/internals/typed-services.md#consumers.
  */
 export interface SinkStep {
   readonly topic: string;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The frames between a thin client and a gateway. Each is one binary WebSocket message: a byte for its kind, and then
- * either a message of the envelope or a MessagePack map. See ADR 280.
+ * either a message of the envelope or a MessagePack map. See docs/internals/typed-services.md#the-gateway.
  *
  *     client ── OPEN ──▶ ◀── READY ── BEGIN ──▶ MESSAGE, QUERY ──▶ ◀── ANSWER … ◀── AWAY … ◀── READY ── BEGIN ──▶ …
  *

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The details that an operator gets about a consumer that makes no progress. They never include the values of messages.
- * See ADR 275.
+ * See docs/internals/typed-services.md#consumers.
  */
 
 export const MAX_INSPECTED_MESSAGES = 20;

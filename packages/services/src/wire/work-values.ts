@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The values that workers and members exchange. A worker identifies a message by the number of its lease, and by an id
- * that the consumer has assigned to the message. See ADR 268.
+ * that the consumer has assigned to the message. See docs/internals/typed-services.md#workers.
  */
 
 /**

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The topic server is a typed service that has topics and nothing else. See ADR 239. */
+/**
+ * The topic server is a typed service that has topics and nothing else. See docs/internals/typed-services.md#topics.
+ */
 import type { ClusteredService } from '@aeron/cluster';
 import {
   type ClientBase,

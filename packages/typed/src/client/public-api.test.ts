@@ -33,12 +33,13 @@ const INTERNAL_NAMES = [
   'Moment',
   'deadlineOf',
   'nowMsOf',
-  // The consensus module needs these too: for gateways (ADR 281), and to show the builds (ADR 286).
+  // The consensus module needs these too: for gateways (docs/internals/typed-services.md#the-gateway), and to show the
+  // builds (docs/internals/typed-services.md#feature-levels).
   'MEMBER_PRINCIPAL',
   'SUPPORTED_LEVELS',
   'SupportedLevels',
   'requireFeatureLevel',
-  // The level of the disks reaches only typed services (ADR 259).
+  // The level of the disks reaches only typed services (docs/internals/recovery.md#low-disks).
   'DiskLevel',
   'DISK_OK',
   'DISK_EXHAUSTED',

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The media drivers that `connect` launches. Clients with the same security keys and settings share one driver. See ADR
- * 277.
+ * The media drivers that `connect` launches. Clients with the same security keys and settings share one driver. See
+ * docs/internals/typed-services.md#clients.
  */
 import { resolve } from 'node:path';
 import { socketDefaults } from '@aeron/cluster/internal';

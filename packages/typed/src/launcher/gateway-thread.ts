@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Runs the gateway of a member in a thread of its own. So the service's handlers can't delay the gateway's clients, and
- * unauthenticated traffic can't delay the member. See ADR 280.
+ * unauthenticated traffic can't delay the member. See docs/internals/typed-services.md#the-gateway.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type NodeSources, type Part, sessionSettings } from '@aeron/cluster/launcher';

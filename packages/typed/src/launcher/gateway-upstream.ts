@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Connects the relay of a gateway to the cluster through an Aeron session. See ADR 281. */
+/**
+ * Connects the relay of a gateway to the cluster through an Aeron session. See
+ * docs/internals/typed-services.md#the-gateway.
+ */
 
 import type { ClusterClient } from '@aeron/cluster';
 import type { AeronCluster } from '@aeron/cluster/low-level';

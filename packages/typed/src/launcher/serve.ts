@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A member of a typed service inside the application's process. See ADR 124.
+ * A member of a typed service inside the application's process. See docs/internals/typed-services.md#commands.
  *
  *     calling thread: the service, as a guest of the event loop        worker thread: driver, archive, consensus module
  */
@@ -181,7 +181,7 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
       const started = await startGateway({ plan, sources, encodedCredentials }, service.rules, errorHandler);
       gatewayUrl = started.url;
       // The gateway closes only after the leadership transfer. So no call has to wait both for the transfer and for its
-      // client to move to another gateway (ADR 288).
+      // client to move to another gateway (docs/internals/consensus.md#leadership-transfer).
       return { closed: started.closed, close: () => node.prepareClose().then(started.close) };
     }),
   ]);

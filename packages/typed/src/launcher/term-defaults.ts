@@ -15,7 +15,8 @@ const TYPED_LOG_TERM_LENGTH = 16 * 1024 ** 2;
 
 /**
  * Returns the term lengths of a typed service and its clients. A fast stream keeps all three terms in memory, so Java
- * Aeron's default lengths would take 288 MiB on a leader with one busy client. See ADR 246.
+ * Aeron's default lengths would take 288 MiB on a leader with one busy client. See
+ * docs/internals/typed-services.md#topics.
  *
  * @param totalSpace the size of the file system that holds the driver's directory, in bytes.
  */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The quota of each caller for the resources in `RESOURCES`, so that no caller can use up what the others need. See ADR
- * 254. docs/reference/LIMITS.md compares the three kinds of quotas.
+ * The quota of each caller for the resources in `RESOURCES`, so that no caller can use up what the others need. See
+ * docs/internals/typed-services.md#rights-and-quotas. docs/reference/LIMITS.md compares the three kinds of quotas.
  */
 import { RESOURCES, type Resource } from '@aeron/services/internal';
 import { reject } from './budgets.ts';

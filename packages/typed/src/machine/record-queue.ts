@@ -2,7 +2,7 @@
 /**
  * A queue of byte records, which are found by a key and dropped in the order in which they were added. The records lie
  * in pages outside the object heap, so the garbage collector does not visit them. No operation gets slower as the queue
- * grows. See ADR 234.
+ * grows. See docs/internals/typed-services.md#state.
  *
  * The pages form one stream of bytes, and a position counts from the start of that stream. The index is a linear hash
  * table: it grows and shrinks by one bucket at a time. A bucket holds the position of its newest record, and each

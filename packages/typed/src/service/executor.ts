@@ -348,7 +348,8 @@ export class Executor implements TopicHost {
   /**
    * A call's own permission is asked early if it ignores the input, but only outside the log. Whether it does is read
    * from its source, which a minifier can change, and members must not differ in the reason for a refusal. After its
-   * first refusal in the log, a caller's commands are checked before the log (ADR 221).
+   * first refusal in the log, a caller's commands are checked before the log
+   * (docs/internals/typed-services.md#validation).
    */
   #forbidsAnyInput(name: string): boolean {
     const { permissions } = this.rules;

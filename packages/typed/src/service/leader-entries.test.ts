@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A leader entry comes later than the entry that asks for it, so anything can happen between the two. See ADR 262. */
+/**
+ * A leader entry comes later than the entry that asks for it, so anything can happen between the two. See
+ * docs/internals/typed-services.md#topics.
+ */
 
 import { DISK_LOW } from '@aeron/cluster/consensus/disk-levels';
 import { defineService } from '@aeron/services/definition/service-definition';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What one member shows of its service: metrics, warnings and spans. None of it is replicated. See ADR 202. */
+/**
+ * What one member shows of its service: metrics, warnings and spans. None of it is replicated. See
+ * docs/internals/typed-services.md#versions.
+ */
 import type { Counter } from '@aeron/client';
 import type { Cluster } from '@aeron/cluster';
 import { SERVICE_METRIC_TYPE_ID } from '@aeron/cluster/internal';

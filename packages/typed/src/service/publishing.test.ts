@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Handlers that publish (ADR 273), and what a service stores of the values that it checks (ADR 272). */
+/**
+ * Handlers that publish (docs/internals/typed-services.md#consumers), and what a service stores of the values that it
+ * checks (docs/internals/typed-services.md#validation).
+ */
 
 import { DISK_LEVEL_TIMER_IDS, DISK_LOW, DISK_OK } from '@aeron/cluster/consensus/disk-levels';
 import { schemaHashOf } from '@aeron/services/definition/rules';

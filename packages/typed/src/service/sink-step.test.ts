@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A command that carries the step of a consumer. See ADR 274. */
+/** A command that carries the step of a consumer. See docs/internals/typed-services.md#consumers. */
 import { defineService } from '@aeron/services/definition/service-definition';
 import { table } from '@aeron/services/definition/shape';
 import type { SinkStep } from '@aeron/services/wire/envelope';

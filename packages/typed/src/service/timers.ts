@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Runs the timers of a service. While the disks are low, the timers that need space are postponed, and keep their
- * order. See ADR 259.
+ * order. See docs/internals/recovery.md#low-disks.
  */
 import { DISK_LEVEL_TIMER_IDS, DISK_OK, type DiskLevel, deadlineOf } from '@aeron/cluster/internal';
 import type { Execution } from '../machine/budgets.ts';

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Refuses requests before they enter the log: those that are malformed, those that their caller may not make, and those
- * that a full disk has no room for. This code runs on the leader alone, and changes no replicated state. See ADR 221.
+ * that a full disk has no room for. This code runs on the leader alone, and changes no replicated state. See
+ * docs/internals/typed-services.md#validation.
  *
  * The checks of this class are the only definition of an invalid request. A separate list of invalid requests is
  * avoided, because somebody could forget to add a new check to it.

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Calls of workers that come at a bad time, or that the client of this package never makes. See ADR 268. */
+/**
+ * Calls of workers that come at a bad time, or that the client of this package never makes. See
+ * docs/internals/typed-services.md#workers.
+ */
 import { defineService } from '@aeron/services/definition/service-definition';
 import { encodeRecord } from '@aeron/services/wire/records';
 import type { Received } from '@aeron/services/wire/work-values';

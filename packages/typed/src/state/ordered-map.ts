@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A map that behaves as a `Map` does, and has ordered indexes. It consists of B-trees that share their nodes with their
- * copies. So the time of each operation, even of a copy, grows at most with the logarithm of the size. See ADR 197.
+ * copies. So the time of each operation, even of a copy, grows at most with the logarithm of the size. See
+ * docs/internals/typed-services.md#state.
  */
 
 import { fail } from '@aeron/core/internal';

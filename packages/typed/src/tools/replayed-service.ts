@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A typed service that applies a stored log, without a driver, an archive or other members. See ADR 202. */
+/**
+ * A typed service that applies a stored log, without a driver, an archive or other members. See
+ * docs/internals/typed-services.md#versions.
+ */
 import type { StoredMessage } from '@aeron/archive/internal';
 import { delay } from '@aeron/client/internal';
 import type { Cluster } from '@aeron/cluster';

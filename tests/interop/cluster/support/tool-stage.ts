@@ -43,7 +43,7 @@ export class ToolStage implements AsyncDisposable {
       command,
       ...args,
     );
-    // Java Aeron fails with 255, and all our programs with 1 (ADR 250).
+    // Java Aeron fails with 255, and all our programs with 1 (docs/internals/testing.md#repository-checks).
     return Buffer.from(hex, 'hex')
       .toString()
       .trim()

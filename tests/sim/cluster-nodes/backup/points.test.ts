@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Restore points. See ADR 257. */
+/** Restore points. See docs/internals/recovery.md#backups. */
 import { BackupDirectory, backupFileSources } from '@aeron/cluster/points/backup-directory';
 import { StoredLog } from '@aeron/cluster/tools/stored-log';
 import { FORMATS, formatHeadersOf } from '@aeron/core/internal';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Backups, restores, a forced new cluster and the snapshots of a standby carry the files of a service. See ADR 238. */
+/**
+ * Backups, restores, a forced new cluster and the snapshots of a standby carry the files of a service. See
+ * docs/internals/recovery.md#service-files.
+ */
 import { AeronArchive } from '@aeron/archive/low-level';
 import { KEY_PROPERTIES, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { MessageWriter } from '../../../../packages/cluster/src/protocol/message-writer.ts';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Restoring and pruning use one clock and one cluster, and a point reaches as far back as its member. See ADR 257. */
+/**
+ * Restoring and pruning use one clock and one cluster, and a point reaches as far back as its member. See
+ * docs/internals/recovery.md#backups.
+ */
 import { ClusterClock } from '@aeron/cluster/state/cluster-clock';
 import { type FileSite, PURGING, writeAndPurge } from '../file-site.ts';
 import { inVault } from './vault.ts';

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The scenario `cluster-operator`: real nodes and tools in the hands of an operator who makes mistakes. See ADR 219.
+ * The scenario `cluster-operator`: real nodes and tools in the hands of an operator who makes mistakes. See
+ * docs/internals/testing.md#random-runs.
  */
 
 import { createHash } from 'node:crypto';

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * An operator who knows only what the members print. After each action the operator reads their errors, picks one of
- * the remedies that a message offers, and carries it out, until all members are ready again. See ADR 219.
+ * the remedies that a message offers, and carries it out, until all members are ready again. See
+ * docs/internals/testing.md#random-runs.
  */
 import { addressOf, memberAt, memberWith } from '@aeron/cluster/config/cluster-members';
 import { REMEDIES, type Remedy } from '@aeron/cluster/consensus/refusals';

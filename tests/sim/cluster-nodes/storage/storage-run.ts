@@ -2,7 +2,7 @@
 /**
  * The scenario `storage`: disks fill up, files are damaged, and backups run beside retention. Each point that was
  * called complete must restore to exactly its state, and the documented commands must lead back to service. See
- * ADR 260.
+ * docs/internals/testing.md#random-runs.
  */
 
 import { createHash } from 'node:crypto';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The scenario `cluster-nodes`: real nodes under random faults. See ADR 107. */
+/** The scenario `cluster-nodes`: real nodes under random faults. See docs/internals/testing.md#random-runs. */
 
 import { createHash } from 'node:crypto';
 import { SimulationFailure, simulate } from '@aeron/cluster/testing';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The scenario `topics`: programs use topics on real nodes under random faults, and a checker judges what they saw. See
- * ADR 244.
+ * docs/internals/testing.md#random-runs.
  */
 
 import { createHash } from 'node:crypto';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Layout table for divergence detection. Java Aeron does not have these messages and skips them. See ADR 67. */
+/**
+ * Layout table for divergence detection. Java Aeron does not have these messages and skips them. See
+ * docs/internals/recovery.md#divergence.
+ */
 import { boolean32, i32, i64, message } from '../../sbe-rows.ts';
 import { cluster } from './common.layout.ts';
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Layout tables of messages that Java Aeron does not have. Their template ids begin at 1000. A Java member skips
- * unknown template ids of the cluster's schema, so the sender must not rely on an answer. See ADR 62.
+ * unknown template ids of the cluster's schema, so the sender must not rely on an answer. See
+ * docs/internals/consensus.md#messages-between-members.
  */
 import { ascii, boolean32, exact64, group, i32, i64, message } from '../../sbe-rows.ts';
 import { SNAPSHOT } from './backup.layout.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Layout table for queries and admission. Java Aeron does not have these messages and skips them. See ADR 125, 208
- * and 220.
+ * Layout table for queries and admission. Java Aeron does not have these messages and skips them. See
+ * docs/internals/consensus.md#queries and docs/internals/consensus.md#admission.
  */
 import { boolean32, group, i32, i64, message, varBytes } from '../../sbe-rows.ts';
 import { cluster, LEADERSHIP_TERM_ID } from './common.layout.ts';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Layout table for the sessions that a gateway relays. Java Aeron does not have these messages. See ADR 281. */
+/**
+ * Layout table for the sessions that a gateway relays. Java Aeron does not have these messages. See
+ * docs/internals/typed-services.md#the-gateway.
+ */
 import { boolean32, enumeration, i64, message, one, varBytes } from '../../sbe-rows.ts';
 import { cluster, LEADERSHIP_TERM_ID } from './common.layout.ts';
 

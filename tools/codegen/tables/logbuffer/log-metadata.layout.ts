@@ -52,14 +52,14 @@ export const logMetadata = offsets(
     unused: reserved(3268).at(508),
     confirmedPosition: i64
       .at(3776)
-      .about('Our extension: all connected receivers have the stream up to here (ADR 176).'),
+      .about('Our extension: all connected receivers have the stream up to here.'),
     abandonedPosition: i64.at(3784).about('Our extension: a receiver fell silent before it confirmed this position.'),
     receiptRequestCount: i32.at(3792).about('Our extension: incremented to make the sender ask for receipts.'),
     hasReceipts: i32.at(3796).about('Our extension: 1 if the sender answers such requests.'),
     isDeliveredAtClose: i32.at(3800).about('Our extension: 1 if a closing driver waits for this stream.'),
     identityLength: i32.at(3804).about('Our extension: the length of the next field.'),
-    identity: bytes(96).at(3808).about('Our extension: who publishes the stream, in ASCII (ADR 190).'),
-    waitQueues: bytes(192).at(3904).about('Our extension: who sleeps until this log changes (ADR 110).'),
+    identity: bytes(96).at(3808).about('Our extension: who publishes the stream, in ASCII.'),
+    waitQueues: bytes(192).at(3904).about('Our extension: who sleeps until this log changes.'),
   },
   { doc: 'Metadata of a log buffer.', source: 'aeron-client/LogBufferDescriptor' },
 );

@@ -6,7 +6,7 @@
  * If an archive stops together with its media driver, it can't notify the client, and the image of its responses takes
  * ten seconds to time out. To notice a restart sooner, the link opens a second session when the first one falls silent.
  * An archive that serves the second session but not the first has restarted. An archive that has only stalled serves
- * neither, and the link keeps the first session. See ADR 242.
+ * neither, and the link keeps the first session. See docs/internals/archive.md#readers-and-copies.
  *
  * @source aeron-archive/AsyncAeronArchive
  */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A consumer follows one recording, also when the recording stops and is extended later. It locks a name, and stores
- * its progress under that name. See ADR 243.
+ * its progress under that name. See docs/internals/archive.md#readers-and-copies.
  */
 import type { Message } from '@aeron/client';
 import {

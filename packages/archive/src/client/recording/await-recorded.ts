@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Asks an archive whether positions are recorded, or would survive a power failure. All waits for one recording share
- * their requests. See ADR 241.
+ * their requests. See docs/internals/archive.md#syncs.
  */
 
 import { delay, type PendingCall, PendingCalls } from '@aeron/client/internal';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * This table names the right that each archive request needs, and the details that the authorisation service gets about
- * it. A new request does not compile until it has a row here. See ADR 224.
+ * it. A new request does not compile until it has a row here. See docs/internals/archive.md#rights.
  */
 import type { AuthorisationSubject } from '@aeron/client/low-level';
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';

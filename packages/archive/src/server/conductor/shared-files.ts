@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Lets other members and backups read the files of a cluster's services. The member that uses this archive tells the
- * archive which directory holds those files. Whoever reads a file verifies the bytes against its own snapshot. See ADR
- * 238.
+ * archive which directory holds those files. Whoever reads a file verifies the bytes against its own snapshot. See
+ * docs/internals/recovery.md#service-files.
  */
 import type { ReadFileRequestFields } from '@aeron/codecs/archive';
 import { NS_PER_MS, type Platform, toError, withOpenFile } from '@aeron/core/internal';
@@ -100,7 +100,7 @@ export class SharedFiles {
 
   /**
    * Appends a report of damage to the report file. The cluster's service that owns the damaged file reads the report,
-   * and then verifies the file itself. See ADR 261.
+   * and then verifies the file itself. See docs/internals/recovery.md#service-files.
    */
   #report(path: string, fileName: string, position: number): void {
     const { files } = this.#platform;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Delays the answer to an `AwaitPositionRequest` until the position is reached, so that clients need not poll. See ADR
- * 241.
+ * Delays the answer to an `AwaitPositionRequest` until the position is reached, so that clients need not poll. See
+ * docs/internals/archive.md#syncs.
  */
 import { CounterWatch } from '@aeron/client/internal';
 import { PeerQuotas } from '@aeron/codecs/internal';

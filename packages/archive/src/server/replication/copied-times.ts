@@ -2,7 +2,7 @@
 /**
  * Copies the time index of a source recording to its copy, so that a point in time selects the same messages in both. A
  * Java archive has no time index. If it is the source, the copy's index holds the times at which the copied data
- * arrived. See ADR 242.
+ * arrived. See docs/internals/archive.md#readers-and-copies.
  */
 import { type Task, toError, until } from '@aeron/core/internal';
 import type { ArchiveRequest } from '../../client/control/archive-request.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Decides, without I/O, which rights a client has in an archive because of its security key. An authorisation service
- * can only take rights away, and only a grant adds rights. See ADR 224.
+ * can only take rights away, and only a grant adds rights. See docs/internals/archive.md#rights.
  */
 import type { AuthorisationSubject } from '@aeron/client/low-level';
 import { type ChannelUri, type Identity, keyNameOf, keyRoleOf, uriParameter } from '@aeron/codecs/internal';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Acts on the comparison of this member's services with those of the others. See ADR 67.
+ * Acts on the comparison of this member's services with those of the others. See docs/internals/recovery.md#divergence.
  *
  *     outvoted ─▶ restart from the last good snapshot ─▶ outvoted again ─▶ copy the state of the others
  */

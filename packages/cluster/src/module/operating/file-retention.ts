@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Decides when the files that the services have deleted are removed from the disk. A file can be removed once no
- * retained snapshot names it. The leader takes the snapshots that are needed for that, even in an idle cluster. See ADR
- * 237.
+ * retained snapshot names it. The leader takes the snapshots that are needed for that, even in an idle cluster. See
+ * docs/internals/recovery.md#service-files.
  */
 
 import { DISK_OK } from '../../consensus/disk-levels.ts';

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Serves the requests to change the members, and promotes the learners that have caught up. See ADR 205.
+ * Serves the requests to change the members, and promotes the learners that have caught up. See
+ * docs/internals/consensus.md#membership-changes.
  *
  *     tool, new member ─▶ any member ─▶ leader ◀─ client
  *

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Decides what a leader does with a request to change the members. See ADR 205. */
+/**
+ * Decides what a leader does with a request to change the members. See docs/internals/consensus.md#membership-changes.
+ */
 import { isAeronError } from '@aeron/core/internal';
 import {
   addressOf,

@@ -2,7 +2,8 @@
 /**
  * Each member measures its free disk space. The leader stops all growth of the data unless a majority of the members
  * have at least the disk reserve free. A service with typed calls learns of the stop from an entry of the log, and
- * continues to run the calls that need no space. Any other service gets no messages meanwhile. See ADR 259.
+ * continues to run the calls that need no space. Any other service gets no messages meanwhile. See
+ * docs/internals/recovery.md#low-disks.
  */
 import { AeronError } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';

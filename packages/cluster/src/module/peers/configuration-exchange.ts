@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Brings all members to the newest configuration, and tells a removed member that it must end. See ADR 204.
+ * Brings all members to the newest configuration, and tells a removed member that it must end. See
+ * docs/internals/consensus.md#membership-changes.
  *
  * A member sends its configuration in three cases: when the configuration changes, when the trailer of another member
  * shows a different configuration, and repeatedly to members that it has lost touch with. The receiver answers if it

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The first step of a member that has no id yet: it asks a running cluster to add it. See ADR 205. */
+/**
+ * The first step of a member that has no id yet: it asks a running cluster to add it. See
+ * docs/internals/consensus.md#membership-changes.
+ */
 import { type Aeron, FragmentAssembler, type Subscription } from '@aeron/client';
 import { pollUntil } from '@aeron/client/internal';
 import { CLUSTER_SCHEMA, ClusterTimeUnit } from '@aeron/codecs/cluster';

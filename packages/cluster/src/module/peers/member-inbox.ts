@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Routes every message that arrives on the consensus channel: gate ─▶ decoder ─▶ checks ─▶ owner. The owner is the part
- * of the member that handles the message. See ADR 183.
+ * of the member that handles the message. See docs/internals/consensus.md#messages-between-members.
  */
 
 import type { Aeron, Header, Image, Subscription } from '@aeron/client';

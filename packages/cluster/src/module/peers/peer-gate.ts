@@ -264,7 +264,8 @@ const SIGN_BIT = 1 << 31;
 
 /**
  * Says to which cluster the sender of a message belongs. Aeron's protocol has no field for that, so the trailer
- * follows each message between members. Java Aeron neither reads nor sends it. See ADR 55.
+ * follows each message between members. Java Aeron neither reads nor sends it. See
+ * docs/internals/consensus.md#messages-between-members.
  */
 export class ClusterTrailer {
   readonly buffer = AtomicBuffer.allocate(TRAILER_LENGTH);

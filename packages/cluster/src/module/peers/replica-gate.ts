@@ -2,7 +2,7 @@
 /**
  * Decides which messages on the consensus channel are accepted from a sender that has the key of a replica. Such a
  * sender may make a backup, and follow the log as a standby. It can't vote, lead, speak for a voter or change the
- * members. See ADR 223.
+ * members. See docs/internals/transport.md#keys-and-identities.
  */
 import type { Image } from '@aeron/client';
 import { AeronError } from '@aeron/core';

@@ -3,7 +3,8 @@
  * A member's part in bootstrapping a cluster. `planStart` decides whether that happens, from the information kept here.
  *
  * A member with an empty directory may have belonged to a cluster that still runs, and must not bootstrap a second one.
- * So it first listens for such a cluster, and withholds its disk id meanwhile. See ADR 181.
+ * So it first listens for such a cluster, and withholds its disk id meanwhile. See
+ * docs/internals/recovery.md#incarnations.
  */
 
 import type { DiskQuery } from '../../consensus/messages.ts';

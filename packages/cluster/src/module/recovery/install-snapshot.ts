@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Replaces the data of a member by a set of snapshots from another member. See ADR 182.
+ * Replaces the data of a member by a set of snapshots from another member. See
+ * docs/internals/recovery.md#repairing-a-member.
  *
  *     copy the snapshots ─▶ create an empty log that begins at their position ─▶ switch to both
  *

@@ -2,7 +2,8 @@
 /**
  * Frees disk space for an installation of snapshots. If a member has room for both the old and the new data, it keeps
  * the old data until it switches to the new. Otherwise it deletes the old data first. Even then it remembers its votes
- * and where its log ended, so it is like a member whose snapshots are damaged. See ADR 259.
+ * and where its log ended, so it is like a member whose snapshots are damaged. See
+ * docs/internals/recovery.md#low-disks.
  */
 import { ArchiveError } from '@aeron/archive';
 import { segmentBasePosition } from '@aeron/archive/internal';

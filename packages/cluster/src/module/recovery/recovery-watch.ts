@@ -2,7 +2,7 @@
 /**
  * Keeps the record of a running member up to date, and watches for missing data. Data is missing if the archive has
  * found it damaged, or if the other members have deleted log that this member still needs. The next start then installs
- * a snapshot. See ADR 182.
+ * a snapshot. See docs/internals/recovery.md#repairing-a-member.
  */
 
 import { listDamage, type RecordingDamage } from '@aeron/archive/internal';

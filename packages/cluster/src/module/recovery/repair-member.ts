@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Repairs a member whose disk is empty, damaged or outdated. All causes have the same remedy. See ADR 182.
+ * Repairs a member whose disk is empty, damaged or outdated. All causes have the same remedy. See
+ * docs/internals/recovery.md#repairing-a-member.
  *
  * The member asks the others until `planRejoin` finds a set of snapshots, which `install-snapshot.ts` then copies. A
  * new member gets its data in the same way. If the cluster has no snapshots yet, the member copies nothing.

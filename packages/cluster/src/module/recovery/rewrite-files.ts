@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Repairs damaged file blocks from the member's own log, as a last resort. When a member starts, it truncates the files
- * to the lengths that its loaded snapshots list. The replay of the log then writes the rest again. See ADR 261.
+ * to the lengths that its loaded snapshots list. The replay of the log then writes the rest again. See
+ * docs/internals/recovery.md#service-files.
  */
 import type { Task } from '@aeron/core/internal';
 import { type LogExtent, recoveryBases } from '../../consensus/plan-recovery.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Copies the files of the services from the other members. The files belong either to the member's own snapshots or to
- * snapshots that it has copied. See ADR 238.
+ * snapshots that it has copied. See docs/internals/recovery.md#service-files.
  */
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { AeronError, type Task } from '@aeron/core/internal';

@@ -2,7 +2,7 @@
 /**
  * Divides the time of the services fairly among the callers. `turns.ts` has the rules. This file gives them their
  * inputs: the accounts of callers and sessions, the costs that the services report, and the delay until a message
- * reaches the services. See ADR 220.
+ * reaches the services. See docs/internals/consensus.md#admission.
  */
 import type { ServiceCostsFields } from '@aeron/codecs/cluster';
 import type { ServiceLink } from '../base/service-link.ts';

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Asks the service whether a message is valid, before the message enters the log. That costs a query, so it is done
- * only for a caller that has sent invalid requests, and while the disks are full. See ADR 221.
+ * only for a caller that has sent invalid requests, and while the disks are full. See
+ * docs/internals/typed-services.md#validation.
  */
 import type { ServiceLink } from '../base/service-link.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Decides when a message goes from the ingress to the services. A message that may not pass yet stays in the stream of
- * its client, which causes back pressure. See ADR 220 and ADR 221.
+ * its client, which causes back pressure. See docs/internals/consensus.md#admission and
+ * docs/internals/typed-services.md#validation.
  *
  *     ingress ─▶ validation, if needed ─▶ the session's turn ─▶ the log, or the read barrier ─▶ services
  *                                                 ▲──────────────────── what it has cost ──────────┘

@@ -2,7 +2,7 @@
 /**
  * Lets the commits of a busy leader grow. Each commit costs all members a write, a sync and several wake-ups, however
  * few entries it has. So while a batch of entries is being replicated, the leader lets the next batch gather in its
- * ingress, as Nagle's algorithm does. See ADR 266.
+ * ingress, as Nagle's algorithm does. See docs/internals/consensus.md#replication.
  */
 import { NS_PER_MS } from '@aeron/core/internal';
 

@@ -2,7 +2,7 @@
 /**
  * Slows down the ingress of a cluster that runs at its limit, so that a slow voter can stay on the live log. A majority
  * commits without the slowest voter. Once that voter has fallen out of the leader's log buffer, it can't catch up,
- * because the leader appends as fast as the voter can record. See ADR 266.
+ * because the leader appends as fast as the voter can record. See docs/internals/consensus.md#replication.
  */
 
 /**

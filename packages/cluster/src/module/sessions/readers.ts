@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Serves the readers: the clients that send queries to a standby. See ADR 208.
+ * Serves the readers: the clients that send queries to a standby. See docs/internals/consensus.md#queries.
  *
  * A standby treats its readers as a leader treats its clients, with the same code. But it keeps their sessions in a
  * table of its own, and the stream to its services takes the place of the log. So these sessions outlast elections, and

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The leader's side of the sessions that gateways relay. Each is an ordinary session of the log, with its own principal
- * and its own turn in admission, but it shares the two streams of its gateway. See ADR 281.
+ * and its own turn in admission, but it shares the two streams of its gateway. See
+ * docs/internals/typed-services.md#the-gateway.
  *
  * A message that admission holds back can't stay in the gateway's stream, because it would block all other callers. So
  * it is queued here, and the gateway is told to stop reading from its caller.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The rules of admission, without I/O. They decide whose message may go to the services now. Work is "ahead" if it is
- * admitted but not yet done. See ADR 220.
+ * admitted but not yet done. See docs/internals/consensus.md#admission.
  *
  * - Room: the work that is ahead may take the services only a short time.
  * - Turns: among the waiting callers, the one that will have used the least service time goes first. The same rule

@@ -65,7 +65,10 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
   readonly log?: (line: string) => void;
   /** @internal Lets a series of simulations use the same memory. */
   readonly memory?: MemoryPool;
-  /** @internal Runs the agents in a fixed order, so that none lags. It is for tests that count steps. See ADR 210. */
+  /**
+   * @internal Runs the agents in a fixed order, so that none lags. It is for tests that count steps. See
+   * docs/internals/testing.md#simulation.
+   */
   readonly hasFixedOrder?: boolean;
 }
 

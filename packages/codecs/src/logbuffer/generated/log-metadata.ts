@@ -166,7 +166,7 @@ export const LOG_METADATA_IS_PUBLICATION_REVOKED_OFFSET = 496;
 export const LOG_METADATA_TYPE_OFFSET = 497;
 /** Not aligned to 8: no ordered access. */
 export const LOG_METADATA_UNTETHERED_LINGER_TIMEOUT_NS_OFFSET = 500;
-/** Our extension: all connected receivers have the stream up to here (ADR 176). */
+/** Our extension: all connected receivers have the stream up to here. */
 export const LOG_METADATA_CONFIRMED_POSITION_OFFSET = 3776;
 /** Our extension: a receiver fell silent before it confirmed this position. */
 export const LOG_METADATA_ABANDONED_POSITION_OFFSET = 3784;
@@ -178,7 +178,7 @@ export const LOG_METADATA_HAS_RECEIPTS_OFFSET = 3796;
 export const LOG_METADATA_IS_DELIVERED_AT_CLOSE_OFFSET = 3800;
 /** Our extension: the length of the next field. */
 export const LOG_METADATA_IDENTITY_LENGTH_OFFSET = 3804;
-/** Our extension: who publishes the stream, in ASCII (ADR 190). */
+/** Our extension: who publishes the stream, in ASCII. */
 export const LOG_METADATA_IDENTITY_OFFSET = 3808;
-/** Our extension: who sleeps until this log changes (ADR 110). */
+/** Our extension: who sleeps until this log changes. */
 export const LOG_METADATA_WAIT_QUEUES_OFFSET = 3904;

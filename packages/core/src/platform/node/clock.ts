@@ -6,7 +6,8 @@
  *
  * A breakpoint, a signal or a sleeping laptop can pause all threads at once. Afterwards, no thread should conclude that
  * another thread has timed out, so `nanoTime` can leave such pauses out. The threads record when the clock was last
- * read. The first thread that finds a long gap subtracts it from the time of all threads. See ADR 179.
+ * read. The first thread that finds a long gap subtracts it from the time of all threads. See
+ * docs/internals/transport.md#files-and-processes.
  */
 
 import { hrtime } from 'node:process';

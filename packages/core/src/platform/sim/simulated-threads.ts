@@ -5,7 +5,7 @@
  *
  * The agents of driver, archive and cluster all run in one thread here. `SimulatedLag` lets each agent fall behind the
  * other agents, as if it had its own thread. These lags are the only way in which a simulation varies the order of
- * agents (ADR 210).
+ * agents (docs/internals/testing.md#simulation).
  */
 
 import type { Clock, Lag, Scheduler, ThreadContext, ThreadHandle, Threads } from '../platform.ts';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The checks and the limits that a WebSocket and an HTTP request have in common. See ADR 283 and ADR 284. */
+/**
+ * The checks and the limits that a WebSocket and an HTTP request have in common. See ADR 283 and
+ * docs/internals/typed-services.md#the-gateway.
+ */
 import type { IncomingMessage } from 'node:http';
 import { BlockList, isIP } from 'node:net';
 import { AeronError } from '@aeron/base/internal';

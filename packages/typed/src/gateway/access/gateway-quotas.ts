@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The quota of each caller for the connections and the memory of a gateway. This code does no I/O. See ADR 284.
+ * The quota of each caller for the connections and the memory of a gateway. This code does no I/O. See
+ * docs/internals/typed-services.md#the-gateway.
  * docs/reference/LIMITS.md compares the three kinds of quotas.
  */
 

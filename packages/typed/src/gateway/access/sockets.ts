@@ -2,7 +2,7 @@
 /**
  * Limits the number of TCP connections. A connection that no caller uses is called spare. A spare connection has a
  * deadline, and a full gateway closes one to make room for a new connection. If the gateway refused the new connection
- * instead, silent connections could keep everybody out. See ADR 284.
+ * instead, silent connections could keep everybody out. See docs/internals/typed-services.md#the-gateway.
  */
 import type { Socket } from 'node:net';
 import { parseIpAddress } from '@aeron/codecs/internal';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Bounds the memory and the time for connections and requests that have no caller yet. Node does not tell what its
- * parsers hold, so each counts as much as it can come to hold. See ADR 284.
+ * parsers hold, so each counts as much as it can come to hold. See docs/internals/typed-services.md#the-gateway.
  */
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';

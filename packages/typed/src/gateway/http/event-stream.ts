@@ -4,7 +4,7 @@
  * So a slow reader holds only the memory of the data that is being written to it.
  *
  * A stream does not use the ordinary client, which would double the stream's memory. Failovers are easy to handle
- * without that client, because a read can simply be sent again. See ADR 285.
+ * without that client, because a read can simply be sent again. See docs/internals/typed-services.md#the-gateway.
  */
 import { fail } from '@aeron/base/internal';
 import {

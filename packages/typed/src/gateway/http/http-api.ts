@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Takes an HTTP request through the checks, and to its route. See ADR 285. */
+/** Takes an HTTP request through the checks, and to its route. See docs/internals/typed-services.md#the-gateway. */
 import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { FORMATS } from '@aeron/core/internal';

@@ -2,7 +2,7 @@
 /**
  * Converts plain data to JSON and back. A value of a type that JSON lacks is written as an object with one field, such
  * as `{ "$bigint": "12" }`. If a user's object looks like that, its field gets an additional `$`, so every value comes
- * back unchanged. See ADR 285.
+ * back unchanged. See docs/internals/typed-services.md#the-gateway.
  */
 import { isDate } from 'node:util/types';
 import { MAX_DECODED_DEPTH, messageOf, SLOTS_PER_VALUE, slotCountOf } from '@aeron/services/internal';

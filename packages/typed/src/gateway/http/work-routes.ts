@@ -2,7 +2,7 @@
 /**
  * The HTTP routes for shared work. Each `take` request acts as a separate worker, which gets one lease and stops. The
  * cluster keeps the lease, and the receipt of a message names that lease. So a client can report on the message through
- * any gateway. See ADR 285.
+ * any gateway. See docs/internals/typed-services.md#the-gateway.
  */
 import { randomInt } from 'node:crypto';
 import { fail, mixText } from '@aeron/base/internal';

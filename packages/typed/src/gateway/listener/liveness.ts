@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Tells a client whose machine has died from one whose event loop is blocked. Neither sends data, but the kernel of the
- * second still sends a TCP keep-alive each second. This code does no I/O. See ADR 280.
+ * second still sends a TCP keep-alive each second. This code does no I/O. See
+ * docs/internals/typed-services.md#the-gateway.
  */
 
 export const LIVENESS_INTERVAL_MS = 1000;

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Checks the inputs of commands that arrive over HTTP. Our own client applies a command's schema before it sends the
- * input (ADR 272). For HTTP, the thread that has the schemas does so instead. Otherwise the log would get the fields
- * that the schema strips, and each member would compute its own value for a random default. See ADR 285.
+ * input (docs/internals/typed-services.md#validation). For HTTP, the thread that has the schemas does so instead.
+ * Otherwise the log would get the fields that the schema strips, and each member would compute its own value for a
+ * random default. See docs/internals/typed-services.md#the-gateway.
  */
 import { BroadcastChannel } from 'node:worker_threads';
 import {

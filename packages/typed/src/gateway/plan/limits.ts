@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Limits on the time, memory and connections that a peer can make a gateway spend. See ADR 284. */
+/**
+ * Limits on the time, memory and connections that a peer can make a gateway spend. See
+ * docs/internals/typed-services.md#the-gateway.
+ */
 
 export const GATEWAY_LIMITS = {
   /** The default of `maxConnections`. */

@@ -3,7 +3,7 @@
  * Where the service's code decides who reads a topic, each caller has its own read. A copy of a long message for each
  * would fill the one stream from the leader, and all other answers would wait behind them. So the leader sends it once,
  * and answers the other callers with a reference, which this cache resolves. A caller gets only messages that its own
- * reference covers, so the cache decides nothing about rights. See ADR 282.
+ * reference covers, so the cache decides nothing about rights. See docs/internals/typed-services.md#the-gateway.
  */
 import { type CallInput, type Outcome, READ_RESULT, type ReadResult, RUN_LENGTH } from '@aeron/services/internal';
 import type { RelayHost } from './relay-dependencies.ts';

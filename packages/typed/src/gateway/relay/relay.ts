@@ -2,7 +2,7 @@
 /**
  * Joins the connections of clients to their sessions in the cluster. The relay has no state that must survive, because
  * the client resends whatever the relay loses. It uses no socket and no clock directly, so it also runs in simulations.
- * See ADR 280.
+ * See docs/internals/typed-services.md#the-gateway.
  */
 
 import { AeronError } from '@aeron/base/internal';
@@ -40,7 +40,8 @@ const AWAY_REVIEW_COUNT = 3;
 const GIVE_UP_REVIEW_COUNT = 10;
 /**
  * A silent client is disconnected after this many reviews. So a client whose event loop is blocked stays connected for
- * as long as it would over UDP (ADR 271). The listener notices a dead machine much sooner.
+ * as long as it would over UDP (docs/internals/typed-services.md#consumers). The listener notices a dead machine much
+ * sooner.
  */
 const SILENT_REVIEW_COUNT = 300;
 /** The relay stops reading a client's requests while more than this many bytes of its answers are unread. */

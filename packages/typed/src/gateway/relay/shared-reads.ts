@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Shares one read of a topic among all clients that follow it with equal rights. A follower here is one client's loop
- * that reads a topic. See ADR 282.
+ * that reads a topic. See docs/internals/typed-services.md#the-gateway.
  *
  * Each follower first sends `aeron.follow` in its own session. The leader checks the follower's right, and returns its
  * audience, which identifies the callers that may see the same messages. The shared read of an audience fails as soon

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Shares the time of the gateway's thread among the callers. Work is measured in time, because its length in bytes says
- * little about its cost. See ADR 284.
+ * little about its cost. See docs/internals/typed-services.md#the-gateway.
  */
 import { portableHost } from '@aeron/services/internal';
 import { FairQueue } from './fair-queue.ts';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The commands of an operator: rights, the removal of a caller (ADR 254), and the loss of messages (ADR 262). */
+/**
+ * The commands of an operator: rights, the removal of a caller (docs/internals/typed-services.md#rights-and-quotas),
+ * and the loss of messages (docs/internals/typed-services.md#topics).
+ */
 
 import { EVERY_CALLER, RESOURCES, TOPIC_RIGHTS } from '@aeron/services/internal';
 import { reject } from '../../machine/budgets.ts';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The commands about named consumers. See ADR 239 and ADR 268. */
+/**
+ * The commands about named consumers. See docs/internals/typed-services.md#topics and
+ * docs/internals/typed-services.md#workers.
+ */
 
 import {
   type CallInput,

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Decides whether a caller may make a built-in call, and which events it sees. Each call passes here before any other
- * code looks at its input: in the log, in validation, and at a standby. See ADR 254.
+ * code looks at its input: in the log, in validation, and at a standby. See
+ * docs/internals/typed-services.md#rights-and-quotas.
  */
 
 import type { ClientSession } from '@aeron/cluster';

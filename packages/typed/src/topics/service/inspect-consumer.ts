@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Answers `aeron.inspect`. This code runs only on the member that answers, so it may read from that member's disk. See
- * ADR 275.
+ * docs/internals/typed-services.md#consumers.
  */
 import {
   decodeRecord,

@@ -2,7 +2,7 @@
 /**
  * Applying a log entry never reads the files of a topic. Instead, the leader reads what is needed, and writes it to the
  * log in a leader entry. So each member, each replay and each restore has the same results, whatever its own disk can
- * read. See ADR 262.
+ * read. See docs/internals/typed-services.md#topics.
  */
 
 import { storedForm } from '@aeron/core/internal';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The topics to which the handlers of a service publish. See ADR 273. */
+/** The topics to which the handlers of a service publish. See docs/internals/typed-services.md#consumers. */
 import { AeronError } from '@aeron/core';
 import { fail } from '@aeron/core/internal';
 import { type Rules, type RulesInForce, recordOf, refuseUnknown } from '@aeron/services/internal';

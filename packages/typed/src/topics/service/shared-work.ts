@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Connects the pure logic of a shared consumer (`Deliveries`) with its topic. It handles the source of the next
- * messages, the dead letters, the memory quota and the timer. It runs on all members, and reads no file. See ADR 268
- * and ADR 262.
+ * messages, the dead letters, the memory quota and the timer. It runs on all members, and reads no file. See
+ * docs/internals/typed-services.md#workers and docs/internals/typed-services.md#topics.
  */
 
 import { DISK_OK, type Moment } from '@aeron/cluster/internal';

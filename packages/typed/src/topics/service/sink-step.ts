@@ -2,7 +2,7 @@
 /**
  * Runs a command that a sink has sent. Such a command carries a step, which moves the sink's consumer past one message.
  * The step is an `aeron.commit`, with the rights and the fencing of that call, and takes effect together with the
- * command. See ADR 274.
+ * command. See docs/internals/typed-services.md#consumers.
  */
 
 import type { ClientSession } from '@aeron/cluster';

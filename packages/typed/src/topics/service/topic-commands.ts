@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The commands that create, change, delete and fill a topic. See ADR 239. */
+/** The commands that create, change, delete and fill a topic. See docs/internals/typed-services.md#topics. */
 
 import { assert } from '@aeron/core/internal';
 import {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The commands by which an operator gets a stuck consumer going. None needs disk space. See ADR 275. */
+/**
+ * The commands by which an operator gets a stuck consumer going. None needs disk space. See
+ * docs/internals/typed-services.md#consumers.
+ */
 import type { Acquired, CallInput } from '@aeron/services/internal';
 import { reject } from '../../machine/budgets.ts';
 import { DELAYED, ENDED, IS_SENT_BACK, NONE } from '../store/message-table.ts';

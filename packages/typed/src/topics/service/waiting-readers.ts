@@ -392,7 +392,8 @@ export class WaitingReaders {
 
   /**
    * Where the service's code decides who reads, a gateway reads once for each caller. All but the first get a reference
-   * to long messages: a run without records, which says that the caller may see all up to `next`. See ADR 282.
+   * to long messages: a run without records, which says that the caller may see all up to `next`. See
+   * docs/internals/typed-services.md#the-gateway.
    */
   #read(guard: Guard, reader: Reader, wait: ReadWait): Outcome {
     const { topic, session } = reader;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Distinguishes a consumer's planned waits, such as delays and retries, from messages that are overdue. It changes no
- * state. See ADR 275.
+ * state. See docs/internals/typed-services.md#consumers.
  */
 import type { ConsumerInfo } from '@aeron/services/internal';
 import { DELAYED, HELD, IS_SENT_BACK, NONE, POSSIBLE_POISON, READY, RETRY, WAS_DELAYED } from './message-table.ts';

@@ -2,7 +2,7 @@
 /**
  * The states through which each message of a shared consumer passes. These are pure rules: they know the offsets of
  * messages and the hashes of their keys, but no payloads. `hand-out.ts` decides which worker gets which message. See
- * ADR 268 and ADR 269.
+ * docs/internals/typed-services.md#workers.
  *
  * ```text
  *  DELAYED ──▶ BEHIND its key ──▶ READY ──▶ HELD ──▶ done

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The rights that an operator has given. They are replicated, so a change needs no restart. See ADR 254. */
+/**
+ * The rights that an operator has given. They are replicated, so a change needs no restart. See
+ * docs/internals/typed-services.md#rights-and-quotas.
+ */
 import { EVERY_CALLER, type Grant, type TopicRight } from '@aeron/services/internal';
 
 export class Grants {

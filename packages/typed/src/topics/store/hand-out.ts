@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides which worker gets which messages. This is pure logic, without I/O. See ADR 268 and ADR 270.
+ * Decides which worker gets which messages. This is pure logic, without I/O. See
+ * docs/internals/typed-services.md#workers.
  *
  * A worker that has sent a credit, which says how much it can take, gets one lease. Retries and possible poison
  * messages fill at most half of its concurrency. So healthy keys make progress, however many retries are due.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The topics and the shared consumers that wait for a leader entry. See ADR 262. */
+/** The topics and the shared consumers that wait for a leader entry. See docs/internals/typed-services.md#topics. */
 
 /**
  * The most leader entries that are in flight for one owner. Each owner has its own queue, so no owner delays another.

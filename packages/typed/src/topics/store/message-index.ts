@@ -2,7 +2,7 @@
 /**
  * A message index holds the key hash, the length and the due time of a shared consumer's next messages. That is all
  * that the members need to give the messages to workers, so they read no file for it. The data comes from the log entry
- * that publishes the messages, or else from a leader entry. See ADR 262.
+ * that publishes the messages, or else from a leader entry. See docs/internals/typed-services.md#topics.
  */
 import {
   bufferOf,

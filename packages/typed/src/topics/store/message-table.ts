@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The storage of `Deliveries`: one row for each message that a shared consumer has taken in and has not ended. The rows
- * are in typed arrays, so that a million of them fit into 70 MiB. They are sorted by id. See ADR 270.
+ * are in typed arrays, so that a million of them fit into 70 MiB. They are sorted by id. See
+ * docs/internals/typed-services.md#workers.
  *
  * Row numbers differ between the members, and can change in `append`. Nothing replicated may depend on them.
  */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How much each owner uses of the resources of topics. See ADR 254. */
+/** How much each owner uses of the resources of topics. See docs/internals/typed-services.md#rights-and-quotas. */
 
 import { DISK_OK } from '@aeron/cluster/internal';
 import { assert } from '@aeron/core/internal';
@@ -30,8 +30,8 @@ const INDEX_ROW_COUNT = 1024;
 const SURE_INDEX_ROW_COUNT = 64;
 /**
  * How long deleted dead letters still count against their owner's quota. A deleted file stays on the disk for about
- * this long, until no snapshot names it (ADR 237). A few bytes of log can produce a long dead letter, so a caller could
- * otherwise fill the disk by deleting its letters and failing again.
+ * this long, until no snapshot names it (docs/internals/recovery.md#service-files). A few bytes of log can produce a
+ * long dead letter, so a caller could otherwise fill the disk by deleting its letters and failing again.
  */
 const DELETED_LETTERS_MS = 600_000;
 /** Deletions within this time share one entry of `deletedLetters`. */

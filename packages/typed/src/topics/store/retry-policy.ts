@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The defaults for the retry options of a shared consumer. None of them overrides a given option. See ADR 269. */
+/**
+ * The defaults for the retry options of a shared consumer. None of them overrides a given option. See
+ * docs/internals/typed-services.md#workers.
+ */
 import type { RetryPolicy } from '@aeron/services/internal';
 
 /**

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The bytes of a topic's files. Each batch and each index is one block of its file, so it has a checksum. See ADR 239.
+ * The bytes of a topic's files. Each batch and each index is one block of its file, so it has a checksum. See
+ * docs/internals/typed-services.md#topics.
  *
  * ```text
  * segment: batch | batch | … | index, once the segment is complete

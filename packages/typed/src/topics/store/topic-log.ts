@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The replicated state of one topic's messages. This class writes the topic's files but never reads them, because a
- * damaged disk must not change a replicated result. See ADR 239 and ADR 262.
+ * damaged disk must not change a replicated result. See docs/internals/typed-services.md#topics.
  */
 
 import type { ServiceFiles } from '@aeron/cluster';

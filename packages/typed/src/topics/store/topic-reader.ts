@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Reads a topic from the disk of this member. What it finds can differ between the members, so only queries, answers
- * and leader entries use it. See ADR 262.
+ * and leader entries use it. See docs/internals/typed-services.md#topics.
  */
 
 import type { ServiceFiles } from '@aeron/cluster';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The replicated state of one topic and its named consumers, and the functions that derive information from it. See ADR
- * 239.
+ * The replicated state of one topic and its named consumers, and the functions that derive information from it. See
+ * docs/internals/typed-services.md#topics.
  */
 import type {
   Acquired,

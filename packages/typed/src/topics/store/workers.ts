@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The workers of a shared consumer, and their leases. Being connected, having a credit and holding a lease are three
- * states, each of which can end without the others. See ADR 268.
+ * states, each of which can end without the others. See docs/internals/typed-services.md#workers.
  */
 import type { Credit, InstanceOrigin } from '@aeron/services/internal';
 import { Multimap } from '../../machine/multimap.ts';

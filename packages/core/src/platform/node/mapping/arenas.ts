@@ -2,7 +2,7 @@
 /**
  * Lets many long mappings share one ArrayBuffer, which is called an arena. V8 counts each new ArrayBuffer as allocated
  * memory, and runs a full garbage collection for every 64 MiB. With one ArrayBuffer per log, 1,000 streams would cause
- * 1,000 collections of a growing heap. See ADR 189.
+ * 1,000 collections of a growing heap. See docs/internals/transport.md#memory-of-logs.
  */
 
 import { readFileSync } from 'node:fs';
@@ -58,8 +58,8 @@ function cancelling(unmap: () => void): () => void {
 
 /**
  * Puts all further long mappings of this thread into arenas. Creating an arena causes a full garbage collection. After
- * this call, that collection happens at the first long mapping, and not later when an election maps new logs. See ADR
- * 288.
+ * this call, that collection happens at the first long mapping, and not later when an election maps new logs. See
+ * docs/internals/consensus.md#leadership-transfer.
  */
 export function preferArenas(): void {
   if (!areAddressesScarce((path) => readFileSync(path, 'latin1'))) {

@@ -2,7 +2,7 @@
 /**
  * Releases descriptors and mappings when a worker thread ends. They belong to the process, so they would outlive the
  * thread, and a terminated thread can't run JavaScript to release them. This module therefore uses Node's native
- * cleanup hooks, which are still called, each with one argument. See ADR 178.
+ * cleanup hooks, which are still called, each with one argument. See docs/internals/transport.md#files-and-processes.
  */
 import { isMainThread } from 'node:worker_threads';
 import { bindKoffi, boundOnce } from './bind-koffi.ts';
