@@ -32,7 +32,7 @@ RUN npm install --ignore-scripts --no-audit --no-fund --no-package-lock \
 
 FROM node:${NODE_VERSION}-slim AS driver
 COPY --from=driver-files /opt/aeron /opt/aeron
-# Each container has its own /dev/shm. Its size is 64 MiB; change it with --shm-size (docs/guides/container.md).
+# Each container has its own /dev/shm. Its size is 64 MiB; change it with --shm-size (docs/guides/operating/containers.md).
 ENV NODE_ENV=production \
     PATH=/opt/aeron/node_modules/.bin:$PATH \
     AERON_DIR=/dev/shm/aeron

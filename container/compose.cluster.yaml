@@ -1,6 +1,6 @@
 # A cluster of three nodes with the echo service, and a client that greets it once a second:
 #   docker compose -f container/compose.cluster.yaml up --build
-# See docs/guides/cluster-containers.md.
+# See docs/guides/operating/containers.md.
 x-node: &node
   build: { context: .., dockerfile: container/Dockerfile, target: cluster }
   command: [node_modules/aeron-samples/dist/echo-service.js]

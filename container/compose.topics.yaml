@@ -1,7 +1,7 @@
 # A topic server of three members. Their gateways are at localhost:9080, 9081 and 9082, and demand tokens:
 #   mkdir container/peers && npx --no-install aeron-key new shop.key --cluster production --role client --peers container/peers/peers.txt
 #   docker compose -f container/compose.topics.yaml up --build
-# See docs/guides/cluster-containers.md.
+# See docs/guides/operating/containers.md.
 x-node: &node
   build: { context: .., dockerfile: container/Dockerfile, target: cluster }
   entrypoint: [aeron-topics]

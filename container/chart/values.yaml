@@ -1,4 +1,4 @@
-# See docs/guides/cluster-kubernetes.md.
+# See docs/guides/operating/containers.md.
 
 # The number of members. Changing it adds or removes members. 0 stops the cluster and keeps its members.
 replicas: 3
@@ -27,7 +27,7 @@ healthPort: 9100
 scrape: true
 clusterDomain: cluster.local
 
-# HTTP and WebSocket for topics and typed services, at the Service RELEASE-gateway. See docs/guides/gateway.md.
+# HTTP and WebSocket for topics and typed services, at the Service RELEASE-gateway. See docs/guides/topics/gateway.md.
 # `aeron-topics serve` needs nothing more. Your own program passes JSON.parse(process.env.MEMBER_GATEWAY) as the option gateway.
 gateway:
   enabled: false

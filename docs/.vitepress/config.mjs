@@ -27,7 +27,7 @@ export default defineConfig({
   },
   themeConfig: {
     nav: [
-      { text: 'Get started', link: '/guides/getting-started' },
+      { text: 'Get started', link: '/guides/installing' },
       { text: 'Performance', link: '/performance' },
       // With a target, the browser loads the page. The router of the site does not know it.
       { text: 'API', link: '/api/index.html', target: '_blank' },

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One member of the exchange, with its page. See docs/guides/cluster-exchange.md. */
+/** One member of the exchange, with its page. See samples/src/exchange/README.md. */
 import { serve } from '@aeron/typed';
 import { program } from 'commander';
 import { v1, v2 } from './exchange/exchange.ts';

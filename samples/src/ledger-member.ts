@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One member of the replicated ledger, with its HTTP API. See docs/guides/cluster-ledger.md. */
+/** One member of the replicated ledger, with its HTTP API. See samples/src/ledger/README.md. */
 import { serve } from '@aeron/typed';
 import { serve as listen } from '@hono/node-server';
 import { program } from 'commander';

@@ -12,7 +12,7 @@ import { readBlocks } from '../support/markdown.ts';
 import { freeAddress } from '../support/ports.ts';
 import { Viewer } from './support/viewer.ts';
 
-const GUIDE = join(__dirname, '..', '..', 'docs', 'guides', 'gateway.md');
+const GUIDE = join(__dirname, '..', '..', 'docs', 'guides', 'topics', 'gateway.md');
 
 it('a declared page follows and publishes, and a foreign one changes nothing', async () => {
   const html = readBlocks(GUIDE).find(({ fileName }) => fileName === 'trips.html')?.text;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The commands of docs/guides/cluster-sharding.md. In CI, sim/typed/shards tests the same rules under faults.
+// The commands of samples/src/shards/README.md. In CI, sim/typed/shards tests the same rules under faults.
 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The files and commands of docs/guides/deploying.md, so that the tests run the very text that readers copy. */
+/** The files and commands of docs/guides/operating/deploying.md, so that the tests run what readers copy. */
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { root } from '../packaging/support/packages.ts';
 import { readBlocks } from '../support/markdown.ts';
 
 export const PROGRAMS = join(root, 'tests', 'deployment', 'programs');
-const blocks = readBlocks(join(root, 'docs', 'guides', 'deploying.md'));
+const blocks = readBlocks(join(root, 'docs', 'guides', 'operating', 'deploying.md'));
 
 /** Writes the files that belong to no project, those of this project, and the programs of the tests. */
 export function writeGuide(folder: string, project: string): void {

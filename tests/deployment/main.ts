@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs the recipes of docs/guides/deploying.md with Next.js, NestJS, pnpm and Yarn:
+ * Runs the recipes of docs/guides/operating/deploying.md with Next.js, NestJS, pnpm and Yarn:
  * `npm run script -- tests/deployment/main.ts [name …]`. A name chooses the trials that begin with it. Needs Linux. The
  * projects stay in a folder of the system's temporary directory if something fails.
  */

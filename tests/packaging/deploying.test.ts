@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The recipes of docs/guides/deploying.md that need no framework. tests/deployment/main.ts runs the others at night.
+ * The recipes of docs/guides/operating/deploying.md that need no framework.
+ * tests/deployment/main.ts runs the others at night.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, renameSync, rmSync } from 'node:fs';

@@ -6,42 +6,38 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, delimiter, dirname, join } from 'node:path';
+import { delimiter, dirname, join, sep } from 'node:path';
 import { type Block, readBlocks } from './markdown.ts';
 import { PageRunner } from './page-runner.ts';
 
 const root = join(__dirname, '..', '..');
-const GUIDES = join('docs', 'guides');
-const packages = readdirSync(join(root, 'packages')).map((name) => join('packages', name, 'README.md'));
-const guides = readdirSync(join(root, GUIDES)).map((name) => join(GUIDES, name));
-const pages = ['README.md', ...guides, ...packages];
-/** These start many processes, for features that have other tests. CI only checks their syntax and their types. */
-const NIGHTLY_GUIDES = [
-  'cluster-auction',
-  'cluster-backup',
-  'cluster-services',
-  'cluster-containers',
-  'cluster-inspecting',
-  'cluster-members',
-  'cluster-operating',
-  'cluster-overload',
-  'cluster-testing',
-  'cluster-topics',
-  'cluster-typed',
-  'coming-from-zeromq-or-nats',
-  'diagnostics',
-  'event-logging',
-  'fan-out',
-  'gateway',
-  'operating',
-  'production',
-  'security',
-  'thin-client',
-  'tools',
-  'topics',
-  'topics-damage',
-  'topics-operating',
-  'view',
+const pagesBelow = (folder: string): string[] =>
+  readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.md'))
+    .map((name) => `${folder}/${name.replaceAll(sep, '/')}`);
+const pages = [
+  'README.md',
+  ...pagesBelow('docs/guides'),
+  ...pagesBelow('samples/src'),
+  'docs/reference/TOOLS.md',
+  'docs/reference/CLUSTER-TOOL.md',
+  ...readdirSync(join(root, 'packages')).map((name) => `packages/${name}/README.md`),
+];
+/**
+ * Pages whose paths begin like this start many processes, for features that have other tests. CI only checks their
+ * syntax and their types.
+ */
+const NIGHTLY_PAGES = [
+  'docs/guides/aeron/cluster',
+  'docs/guides/aeron/coming-from-zeromq-or-nats',
+  'docs/guides/aeron/fan-out',
+  'docs/guides/operating/',
+  'docs/guides/topics/',
+  'docs/guides/typed/operating',
+  'docs/guides/typed/services',
+  'docs/guides/typed/with-topics',
+  'docs/reference/',
+  'samples/',
 ];
 const IN_A_FRESH_CLONE = /^npm (start|test)\b/m;
 export const LIMIT_MS = 60_000;
@@ -75,9 +71,9 @@ function blocksOf(page: string): readonly Block[] {
  * share one.
  */
 const TOPICS = {
-  archive: /archive|cluster-backup|event-logging/,
-  cluster: /cluster|coming-from-java|gateway|thin-client|topics/,
-  tools: /tools|operating|troubleshooting|diagnostics|view/,
+  archive: /archive|backup|event-logging/,
+  cluster: /cluster|coming-from-java|containers|members|recovering|guides\/typed|topics|samples/i,
+  tools: /TOOLS|operating\/driver|troubleshooting|monitoring|view/,
   transport: /./,
 };
 
@@ -116,7 +112,7 @@ function describePage(page: string): void {
 
   for (const block of blocksOf(page)) {
     // The type check needs the files that a page writes.
-    const isNightly = NIGHTLY_GUIDES.includes(basename(page, '.md')) && block.fileName === undefined;
+    const isNightly = NIGHTLY_PAGES.some((start) => page.startsWith(start)) && block.fileName === undefined;
     it(`${title(block)}${isNightly ? ' @nightly' : ''}`, () => runner.run(block), 2 * LIMIT_MS);
   }
 }

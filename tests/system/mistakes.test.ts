@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Makes the mistakes that newcomers make. Each must lead to an error message, or to a line of a tool, that says what is
- * wrong and what to do. The table in docs/guides/troubleshooting.md lists all of them, which the last test checks.
+ * wrong and what to do. docs/guides/operating/troubleshooting.md lists all of them, which the last test checks.
  */
 import { createSocket, type Socket } from 'node:dgram';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { until } from '../support/until.ts';
 
 jest.setTimeout(90_000);
 
-const PAGE = join(__dirname, '..', '..', 'docs', 'guides', 'troubleshooting.md');
+const PAGE = join(__dirname, '..', '..', 'docs', 'guides', 'operating', 'troubleshooting.md');
 const SHORT_MS = 200;
 const REFUSALS_IN_A_ROW = 20;
 
@@ -255,7 +255,7 @@ async function boundSocket(): Promise<Socket> {
   return socket;
 }
 
-describe('docs/guides/troubleshooting.md', () => {
+describe('docs/guides/operating/troubleshooting.md', () => {
   it('lists exactly the mistakes that are tested here', () => {
     const titles = ['mistakes.test.ts', 'mistakes-of-processes.test.ts'].flatMap((file) =>
       [

@@ -23,7 +23,7 @@ import { UNPRIVILEGED, whyNoPermissions } from '../support/unprivileged.ts';
 import { until } from '../support/until.ts';
 
 const BIN = join(__dirname, '..', '..', 'packages', 'driver', 'dist', 'bin');
-const GUIDE = join(__dirname, '..', '..', 'docs', 'guides', 'tools.md');
+const GUIDE = join(__dirname, '..', '..', 'docs', 'reference', 'TOOLS.md');
 const TOOLS = [
   'aeron-stat',
   'backlog-stat',

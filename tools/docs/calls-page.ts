@@ -23,7 +23,7 @@ Admission also charges each call the time that it has taken.`;
 
 const RIGHTS = `## What a call needs
 
-[The guide](../guides/topics-operating.md#decide-who-may-do-what) shows how a caller gets rights on topics.
+[The guide](../guides/topics/operating.md#decide-who-may-do-what) shows how a caller gets rights on topics.
 For the events of a service, [its permissions](SERVICES.md#permissions) decide instead.
 The key of a replica can't make any of the commands.`;
 

@@ -5,7 +5,7 @@ import { GENERATED, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# Channels
 
-${GENERATED} Examples of each kind of channel: [IPC](../guides/ipc.md), [UDP](../guides/udp.md).
+${GENERATED} Examples of each kind of channel: [IPC](../guides/aeron/ipc.md), [UDP](../guides/aeron/udp.md).
 
 A channel is a URI: \`aeron:ipc\` or \`aeron:udp\`, a question mark, and parameters with \`|\` between them:
 \`aeron:udp?endpoint=224.20.30.39:24326|interface=localhost|term-length=64k\`. A spy has \`aeron-spy:\` in front. \`channelUri({ … })\` and

@@ -39,8 +39,8 @@ const INTRODUCTION = `# Counters
 ${GENERATED} Type ids, labels and keys are those of the Java and C drivers.
 
 Counters show what a driver does. They are 64-bit numbers in \`cnc.dat\`. Each has a type id, a label for people, and a key of at most 112
-bytes for programs. [\`aeron-stat\`](../guides/tools.md#aeron-stat) shows them live. Programs read them with \`aeron.countersReader\`.
-[Metrics](../guides/diagnostics.md#metrics) export them to Prometheus and OpenTelemetry, under the names in the last column.
+bytes for programs. [\`aeron-stat\`](TOOLS.md#aeron-stat) shows them live. Programs read them with \`aeron.countersReader\`.
+[Metrics](../guides/operating/monitoring.md#metrics) export them to Prometheus and OpenTelemetry, under the names in the last column.
 
 A \`count\` only grows. A \`gauge\` can also fall. Metrics convert ns and ms to seconds. Two metrics do not come from counters: \`aeron_up\`, and
 \`aeron_driver_heartbeat_age_seconds\`.`;
@@ -74,7 +74,7 @@ A Java member has the counters below 10000, and gets the same metrics. They have
 
 const TYPED = `## Typed services
 
-A typed service has a counter with the type id ${SERVICE_METRIC_TYPE_ID} for each sample of these metrics. [\`/metrics\`](../guides/cluster-inspecting.md#metrics) has them, the system counters,
+A typed service has a counter with the type id ${SERVICE_METRIC_TYPE_ID} for each sample of these metrics. [\`/metrics\`](../guides/typed/operating.md#metrics) has them, the system counters,
 the counters of [limits](LIMITS.md), and those of the cluster, except the sessions.
 Every \`/metrics\` endpoint also has \`aeron_shared_memory_free_bytes\` and \`process_resident_memory_bytes\`. That of a member or an archive has \`aeron_disk_free_bytes\`.`;
 
@@ -94,7 +94,7 @@ Keys are little-endian. A channel that is too long is truncated.`;
 const APPLICATION = `## Counters of applications
 
 \`aeron.addCounter(typeId, …)\` accepts type ids from ${FIRST_APPLICATION_COUNTER_TYPE_ID} on. These counters become the metric \`aeron_counter\` with labels, or a metric with
-[a name of your choice](../guides/diagnostics.md#metrics). Lower type ids belong to parts of Aeron:`;
+[a name of your choice](../guides/operating/monitoring.md#metrics). Lower type ids belong to parts of Aeron:`;
 
 /** Names of the keys in the page, and their layouts. */
 const KEY_NAMES: Readonly<Record<CounterKeyKind, string>> = {
@@ -128,7 +128,7 @@ export function countersPage(): string {
         doc,
       ]),
     ),
-    `A driver with [transport security](../guides/security.md) has these counters, all with the type id ${SECURITY_COUNTER_TYPE_ID}.`,
+    `A driver with [transport security](../guides/operating/security.md) has these counters, all with the type id ${SECURITY_COUNTER_TYPE_ID}.`,
     markdownTable(
       ['label', 'meaning'],
       Object.values(SECURITY_COUNTERS).map(({ label, doc }) => [`\`${label}\``, doc]),

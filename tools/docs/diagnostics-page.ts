@@ -6,7 +6,7 @@ import { GENERATED, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# Diagnostics channels
 
-${GENERATED} How to listen: [diagnostics](../guides/diagnostics.md).`;
+${GENERATED} How to listen: [diagnostics](../guides/operating/monitoring.md#diagnostics-and-metrics).`;
 
 const CLIENT = `## Of a client
 

@@ -22,7 +22,7 @@ import { GENERATED, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# Errors
 
-${GENERATED} What newcomers meet first, and what to do about it: [troubleshooting](../guides/troubleshooting.md).`;
+${GENERATED} What newcomers meet first, and what to do about it: [troubleshooting](../guides/operating/troubleshooting.md).`;
 
 const AERON_ERRORS = `## AeronError
 
@@ -70,7 +70,7 @@ export function errorsPage(): string {
     markdownTable(['code', 'category', 'meaning', 'class'], codes.map(codeRow)),
     WARNINGS,
     conditionsTable(WARNING_CODES),
-    '## Findings\n\n`aeron-stat --explain` and [`aeron-view`](../guides/view.md) report these.',
+    '## Findings\n\n`aeron-stat --explain` and [`aeron-view`](../guides/operating/monitoring.md) report these.',
     conditionsTable(FINDING_CODES),
     DRIVER_ERRORS,
     reasonsTable(ERROR_CODE_ROWS),

@@ -7,7 +7,7 @@ import { GENERATED } from './markdown.ts';
 const INTRODUCTION = `# Log events
 
 ${GENERATED} How to switch events on:
-[event logging](../guides/event-logging.md).
+[event logging](../guides/operating/event-logging.md).
 
 The ids and names are those of Java Aeron, and never change. Fields stand in the order of the lines of releases from 1.53 on. The lines of
 releases up to 1.52, and of the C driver, have the same values in the order of the last column; \`{field}\` is the value without its name.`;

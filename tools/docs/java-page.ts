@@ -13,14 +13,14 @@ export function javaPage(): string {
 
 ${GENERATED}
 
-Search this page for a name of Aeron 1.51, of its agent 1.44, or of Agrona. [Coming from Java](../guides/coming-from-java.md) has examples. These rules apply everywhere:
+Search this page for a name of Aeron 1.51, of its agent 1.44, or of Agrona. [Coming from Java](../guides/aeron/coming-from-java.md) has examples. These rules apply everywhere:
 
 - A member with Java's name is a method if it is shown with \`()\`, and otherwise a property or an option: \`publication.isConnected\`.
 - A method that blocks in Java returns a promise.
 - A \`Context\` is a plain object of [options](CONFIG.md).
 - \`(client)\` after a name means that \`@aeron/client\` exports it.
 
-Aeron's \`codecs\` packages are generated code. Run [\`aeron-sbe\`](../guides/sbe.md) on Aeron's schemas to get them.
+Aeron's \`codecs\` packages are generated code. Run [\`aeron-sbe\`](../guides/aeron/sbe.md) on Aeron's schemas to get them.
 
 ## Classes
 

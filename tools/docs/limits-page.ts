@@ -22,7 +22,7 @@ const INTRODUCTION = `# What a peer can make a node spend
 
 ${GENERATED}
 
-Each limit is checked before the cost arises, and is counted for each identity. An identity is the name of a [key](../guides/security.md), or an IP address on a
+Each limit is checked before the cost arises, and is counted for each identity. An identity is the name of a [key](../guides/operating/security.md), or an IP address on a
 channel without keys. Addresses can be forged, so only keys keep peers apart for certain. Members with keys and local clients have no limits of their own.
 
 Each limit has a [counter](COUNTERS.md) with the type id ${LIMIT_COUNTER_TYPE_ID}, which \`aeron-stat\` shows. [Limits](../limits.md) lists the fixed sizes of tables and buffers.`;

@@ -65,10 +65,12 @@ it('docs/README.md links all guides and generated pages, docs/adr/README.md all 
   const index = (...page: string[]) => linksOf(readFileSync(join(root, 'docs', ...page), 'utf8'));
   const pagesIn = (...folder: string[]) =>
     readdirSync(join(root, 'docs', ...folder)).filter((name) => name.endsWith('.md') && name !== 'README.md');
+  const guides = foldersOf(join(root, 'docs', 'guides')).map((name) => `guides/${name}`);
+  const folders = ['guides', ...guides, 'concepts', 'reference'];
   expect(index('README.md')).toEqual(
     expect.arrayContaining([
       ...pagesIn(),
-      ...['guides', 'concepts', 'reference'].flatMap((folder) => pagesIn(folder).map((name) => `${folder}/${name}`)),
+      ...folders.flatMap((folder) => pagesIn(folder).map((name) => `${folder}/${name}`)),
     ]),
   );
   expect(index('adr', 'README.md')).toEqual(expect.arrayContaining(pagesIn('adr')));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tests a service on a simulated cluster, in any test runner. See the guide `cluster-testing.md`.
+ * Tests a service on a simulated cluster, in any test runner. See the guide `aeron/cluster-testing.md`.
  *
  * @packageDocumentation
  */

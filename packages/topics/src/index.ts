@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A replicated event log: many programs publish, several consume, and nothing that was confirmed is lost. See the guide
- * `topics.md`.
+ * `topics/getting-started.md`.
  *
  * @packageDocumentation
  */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Replicated services in plain TypeScript: typed calls that run exactly once, managed state, events and safe upgrades.
- * See the guide `cluster.md`.
+ * See the guide `typed/getting-started.md`.
  *
  * @packageDocumentation
  */

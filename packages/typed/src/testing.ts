@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Tests a typed service on a simulated cluster, in any test runner. It builds on the test kit `@aeron/cluster/testing`.
- * See the guide `cluster-testing.md`.
+ * See the guide `typed/services.md`.
  *
  * @packageDocumentation
  */

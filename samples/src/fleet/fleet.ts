@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A fleet of taxis. Vehicles publish their trips, a journal keeps each trip once in SQLite, and workers share the
- * billing. The lines that know of Aeron are marked. All others are the application. See docs/guides/topics.md.
+ * billing. The lines that know of Aeron are marked. All others are the application. See docs/guides/topics.
  */
 import { setTimeout } from 'node:timers/promises';
 import type { Topic, TopicCalls } from '@aeron/services';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A bank whose accounts are spread over several clusters. Each cluster is one shard. See
- * docs/guides/cluster-sharding.md.
+ * samples/src/shards/README.md.
  */
 import { type ClientOf, type ContextOf, defineService, table } from '@aeron/typed';
 import * as v from 'valibot';

@@ -165,7 +165,7 @@ export const PACKAGES: readonly PackageMap[] = [
         ReceiveChannelEndpointThreadLocals ReceiveDestinationTransport SendChannelEndpoint
         UdpChannelTransport UdpNameResolutionTransport.UdpFrameHandler UdpNameResolutionTransport
         UdpTransportPoller`,
-        'These are internal. Run a {driver:MediaDriver}, and watch it with the [tools](../guides/tools.md).',
+        'These are internal. Run a {driver:MediaDriver}, and watch it with the [tools](TOOLS.md).',
       ],
     ],
   },
@@ -284,7 +284,7 @@ export const PACKAGES: readonly PackageMap[] = [
         `ClusterControl.ToggleState ClusterControl NodeControl.ToggleState NodeControl
         ClusterToolCommand.Action ClusterToolCommand ClusterToolOperator ClusterNodeControlProperties
         ClusterMarkFile`,
-        'Pass a [command](../guides/cluster-tool.md) to {cluster:ClusterTool.run}.',
+        'Pass a [command](CLUSTER-TOOL.md) to {cluster:ClusterTool.run}.',
       ],
       [
         'NodeStateFile.CandidateTerm NodeStateFile',
@@ -303,7 +303,7 @@ export const PACKAGES: readonly PackageMap[] = [
     same: {},
     other: [
       ['EventLogAgent', '{agent:installEventLog}'],
-      ['DynamicLoggingAgent', 'Run [`aeron-agent`](../guides/event-logging.md).'],
+      ['DynamicLoggingAgent', 'Run [`aeron-agent`](../guides/operating/event-logging.md).'],
       ['EventLogReaderAgent LogUtil', '{agent:EventWriter}, {agent:LineFormat}'],
       ['CollectingEventLogReaderAgentMBean CollectingEventLogReaderAgent', '{agent:CollectingWriter}'],
       ['DriverComponentLogger DriverEventCode DriverEventLogger', '{agent:driverEvents}'],
@@ -372,7 +372,7 @@ export const PACKAGES: readonly PackageMap[] = [
       ],
       [
         'CompositeDecoderFlyweight CompositeEncoderFlyweight',
-        'A composite is a property of its message. [`aeron-sbe`](../guides/sbe.md) replaces `SbeTool`.',
+        'A composite is a property of its message. [`aeron-sbe`](../guides/aeron/sbe.md) replaces `SbeTool`.',
       ],
     ],
   },

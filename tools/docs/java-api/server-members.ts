@@ -484,7 +484,7 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
         printNextBackupQuery nextBackupQuery markFileExists nextBackupQueryDeadlineMs
         invalidateLatestSnapshot describeLatestConsensusModuleSnapshot snapshot suspend resume shutdown
         abort validateRecordingLog commands`,
-        "Pass the [command](../guides/cluster-tool.md) to {run}, as in `run('invalidate-latest-snapshot')`.",
+        "Pass the [command](CLUSTER-TOOL.md) to {run}, as in `run('invalidate-latest-snapshot')`.",
       ],
     ],
   },

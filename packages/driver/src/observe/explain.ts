@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The table "What each symptom means" of docs/guides/operating.md, as rules. */
+/** The table "What each symptom means" of docs/guides/operating/driver.md, as rules. */
 import { parseLongDatagramsWarning } from '../channels/long-datagrams-text.ts';
 import { clustersOf, diagnoseConsumer } from './clusters.ts';
 import {

@@ -56,7 +56,7 @@ export interface ServiceSimulation<S extends Shape> {
 }
 
 /**
- * Runs a typed service on a cluster with virtual time, network and disks. See the guide `cluster-typed.md`.
+ * Runs a typed service on a cluster with virtual time, network and disks. See the guide `typed/services.md`.
  *
  * @param script runs in place of the random faults and steps.
  * @throws SimulationFailure as `simulate`, and if the invariant, a step or `verify` throws.
