@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitepress';
 import { anchorsOf } from '../../tools/docs/links.ts';
+import { checkSearch, searchOptions } from './check-search.mjs';
 import { asOnGitHub } from './github-markdown.mjs';
 
 const docs = fileURLToPath(new URL('..', import.meta.url));
@@ -36,24 +37,28 @@ export default defineConfig({
     outline: [2, 3],
     search: {
       provider: 'local',
-      // The design decisions would outnumber the guides in the results.
       options: {
+        miniSearch: { searchOptions },
+        // The design decisions would crowd the guides out of the results.
         _render: (text, page, markdown) => (/^adr\/\d/.test(page.relativePath) ? '' : markdown.render(text, page)),
       },
     },
   },
   // Mermaid is large, and only pages with diagrams load it.
   vite: { build: { chunkSizeWarningLimit: 2000 } },
-  buildEnd: ({ outDir }) => cpSync(join(docs, 'api'), join(outDir, 'api'), { recursive: true }),
+  buildEnd: async ({ outDir }) => {
+    cpSync(join(docs, 'api'), join(outDir, 'api'), { recursive: true });
+    await checkSearch(outDir);
+  },
 });
 
-/** A group for each section of docs/README.md, with the pages in the first column of its table. */
+/** A group for each section of docs/README.md, with the first page of each item in its list. */
 function sidebar() {
   const sections = readFileSync(join(docs, 'README.md'), 'utf8').split(/^## /m).slice(1);
   return sections.map((section) => ({
     text: section.slice(0, section.indexOf('\n')),
     collapsed: false,
-    items: [...section.matchAll(/^\| \[(.+?)\]\((\w[^)]*)\.md\)/gm)].map(([, text, path]) => ({
+    items: [...section.matchAll(/^- \[(.+?)\]\((\w[^)]*)\.md\)/gm)].map(([, text, path]) => ({
       text,
       link: `/${path.replace(/README$/, '')}`,
     })),

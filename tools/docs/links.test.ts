@@ -66,7 +66,7 @@ it('docs/README.md links all guides and generated pages, docs/adr/README.md all 
   const pagesIn = (...folder: string[]) =>
     readdirSync(join(root, 'docs', ...folder)).filter((name) => name.endsWith('.md') && name !== 'README.md');
   const guides = foldersOf(join(root, 'docs', 'guides')).map((name) => `guides/${name}`);
-  const folders = ['guides', ...guides, 'concepts', 'reference'];
+  const folders = ['guides', ...guides, 'concepts', 'reference', 'internals'];
   expect(index('README.md')).toEqual(
     expect.arrayContaining([
       ...pagesIn(),
