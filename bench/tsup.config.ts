@@ -5,6 +5,7 @@ import { programBuild } from '../tools/build/tsup-preset.ts';
 /** What runs in processes of its own, beside the benchmark itself. */
 const PROGRAMS = [
   'archive',
+  'awaited',
   'churn',
   'circuit',
   'cluster-calls',
@@ -21,7 +22,6 @@ const PROGRAMS = [
   'heap-check',
   'hostile',
   'overload-clients',
-  'phases',
   'ping',
   'pong',
   'publisher',
@@ -33,7 +33,6 @@ const PROGRAMS = [
   'sweep',
   'tail',
   'topics',
-  'topics-floor',
   'turns',
   'typed-member',
   'typed-pause',

@@ -1,18 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `npm run bench`: see `--help`. bench/README.md explains what is measured and how. */
-import { join } from 'node:path';
+import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { JAVA, javaContender } from './contenders/contender.ts';
-import { writeDocs } from './docs-page.ts';
+import { measureHeadlines } from './headlines/measure.ts';
+import { writeDocs } from './headlines/publish.ts';
 import { JAVA_AERON_VERSION, prepareJavaPrograms } from './java/maven.ts';
 import { runMicro } from './micro-runner.ts';
-import { compareNodes } from './node-versions.ts';
 import { HELP, type Options, parseOptions } from './options.ts';
 import { overload } from './overload.ts';
-import { distance, phases } from './phases.ts';
-import { writeEverydayChart } from './report/chart.ts';
 import { describeMachine, machine } from './report/machine.ts';
-import { mergeResults, type Results, readResults, writeResults } from './report/results.ts';
 import { rowsOf } from './report/rows.ts';
 import { Samples } from './report/samples.ts';
 import { textTable } from './report/table.ts';
@@ -21,22 +18,18 @@ import { runAll } from './run.ts';
 import { sweep } from './sweep.ts';
 import { tail } from './tail.ts';
 import { WORKLOADS } from './workloads/all.ts';
-import { headlineWorkloads } from './workloads/headlines.ts';
 import type { Workload } from './workloads/workload.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const COMMANDS = {
   help: () => say(HELP),
   list: () => say(WORKLOADS.flatMap(({ metrics }) => metrics.slice(0, 1).map(({ id }) => id)).join('\n')),
-  docs: async () => say(`wrote ${(await writeDocs(ROOT)).join(', ')}`),
-  chart: async ({ chart }: Options) => say(`wrote ${await writeEverydayChart(ROOT, readResults(chart ?? '').samples)}`),
+  docs: () => say(`wrote ${writeDocs(ROOT).join(', ')}`),
+  headlines: (options: Options) => measureHeadlines(ROOT, options),
   micro: ({ micro }: Options) => runMicro(ROOT, micro ?? ''),
-  node: (options: Options) => compareNodes(ROOT, fileURLToPath(import.meta.url), options),
-  sweep: (options: Options) => sweep(ROOT, options),
-  overload: (options: Options) => overload(ROOT, options),
+  sweep,
+  overload,
   tail: (options: Options) => tail(ROOT, options),
-  phases: (options: Options) => phases(ROOT, options),
-  distance: (options: Options) => distance(ROOT, options),
   restart: (options: Options) => restart(ROOT, options),
   run,
 } as const satisfies Record<Options['command'], (options: Options) => number | Promise<number>>;
@@ -77,7 +70,9 @@ async function run(options: Options): Promise<number> {
   const samples = new Samples();
   await runAll({ workloads, scale: options.scale, java: contender, withPeers: !options.isOursAlone }, samples);
   console.log(`\n${textTable(rowsOf(workloads, samples), contender !== undefined)}`);
-  write(options, { info, samples });
+  if (options.json !== undefined) {
+    writeFileSync(options.json, `${JSON.stringify({ ...info, samples }, undefined, 1)}\n`);
+  }
   return samples.hasFailures ? 1 : 0;
 }
 
@@ -91,17 +86,8 @@ function javaProgramsFor(
   return workloads.every(({ isOursOnly }) => isOursOnly) ? { missing: 'no workload uses it' } : prepareJavaPrograms();
 }
 
-function write({ json, record }: Options, results: Results): void {
-  if (json !== undefined) {
-    writeResults(json, results);
-  }
-  if (record !== undefined) {
-    mergeResults(join(ROOT, 'bench', 'results', `${record}.json`), results);
-  }
-}
-
-function chosen({ only, isQuick, isHeadlines }: Options): readonly Workload[] {
-  return (isHeadlines ? headlineWorkloads() : WORKLOADS).filter(
+function chosen({ only, isQuick }: Options): readonly Workload[] {
+  return WORKLOADS.filter(
     (workload) =>
       (!isQuick || workload.isQuick || only.length > 0) &&
       (only.length === 0 || only.some((text) => matches(workload, text))),

@@ -3,7 +3,7 @@
  * `npm run bench -- --overload`: offers a typed service from half to ten times the calls that it can answer, and
  * measures what it answers, and how long the calls of another client take meanwhile.
  */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ours } from './contenders/contender.ts';
@@ -18,32 +18,19 @@ const LOADS = [0.5, 0.75, 1, 1.5, 2, 5, 10];
  */
 const PEER = 'localhost:19340';
 
-export interface OverloadPoint {
+interface OverloadPoint {
   /** The offered calls, as a multiple of the capacity. */
   readonly load: number;
   readonly answeredPerSecond: number;
   readonly lightP99Ms: number;
 }
 
-export interface OverloadResults {
-  readonly machine: string;
-  readonly points: readonly OverloadPoint[];
-}
-
 /** @returns the exit status. A call that fails ends the run. */
-export async function overload(root: string, { isQuick, record }: Options): Promise<number> {
-  const points: OverloadPoint[] = [];
+export async function overload({ isQuick }: Options): Promise<number> {
   console.log(describeMachine());
   for (const load of LOADS) {
     const point = await measure(load, isQuick ? 1500 : 6000);
     console.log(`load=${load} answeredPerSecond=${point.answeredPerSecond} lightP99Ms=${point.lightP99Ms}`);
-    points.push(point);
-  }
-  if (record !== undefined) {
-    const folder = join(root, 'bench', 'results', 'overloads');
-    const results: OverloadResults = { machine: describeMachine(), points };
-    mkdirSync(folder, { recursive: true });
-    writeFileSync(join(folder, `${record}.json`), `${JSON.stringify(results, undefined, 2)}\n`);
   }
   return 0;
 }

@@ -78,7 +78,7 @@ export async function runAll({ workloads, scale, java, withPeers }: RunPlan, sam
  * and the next write to them is about four times as slow. Without this, only the contender that runs first would pay
  * for that.
  */
-function touchMemory(length: number): void {
+export function touchMemory(length: number): void {
   if (length > 0) {
     execFileSync(process.execPath, ['--eval', `Buffer.alloc(${Math.floor(Math.min(length, freemem() / 2))}, 1)`]);
   }

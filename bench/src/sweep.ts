@@ -1,10 +1,3 @@
-// SPDX-License-Identifier: Apache-2.0
-/**
- * `npm run bench -- --sweep`: looks for cliffs. It measures each way of sending and reading over all lengths of
- * messages and numbers of streams that the default settings allow.
- */
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { ours } from './contenders/contender.ts';
 import { Program, type Values } from './contenders/program.ts';
 import type { Options } from './options.ts';
@@ -48,12 +41,10 @@ export const SWEPT_WAYS = {
 
 export type WayId = keyof typeof SWEPT_WAYS;
 
-export const AXES = {
-  length: { label: 'length of a message, bytes', unit: 'MiB/s' },
-  streams: { label: `streams, with messages of ${SHORT_LENGTH} bytes`, unit: 'k messages/s' },
-} as const;
+/** Of the rates along each axis. */
+const UNITS = { length: 'MiB/s', streams: 'k messages/s' } as const;
 
-export type Axis = keyof typeof AXES;
+type Axis = keyof typeof UNITS;
 
 /** The rates of one way along one axis, in the unit of that axis. */
 export interface Curve {
@@ -62,29 +53,17 @@ export interface Curve {
   readonly points: readonly (readonly [x: number, rate: number])[];
 }
 
-export interface SweepResults {
-  readonly machine: string;
-  readonly curves: readonly Curve[];
-}
-
 /** @returns the exit status. A cliff is not a failure, because a busy machine makes them too. */
-export async function sweep(root: string, { isQuick, only, record }: Options): Promise<number> {
-  const curves: Curve[] = [];
+export async function sweep({ isQuick, only }: Options): Promise<number> {
   console.log(describeMachine());
   for (const wayId of Object.keys(SWEPT_WAYS) as WayId[]) {
-    for (const axis of Object.keys(AXES) as Axis[]) {
+    for (const axis of Object.keys(UNITS) as Axis[]) {
       const isChosen = only.length === 0 || only.includes(wayId) || only.includes(`${wayId}.${axis}`);
       if (isChosen && (axis === 'length' || SWEPT_WAYS[wayId].maxStreamCount > 1)) {
         const curve = await measure(wayId, axis, isQuick ? 200 : 600);
         console.log([curveText(curve), ...cliffsOf(curve).map((cliff) => `  cliff: ${cliff}`)].join('\n'));
-        curves.push(curve);
       }
     }
-  }
-  if (record !== undefined) {
-    const folder = join(root, 'bench', 'results', 'sweeps');
-    mkdirSync(folder, { recursive: true });
-    writeFileSync(join(folder, `${record}.json`), resultsText({ machine: describeMachine(), curves }));
   }
   return 0;
 }
@@ -115,11 +94,5 @@ async function measure(wayId: WayId, axis: Axis, windowMs: number): Promise<Curv
 }
 
 function curveText({ way, axis, points }: Curve): string {
-  return `${way}, ${AXES[axis].unit} by ${axis}: ${points.map(([x, rate]) => `${x}=${rate}`).join(' ')}`;
-}
-
-/** One line for each curve. */
-function resultsText({ machine, curves }: SweepResults): string {
-  const lines = curves.map((curve) => `    ${JSON.stringify(curve)}`).join(',\n');
-  return `{\n  "machine": ${JSON.stringify(machine)},\n  "curves": [\n${lines}\n  ]\n}\n`;
+  return `${way}, ${UNITS[axis]} by ${axis}: ${points.map(([x, rate]) => `${x}=${rate}`).join(' ')}`;
 }

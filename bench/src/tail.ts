@@ -3,8 +3,8 @@
  * `npm run bench -- --tail`: latency at fixed rates, beside NATS and Java Aeron. See
  * docs/internals/testing.md#measuring.
  */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { ours } from './contenders/contender.ts';
 import { missingPeer } from './contenders/peers.ts';
 import { Program } from './contenders/program.ts';
@@ -26,7 +26,7 @@ const ALLOWANCE_MS = 300_000;
 
 /** @returns the exit status: 1 if a run has failed. The other runs go on. */
 export async function tail(root: string, options: Options): Promise<number> {
-  const { only, isOursAlone, seconds = DEFAULT_SECONDS, scale, record } = options;
+  const { only, isOursAlone, seconds = DEFAULT_SECONDS, scale } = options;
   const chosen = TAIL_ROWS.filter(
     ({ id, system }) =>
       (only.length === 0 || only.some((text) => id.includes(text))) && (system === 'ours' || !isOursAlone),
@@ -36,35 +36,26 @@ export async function tail(root: string, options: Options): Promise<number> {
   }
   const java = chosen.some(({ system }) => system === 'java') ? prepareJavaPrograms() : { missing: 'it is not needed' };
   const rows = chosen.filter((row) => isPossible(row, java));
-  const path = record === undefined ? undefined : join(root, 'bench', 'results', 'tails', `${record}.json`);
-  const earlier: TailResults = path !== undefined && existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {};
-  const machine = describeMachine();
   const measured: Record<string, NonNullable<TailResults[string]>> = {};
   let status = 0;
-  console.log(machine);
+  console.log(describeMachine());
   for (let round = 1; round <= scale.rounds; round++) {
     for (const row of rows) {
       try {
         const figures = await measure(row, seconds, java);
-        measured[row.id] = { machine, seconds, rounds: [...(measured[row.id]?.rounds ?? []), figures] };
+        measured[row.id] = { seconds, rounds: [...(measured[row.id]?.rounds ?? []), figures] };
         const values = Object.entries(figures.values).map(([name, value]) => `${name}=${Number(value.toPrecision(3))}`);
         console.log(`round=${round} ${row.id} ${values.join(' ')}`);
       } catch (error) {
         console.error(`round=${round} ${row.id} has failed: ${(error as Error).message}`);
         status = 1;
       }
-      if (path !== undefined) {
-        // After each run, so that an interrupted command keeps what it has measured.
-        mkdirSync(dirname(path), { recursive: true });
-        writeFileSync(path, `${JSON.stringify({ ...earlier, ...measured })}\n`);
-      }
     }
   }
-  const results = { ...earlier, ...measured };
   const folder = join(root, '.build', 'tail');
   mkdirSync(folder, { recursive: true });
-  console.log(`\n${tailTables(results).join('\n\n')}\n`);
-  console.log(`wrote ${(await writeTailCharts(folder, results)).join(', ') || 'no chart'}`);
+  console.log(`\n${tailTables(measured).join('\n\n')}\n`);
+  console.log(`wrote ${(await writeTailCharts(folder, measured)).join(', ') || 'no chart'}`);
   return status;
 }
 

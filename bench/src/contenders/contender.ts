@@ -16,7 +16,7 @@ export type ProgramName =
   | 'sweep'
   | 'duplex'
   | 'turns'
-  | 'phases'
+  | 'awaited'
   | 'restart'
   | 'restart-floor'
   | 'ping'

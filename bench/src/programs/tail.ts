@@ -6,7 +6,7 @@ import { integer, text } from './arguments.ts';
 import { nextMessage, timeCalls } from './everyday/call-times.ts';
 import { floorJob } from './everyday/floor.ts';
 import { NATS_JOBS } from './everyday/nats-jobs.ts';
-import { OUR_JOBS } from './everyday/our-jobs.ts';
+import { OUR_JOBS, WIDE_EGRESS_CHANNEL } from './everyday/our-jobs.ts';
 import { type Call, onceStarted, Site } from './everyday/site.ts';
 import { startJavaCalls } from './tail/java-jobs.ts';
 import { type Pace, type PacedCalls, startPacedCalls } from './tail/paced-calls.ts';
@@ -23,8 +23,6 @@ const AFTERMATH_MS = 1000;
 const WARM_UP_CALLERS = 20;
 /** The last part of the warm-up. */
 const PACED_WARM_UP_MS = 1000;
-/** Nothing limits the calls in flight here, so the answers need a longer window. See "Overload" in docs/limits.md. */
-const EGRESS_CHANNEL = 'aeron:udp?endpoint=localhost:0|rcv-wnd=1m|so-rcvbuf=1m';
 
 const pace: Pace = {
   perSecond: integer('perSecond'),
@@ -61,7 +59,7 @@ function java(): Contender {
 async function startJob(): Promise<Call> {
   const job = text('job') as keyof typeof OUR_JOBS;
   const starts = {
-    ours: () => OUR_JOBS[job](site, { rowCount: integer('rowCount'), egressChannel: EGRESS_CHANNEL }),
+    ours: () => OUR_JOBS[job](site, { rowCount: integer('rowCount'), egressChannel: WIDE_EGRESS_CHANNEL }),
     nats: () => NATS_JOBS[job](site),
     floor: () => floorJob(site),
   };

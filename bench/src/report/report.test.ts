@@ -1,14 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { JAVA, OURS } from '../contenders/contender.ts';
 import { columnOf } from '../run.ts';
-import { QUICK } from '../workloads/scale.ts';
 import type { Metric, Workload } from '../workloads/workload.ts';
-import { machine } from './machine.ts';
-import { mergeResults, readResults } from './results.ts';
 import { rowsOf } from './rows.ts';
 import { Samples } from './samples.ts';
 import { markdownTable, textTable } from './table.ts';
@@ -99,27 +93,5 @@ describe('a table', () => {
     expect(markdownTable(['a', 'b', 'c'], [['x|y', 'z', '1']])).toBe(
       '| a | b | c |\n| --- | --- | ---: |\n| x\\|y | z | 1 |',
     );
-  });
-});
-
-describe('a file of results', () => {
-  it('takes the parts of a run one after the other; what is measured again replaces what was there', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'bench-results-'));
-    try {
-      const path = join(folder, 'run.json');
-      const info = { date: '2026-01-01', machine: machine(), scale: QUICK, java: '1.51.0' };
-      const broken = samplesOf({ [OURS]: { rate: [1] } });
-      broken.fail(OURS, ['time'], 'it broke');
-      mergeResults(path, { info, samples: broken });
-      mergeResults(path, { info, samples: samplesOf({ [OURS]: { time: [5] }, [JAVA]: { rate: [2] } }) });
-      const { samples } = readResults(path);
-      expect(samples.toJSON()).toEqual({
-        values: { [OURS]: { rate: [1], time: [5] }, [JAVA]: { rate: [2] } },
-        failures: { [OURS]: {} },
-      });
-      expect(samples.hasFailures).toBe(false);
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
   });
 });

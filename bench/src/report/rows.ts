@@ -9,8 +9,6 @@ import type { Samples, Summary } from './samples.ts';
 export interface Row {
   readonly group: string;
   readonly name: string;
-  /** The full name, for rows outside of their table. */
-  readonly fullName: string;
   readonly variant: string;
   readonly metric: Metric;
   readonly ours: Summary | undefined;
@@ -55,21 +53,11 @@ function rowOf(samples: Samples, workload: Workload, metric: Metric, variant: st
     java,
     target,
     failures,
-    fullName: fullName(workload, metric, variant),
     name: variant === '' || metric.name.startsWith(' ') ? metric.name : `${metric.name} [${variant}]`,
     peers: peers as Row['peers'],
     ratio: ratioOf(ours, java, metric.isMoreBetter),
   };
   return { ...row, isMet: target === undefined ? undefined : isMet(row, target) };
-}
-
-/** An indented row belongs to the previous one, so its full name contains that name. */
-function fullName({ group, metrics }: Workload, metric: Metric, variant: string): string {
-  const isPart = ({ name }: Metric): boolean => name.startsWith(' ');
-  const before = metrics.slice(0, metrics.indexOf(metric)).filter((other) => !isPart(other));
-  const whole = before.at(-1)?.name.replace(/, p50$/, '');
-  const name = isPart(metric) && whole !== undefined ? `${whole}, ${metric.name.trim()}` : metric.name;
-  return `${group}: ${name}${variant === '' ? '' : ` [${variant}]`}`;
 }
 
 function ratioOf(ours: Summary | undefined, theirs: Summary | undefined, isMoreBetter: boolean): number | undefined {

@@ -59,37 +59,6 @@ export class Samples {
       : { median: median(finite), min: Math.min(...finite), max: Math.max(...finite) };
   }
 
-  /** Replaces the values and failures of all metrics that `other` has. */
-  replaceWith(other: Samples): void {
-    for (const [column, byMetric] of other.#values) {
-      for (const [id, values] of byMetric) {
-        entry(this.#values, column).set(id, values);
-        this.#failures.get(column)?.delete(id);
-      }
-    }
-    for (const [column, byMetric] of other.#failures) {
-      for (const [id, reason] of byMetric) {
-        entry(this.#failures, column).set(id, reason);
-      }
-    }
-  }
-
-  /** Adds the values and failures of `other` as another round. @returns this. */
-  append(other: Samples): this {
-    for (const [column, byMetric] of other.#values) {
-      for (const [id, values] of byMetric) {
-        const own = entry(this.#values, column);
-        own.set(id, [...(own.get(id) ?? []), ...values]);
-      }
-    }
-    for (const [column, byMetric] of other.#failures) {
-      for (const [id, reason] of byMetric) {
-        this.fail(column, [id], reason);
-      }
-    }
-    return this;
-  }
-
   toJSON(): SamplesData {
     return { values: plain(this.#values), failures: plain(this.#failures) };
   }

@@ -12,29 +12,22 @@ import type { Summary } from './samples.ts';
 const NOTHING = '–';
 const TEXT_COLUMNS = 2;
 
-/** The optional columns of a table. */
-interface Columns {
-  readonly hasJava: boolean;
-  readonly hasTarget: boolean;
-}
-
-export function columnsOf({ hasJava, hasTarget }: Columns): readonly string[] {
+function columnsOf(hasJava: boolean): readonly string[] {
   const java = hasJava ? [JAVA, 'times as good'] : [];
-  return ['workload', 'unit', OURS, ...java, ...(hasTarget ? ['target'] : []), ...PEERS];
+  return ['workload', 'unit', OURS, ...java, 'target', ...PEERS];
 }
 
-export function cellsOf(row: Row, { hasJava, hasTarget }: Columns): readonly string[] {
+function cellsOf(row: Row, hasJava: boolean): readonly string[] {
   const java = hasJava ? [summaryText(row.java), ratioText(row.ratio)] : [];
   return [
-    ...[row.name, row.metric.unit, summaryText(row.ours), ...java, ...(hasTarget ? [targetText(row)] : [])],
+    ...[row.name, row.metric.unit, summaryText(row.ours), ...java, targetText(row)],
     ...PEERS.map((peer) => summaryText(row.peers[peer])),
   ];
 }
 
 /** One table for a terminal, with a heading for each group of rows. */
 export function textTable(rows: readonly Row[], hasJava: boolean): string {
-  const columns = { hasJava, hasTarget: true };
-  const head = columnsOf(columns);
+  const head = columnsOf(hasJava);
   const lines: (readonly string[] | string)[] = [head];
   let group = '';
   for (const row of rows) {
@@ -42,7 +35,7 @@ export function textTable(rows: readonly Row[], hasJava: boolean): string {
       group = row.group;
       lines.push(`\n${group}`);
     }
-    lines.push(cellsOf(row, columns));
+    lines.push(cellsOf(row, hasJava));
     lines.push(...row.failures.map((failure) => `  FAILED ${failure}`));
   }
   const cells = lines.filter((line) => typeof line !== 'string');
@@ -64,11 +57,6 @@ export function markdownTable(head: readonly string[], lines: readonly (readonly
     `| ${cells.map((cell) => cell.trim().replaceAll('|', '\\|')).join(' | ')} |`;
   const rule = head.map((_, column) => (column < TEXT_COLUMNS ? '---' : '---:'));
   return [escaped(head), `| ${rule.join(' | ')} |`, ...lines.map(escaped)].join('\n');
-}
-
-/** A folded part of a Markdown page. */
-export function folded(title: string, text: string): string {
-  return `<details>\n<summary>${title}</summary>\n\n${text}\n\n</details>`;
 }
 
 export function summaryText(summary: Summary | undefined): string {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The rows of `--tail`, and their tables in the terminal and in docs/performance.md. */
+/** The rows of `--tail`, and their tables. */
 import type { TailFigures } from '../programs/tail/tail-figures.ts';
 import { Samples, type Summary } from './samples.ts';
 import { markdownTable, ratioText, summaryText } from './table.ts';
@@ -42,10 +42,7 @@ export const TAIL_ROWS: readonly TailRow[] = [
 
 /** By the ids of the rows. */
 export type TailResults = Readonly<
-  Record<
-    string,
-    { readonly machine: string; readonly seconds: number; readonly rounds: readonly TailFigures[] } | undefined
-  >
+  Record<string, { readonly seconds: number; readonly rounds: readonly TailFigures[] } | undefined>
 >;
 
 const COLUMNS = { p50: 'p50, ms', p99: 'p99, ms', p999: 'p99.9, ms', longest: 'longest, ms', memory: 'memory, MiB' };
@@ -111,20 +108,6 @@ export function tailTables(results: TailResults): string[] {
     [['service', 'load', 'longest call during a snapshot, ms', 'longest without, ms', 'during ÷ without'], snapshots],
   ];
   return tables.filter(([, lines]) => lines.length > 0).map(([head, lines]) => markdownTable(head, lines));
-}
-
-/** The charts are those that `writeTailCharts` puts into docs/images. */
-export function tailPart(results: TailResults): string {
-  const rows = measuredRows(results);
-  const charts = Array.from(
-    new Set(rows.map(({ group }) => group)),
-    (group) =>
-      `![Latency by percentile: ${group}](images/tail-${group}-percentiles.svg) ![Latency over time: ${group}](images/tail-${group}-time.svg)`,
-  );
-  const machines = new Set(rows.map(({ id }) => results[id]?.machine));
-  return rows.length === 0
-    ? 'No run has been recorded yet.'
-    : [...tailTables(results), ...charts, ...machines].join('\n\n');
 }
 
 function loadText({ perSecond, length }: TailRow['load']): string {

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import { WORKLOADS } from './all.ts';
-import { HEADLINES, headlineWorkloads } from './headlines.ts';
 
 describe('the workloads', () => {
   it('have metrics with names of their own', () => {
@@ -17,11 +16,6 @@ describe('the workloads', () => {
         expect(known).toEqual(expect.arrayContaining(Object.keys(targets)));
       }
     }
-  });
-
-  it('include each headline', () => {
-    const ids = headlineWorkloads().flatMap(({ metrics }) => metrics.map(({ id }) => id));
-    expect(ids).toEqual(expect.arrayContaining(Object.keys(HEADLINES)));
   });
 
   it('are few enough in a quick run', () => {

@@ -19,8 +19,6 @@ import {
 } from './workload.ts';
 
 const NS_PER_SECOND = 1e9;
-/** Three terms. The warm-up is as long, so that the publisher has touched its whole log and all code is compiled. */
-const RECORDED_BYTES = 192 * 1024 * 1024;
 const HEADER_LENGTH = 32;
 const DEFAULT_CONTROL_STREAM_ID = 10;
 
@@ -57,7 +55,7 @@ function recordingOf(length: number): Workload {
     ],
     run: (stage) =>
       withArchive(stage, async (driver) => {
-        const count = Math.floor(RECORDED_BYTES / (length + HEADER_LENGTH));
+        const count = Math.floor(stage.scale.recordedBytes / (length + HEADER_LENGTH));
         const { pings: delays } = stage.scale;
         const args = { length, count, warmUpCount: count, delays };
         const result = await driver.start('recording', args).result();

@@ -136,16 +136,26 @@ const defaultFailover: Workload = {
   },
 };
 
+interface Times {
+  readonly warmUpMs: number;
+  readonly windowMs: number;
+}
+
+/** @returns thousands of answers a second, and the median round trip, of members that sync to a disk. */
+export async function syncedCluster(stage: Stage, times: Times): Promise<Values> {
+  const result = await runClient(stage, { isOnDisk: true, properties: syncLevel(1) }, 'rate,trips', times);
+  return { rate: namedValue(result, 'rate') / 1e3, tripMs: namedValue(result, 'p50') / 1e6 };
+}
+
+function timesOf({ scale: { warmUpMs, windowMs } }: Stage, { isOnDisk }: Setup): Times {
+  return { warmUpMs: warmUpMs * WARM_UP_FACTOR, windowMs: isOnDisk ? windowMs * DISK_WINDOW_FACTOR : windowMs };
+}
+
 /** @param parts what the client measures, separated by commas. */
-function runClient(stage: Stage, setup: Setup, parts: string): Promise<Values> {
+function runClient(stage: Stage, setup: Setup, parts: string, times = timesOf(stage, setup)): Promise<Values> {
   return withCluster(stage, setup, (members, ingress) =>
     stage.withDriver(TERMS, (driver) => {
-      const { warmUpMs, windowMs } = stage.scale;
       const pids = members.map(({ pid }) => pid).join();
-      const times = {
-        warmUpMs: warmUpMs * WARM_UP_FACTOR,
-        windowMs: setup.isOnDisk ? windowMs * DISK_WINDOW_FACTOR : windowMs,
-      };
       return driver.start('cluster-client', { ingress, pids, parts, length: 32, window: WINDOW, ...times }).result();
     }),
   );

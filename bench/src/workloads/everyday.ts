@@ -16,7 +16,7 @@ const HTTP_WARM_UP = 2;
 const HTTP_DURATION = 20;
 
 /** The targets are ours divided by NATS. */
-export const EVERYDAY_JOBS = [
+const EVERYDAY_JOBS = [
   { job: 'ipc', name: 'request over IPC', targets: { single: 0.2, paced: 0.6, cpu: 1.5, rate: 10 } },
   { job: 'udp', name: 'request over UDP', targets: { single: 1, paced: 1.25, cpu: 1.5, rate: 5 } },
   { job: 'archive', name: 'publish until recorded', targets: { single: 0.5, paced: 0.8, cpu: 1.5, rate: 10 } },
@@ -25,9 +25,9 @@ export const EVERYDAY_JOBS = [
 ] as const;
 
 /** The job that the floor does too. */
-export const FLOOR_JOB = 'cluster';
+const FLOOR_JOB = 'cluster';
 
-export const EVERYDAY_MEASURES = [
+const EVERYDAY_MEASURES = [
   { key: 'single', name: 'one at a time', unit: 'µs', isMoreBetter: false },
   { key: 'paced', name: 'one every 20 ms', unit: 'µs', isMoreBetter: false },
   { key: 'cpu', name: 'CPU meanwhile', unit: '% of a core', isMoreBetter: false },
@@ -36,7 +36,7 @@ export const EVERYDAY_MEASURES = [
   { key: 'heap', name: 'memory without mapped files', unit: 'MiB', isMoreBetter: false },
 ] as const;
 
-export const IDLE_METRICS = [
+const IDLE_METRICS = [
   { id: 'everyday.idle.program', name: '1,000 idle subscriptions: the program', unit: '% of a core', limit: 1 },
   { id: 'everyday.idle.driver', name: '1,000 idle subscriptions: its driver', unit: '% of a core', limit: 1 },
   { id: 'everyday.idle.http', name: 'p99 of an HTTP server with them, relative to one without', unit: 'x', limit: 1.1 },

@@ -12,6 +12,8 @@ export interface Scale {
   /** How long an idle driver runs before the measurement, and how long the measurement takes. */
   readonly settleMs: number;
   readonly idleMs: number;
+  /** What an archive records for the warm-up, and again for the measurement. Three terms touch the whole log. */
+  readonly recordedBytes: number;
   /** Memory that is written and freed before each measurement. */
   readonly touchedBytes: number;
 }
@@ -25,6 +27,7 @@ export const FULL: Scale = {
   pings: 300_000,
   settleMs: 12_000,
   idleMs: 8_000,
+  recordedBytes: 192 * 1024 ** 2,
   touchedBytes: 2 * 1024 ** 3,
 };
 
@@ -37,5 +40,6 @@ export const QUICK: Scale = {
   pings: 50_000,
   settleMs: 2_000,
   idleMs: 4_000,
+  recordedBytes: 192 * 1024 ** 2,
   touchedBytes: 0,
 };

@@ -6,7 +6,7 @@ import type { Scale } from './scale.ts';
 import type { Workload } from './workload.ts';
 
 /** The targets are ours divided by JetStream. */
-export const TOPIC_MEASURES = [
+const TOPIC_MEASURES = [
   { key: 'publish', name: 'publishing, 1,000 in flight', unit: 'k messages/s', isMoreBetter: true, target: 6 },
   { key: 'read', name: 'reading a backlog', unit: 'k messages/s', isMoreBetter: true, target: 5 },
   {

@@ -15,6 +15,8 @@ const ENDPOINTS_PER_MEMBER = 5;
 const ROWS_PER_CALL = 1000;
 /** `serve` also uses the ports after its own, so these can't be chosen by the system. */
 const TYPED_PEERS = ['localhost:19340', 'localhost:19350', 'localhost:19360'];
+/** At a fixed rate, nothing limits the calls in flight, so the answers need a longer receiver window. */
+export const WIDE_EGRESS_CHANNEL = 'aeron:udp?endpoint=localhost:0|rcv-wnd=1m|so-rcvbuf=1m';
 
 const echo = typedCluster
   .defineService({

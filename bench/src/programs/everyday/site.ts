@@ -9,8 +9,8 @@ import { type Footprint, processFootprint } from '../../contenders/footprint.ts'
 import { newDirectory } from '../../contenders/places.ts';
 import { type Command, Program } from '../../contenders/program.ts';
 
-const START_ATTEMPTS = 60;
-const START_PAUSE_MS = 300;
+const START_ATTEMPTS = 180;
+const START_PAUSE_MS = 100;
 
 /** Sends the bytes, and waits until the job is done with them. They begin with a number that no other call has. */
 export type Call = (message: Buffer) => Promise<unknown>;

@@ -76,11 +76,13 @@ export async function startOurs(site: Site): Promise<OpenLog> {
 
 export async function startJetStream(site: Site): Promise<OpenLog> {
   const first = await startServers(site, 3);
-  const manager = await onceStarted(() => jetstreamManager(first, { timeout: 1500 }));
+  // Servers without a leader may not answer. A long timeout would count towards the time of their start.
+  const starter = await onceStarted(() => jetstreamManager(first, { timeout: 250 }));
+  const manager = await jetstreamManager(first, { timeout: 20_000, checkAPI: false });
   const open = async () => jetstream(site.own(await connect({ servers: first.getServer() })), { timeout: 20_000 });
   const [producer, reader, workers] = [await open(), await open(), await each(WORKER_COUNT, open)];
   return async (name) => {
-    await onceStarted(() => manager.streams.add({ name, subjects: [name], num_replicas: 3 }));
+    await onceStarted(() => starter.streams.add({ name, subjects: [name], num_replicas: 3 }));
     return {
       publish: (message) => producer.publish(name, message),
       async read(from, onMessage) {

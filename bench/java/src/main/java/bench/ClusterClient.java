@@ -8,7 +8,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import java.nio.ByteBuffer;
 import java.util.concurrent.locks.LockSupport;
 
-/** A client of an echoing cluster. Measures throughput, then round trips, and then the outage after it has killed the leader. */
+/** A client of an echoing cluster. Measures throughput, then round trips, and on request the outage after a kill. */
 final class ClusterClient
 {
     private static final long PARK_NS = 10_000;
@@ -42,8 +42,9 @@ final class ClusterClient
             final double rate = client.stream(windowNs, arguments.integer("window"));
             client.roundTrips(windowNs);
             final String percentiles = client.roundTrips(windowNs).toString();
-            final double outageMs = client.killLeader(arguments.text("pids").split(","));
-            System.out.println(percentiles.replace("}", ",\"rate\":" + rate + ",\"outageMs\":" + outageMs + "}"));
+            final String outage = arguments.text("parts").contains("outage") ?
+                ",\"outageMs\":" + client.killLeader(arguments.text("pids").split(",")) : "";
+            System.out.println(percentiles.replace("}", ",\"rate\":" + rate + outage + "}"));
             client.cluster.close();
         }
     }

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What one round of `--headlines` runs. A job starts its own servers, and may measure several figures on them. */
+import { type Contender, ours } from '../contenders/contender.ts';
+import { Program, type Values } from '../contenders/program.ts';
+import { touchMemory } from '../run.ts';
+import { WORKLOADS } from '../workloads/all.ts';
+import { syncedCluster } from '../workloads/cluster.ts';
+import { FULL, QUICK, type Scale } from '../workloads/scale.ts';
+import { createStage } from '../workloads/stage.ts';
+import type { Workload } from '../workloads/workload.ts';
+
+export interface Durations extends Scale {
+  readonly replicatedWarmUpMs: number;
+  readonly replicatedWindowMs: number;
+  /** For the calls at a fixed rate. */
+  readonly pacedMs: number;
+}
+
+/** docs/performance.md describes these durations. */
+export const PUBLISHED: Durations = {
+  ...FULL,
+  warmUpMs: 2500,
+  // This many messages touch each page of an IPC log.
+  warmUpPings: 3_200_000,
+  recordedBytes: 2 * FULL.recordedBytes,
+  touchedBytes: 1024 ** 3,
+  replicatedWarmUpMs: 30_000,
+  replicatedWindowMs: 2500,
+  pacedMs: 15_000,
+};
+
+/** Only shows that each job runs. */
+export const BRIEF: Durations = {
+  ...QUICK,
+  warmUpMs: 200,
+  windowMs: 200,
+  recordedBytes: 8 * 1024 ** 2,
+  replicatedWarmUpMs: 1000,
+  replicatedWindowMs: 200,
+  pacedMs: 300,
+};
+
+export interface Job {
+  readonly id: string;
+  run(durations: Durations, java: Contender): Promise<Values>;
+}
+
+/** The jobs of a group are compared with each other, so they run one after the other. */
+const GROUPS: readonly (readonly Job[])[] = [
+  besideJava('ipc-rate', workloadOf('ipc.rate.offer.32.1x1.poll')),
+  besideJava('ipc-trip', workloadOf('ipc.ping.32.p50')),
+  besideJava('udp-rate', workloadOf('udp.rate.32.1408')),
+  besideJava('udp-trip', workloadOf('udp.ping.32.1408.p50')),
+  // The pings of this workload measure a delay that is not published.
+  besideJava('archive', workloadOf('archive.288.record', { pings: 100 })),
+  besideJava('cluster', (contender, durations) =>
+    syncedCluster(createStage(contender, durations, {}), {
+      warmUpMs: durations.replicatedWarmUpMs,
+      windowMs: durations.replicatedWindowMs,
+    }),
+  ),
+  ['request.ipc', 'request.nats', 'request.udp'].map(awaitedJob),
+  ['replicated.raw', 'replicated.typed', 'replicated.nats', 'replicated.topics'].map(awaitedJob),
+];
+
+/** Every other round runs each group backwards, so that no side is always first. */
+export function jobsOfRound(round: number): Job[] {
+  return GROUPS.flatMap((group) => (round % 2 === 1 ? group : group.toReversed()));
+}
+
+type Measure = (contender: Contender, durations: Durations) => Promise<Values>;
+
+function besideJava(name: string, measure: Measure): Job[] {
+  return [
+    { id: `${name}.ours`, run: (durations) => measure(ours, durations) },
+    { id: `${name}.java`, run: (durations, java) => measure(java, durations) },
+  ];
+}
+
+function workloadOf(metricId: string, changes: Partial<Scale> = {}): Measure {
+  const workload = WORKLOADS.find(({ metrics }) => metrics.some(({ id }) => id === metricId)) as Workload;
+  return (contender, durations) => {
+    touchMemory(durations.touchedBytes);
+    return workload.run(createStage(contender, { ...durations, ...changes }, {}));
+  };
+}
+
+function awaitedJob(id: string): Job {
+  return {
+    id,
+    run: (durations) => new Program(ours.program('awaited', { ...durations, job: id }, {})).result(),
+  };
+}

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { AGAINST_JAVA, AGAINST_NATS, COLD_START, compare } from './figures.ts';
+import { jobsOfRound } from './jobs.ts';
+import { publishedFiles } from './publish.ts';
+import { type Measurement, readRecord } from './record.ts';
+
+const ROOT = join(__dirname, '..', '..', '..');
+const FIGURES = [AGAINST_JAVA, AGAINST_NATS, COLD_START].flatMap((figures) => Object.values(figures));
+const ORIGIN = { commit: 'a', isDirty: false, isQuick: false, machine: 'm', versions: 'v', date: 'd' };
+
+/** Each of our values is the number of its round, and each value of a peer is 6. */
+const RECORD: readonly Measurement[] = [1, 2, 3, 4, 5].flatMap((round) =>
+  jobsOfRound(round).map(({ id }) => ({
+    ...ORIGIN,
+    round,
+    job: id,
+    values: Object.fromEntries(FIGURES.map(({ value }) => [value, /java|nats/.test(id) ? 6 : round])),
+  })),
+);
+const FIRST = RECORD[0] as Measurement;
+
+const pageOf = (record: readonly Measurement[]) => publishedFiles(ROOT, record)['docs/performance.md'];
+
+describe('the published figures', () => {
+  it('match the record; if not, run `npm run bench -- --docs`', () => {
+    for (const [path, content] of Object.entries(publishedFiles(ROOT, readRecord(ROOT)))) {
+      expect(readFileSync(join(ROOT, path), 'utf8')).toBe(content);
+    }
+  });
+
+  it('are medians with their ranges', () => {
+    expect(pageOf(RECORD)).toContain('| request over IPC | µs | 3 (1–5) | 6 (6–6) |');
+  });
+
+  it('count a lower rate as worse, and a lower time as better', () => {
+    expect(compare(RECORD, AGAINST_JAVA.ipcRate).ratio).toEqual({ median: 0.5, min: 1 / 6, max: 5 / 6 });
+    expect(compare(RECORD, AGAINST_JAVA.ipcTrip).ratio).toEqual({ median: 2, min: 1.2, max: 6 });
+  });
+
+  it('name a run that failed and was repeated', () => {
+    expect(pageOf([{ ...FIRST, values: undefined }, ...RECORD])).toContain('repeated: `ipc-rate.ours`');
+  });
+
+  it.each([
+    ['four rounds', RECORD.filter(({ round }) => round < 5), 'needs 5 rounds'],
+    ['a failed run', RECORD.with(0, { ...FIRST, values: undefined }), 'job=ipc-rate.ours'],
+    ['a dirty tree', RECORD.with(0, { ...FIRST, isDirty: true }), 'uncommitted changes'],
+    ['two commits', RECORD.with(0, { ...FIRST, commit: 'b' }), 'commit=b and a'],
+    ['two machines', RECORD.with(0, { ...FIRST, machine: 'n' }), 'machine=n and m'],
+    ['quick runs', RECORD.map((each) => ({ ...each, isQuick: true })), '--quick'],
+  ])('are refused for a record with %s', (_, record, reason) => {
+    expect(() => pageOf(record)).toThrow(reason);
+  });
+});

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+/** `npm run bench -- --docs`: generates the figures of docs/performance.md and the README's charts from the record. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Summary } from '../report/samples.ts';
+import { markdownTable } from '../report/table.ts';
+import { AGAINST_JAVA, AGAINST_NATS, COLD_START, type Comparison, compare, type Figure, rounded } from './figures.ts';
+import { ratioChart } from './ratio-chart.ts';
+import { checkOrigins, type Measurement, readRecord } from './record.ts';
+
+const PAGE = 'docs/performance.md';
+
+/** @returns the paths of the files. */
+export function writeDocs(root: string): string[] {
+  const files = publishedFiles(root, readRecord(root));
+  for (const [path, content] of Object.entries(files)) {
+    writeFileSync(join(root, path), content);
+  }
+  return Object.keys(files);
+}
+
+/** @returns the content of each file, by its path. @throws Error if the record must not be published. */
+export function publishedFiles(root: string, record: readonly Measurement[]): Record<string, string> {
+  checkOrigins(record);
+  if (record.some(({ isQuick }) => isQuick)) {
+    throw new Error('a record of --quick has too little warm-up to be published');
+  }
+  const rowsOf = (figures: Record<string, Figure>) => Object.values(figures).map((figure) => compare(record, figure));
+  const [java, nats] = [rowsOf(AGAINST_JAVA), rowsOf(AGAINST_NATS)];
+  const method = `medians of ${Math.max(...record.map(({ round }) => round))} alternating rounds`;
+  const parts = {
+    answer: `${answerOf(record)}\n\n${originOf(record, method)}`,
+    java: tableOf('Java Aeron', java),
+    nats: tableOf('NATS', nats),
+    cold: tableOf('NATS', rowsOf(COLD_START)),
+  };
+  const subtitle = `Warm, on one machine; ${method}.`;
+  return {
+    [PAGE]: Object.entries(parts).reduce(withPart, readFileSync(join(root, PAGE), 'utf8')),
+    'docs/images/against-java.svg': ratioChart('Java Aeron', `${subtitle} The programs poll in a loop.`, java),
+    'docs/images/against-nats.svg': ratioChart(
+      'NATS',
+      `${subtitle} Services, topics and NATS JetStream have three members that sync to disk.`,
+      nats,
+    ),
+  };
+}
+
+/** The sentences give figures and no verdict, so they are true whichever side is ahead. */
+function answerOf(record: readonly Measurement[]): string {
+  const times = (figure: Figure): string => `${rounded(compare(record, figure).ratio.median, 2)} times`;
+  const time = (figure: Figure, side: 'ours' | 'peer' = 'ours'): string =>
+    `${rounded(compare(record, figure)[side].median)} ${figure.unit}`;
+  const { ipcRate, udpRate, clusterRate } = AGAINST_JAVA;
+  const { ipc, udp, rawCall, typedCall } = AGAINST_NATS;
+  return [
+    `This implementation reaches ${times(ipcRate)} the message rate of Java Aeron over shared memory (IPC),`,
+    `${times(udpRate)} over UDP, and ${times(clusterRate)} in a cluster that syncs to disk.`,
+    `Back-to-back requests take ${time(ipc)} over IPC and ${time(udp)} over UDP,`,
+    `against ${time(udp, 'peer')} with NATS.`,
+    `A replicated, synced call takes ${time(rawCall)} with a clustered service and ${time(typedCall)} with a typed one,`,
+    `against ${time(rawCall, 'peer')} for a publish to NATS JetStream.`,
+  ].join(' ');
+}
+
+function originOf(record: readonly Measurement[], method: string): string {
+  const { commit, machine, versions } = record[0] as Measurement;
+  const failed = record.filter(({ values }) => values === undefined).map(({ job }) => `\`${job}\``);
+  return [
+    `All figures are ${method} at commit ${commit}, with their ranges in brackets.`,
+    `One machine (${machine}) ran ${versions}.`,
+    ...(failed.length === 0 ? [] : [`These runs failed and were repeated: ${failed.join(', ')}.`]),
+  ].join(' ');
+}
+
+function tableOf(peerName: string, rows: readonly Comparison[]): string {
+  const cell = ({ median, min, max }: Summary): string => `${rounded(median)} (${rounded(min)}–${rounded(max)})`;
+  const lines = rows.map(({ name, unit, ours, peer }) => [name, unit, cell(ours), cell(peer)]);
+  return markdownTable(['job', 'unit', 'ours', peerName], lines);
+}
+
+function withPart(page: string, [name, text]: [string, string]): string {
+  const part = new RegExp(`(<!-- generated:${name} -->).*?(<!-- end -->)`, 's');
+  if (!part.test(page)) {
+    throw new Error(`a marker is missing: page=${PAGE} part=${name}`);
+  }
+  return page.replace(part, (_, start, end) => `${start}\n\n${text}\n\n${end}`);
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+/** One job of `--headlines` that is compared with NATS. Both sides run the same code, with `await`. */
+import type { Values } from '../contenders/program.ts';
+import { integer, text } from './arguments.ts';
+import { nextMessage, timeCalls } from './everyday/call-times.ts';
+import { NATS_JOBS } from './everyday/nats-jobs.ts';
+import { OUR_JOBS, WIDE_EGRESS_CHANNEL } from './everyday/our-jobs.ts';
+import { type Call, onceStarted, Site } from './everyday/site.ts';
+import { startPacedCalls } from './tail/paced-calls.ts';
+import { type OpenLog, startJetStream, startOurs } from './topics/logs.ts';
+import { BACKLOG_COUNT, IN_FLIGHT, MESSAGE_LENGTH, publishWhile, rateOf } from './topics/rates.ts';
+
+const HEAVY_LOAD = { perSecond: 5000, length: 2048 };
+const WARM_UP_CALLERS = 20;
+/** Less than the time after which the benchmark kills this program, which would leave the servers running. */
+const LIMIT_MS = 115_000;
+
+const warmUpMs = integer('replicatedWarmUpMs');
+const windowMs = integer('replicatedWindowMs');
+const site = new Site();
+const startMs = performance.now();
+
+const JOBS = {
+  'request.ipc': async () => measureRequests(await OUR_JOBS.ipc(site)),
+  'request.udp': async () => measureRequests(await OUR_JOBS.udp(site)),
+  'request.nats': async () => measureRequests(await NATS_JOBS.udp(site)),
+  'replicated.raw': async () => measureCalls(await OUR_JOBS.cluster(site, { egressChannel: WIDE_EGRESS_CHANNEL })),
+  'replicated.typed': async () => measureCalls(await OUR_JOBS.typed(site)),
+  'replicated.topics': async () => measureTopics(await startOurs(site), warmUpMs),
+  'replicated.nats': async () => {
+    const open = await startJetStream(site);
+    const calls = await measureCalls((await open('calls')).publish);
+    // Those calls were publishes, so the servers and most of the client are warm already.
+    return { ...calls, ...(await measureTopics(open, warmUpMs / 5)) };
+  },
+};
+
+setTimeout(() => {
+  console.error(`the job has not ended in time: limitMs=${LIMIT_MS}`);
+  process.exit(1);
+}, LIMIT_MS).unref();
+console.log(JSON.stringify(await site.closeAfter<Values>(JOBS[text('job') as keyof typeof JOBS]())));
+
+async function measureRequests(call: Call): Promise<Values> {
+  await onceStarted(() => call(nextMessage(32)));
+  await timeCalls(call, WARM_UP_CALLERS, integer('warmUpMs') / 2);
+  await timeCalls(call, 1, integer('warmUpMs'));
+  return { callUs: (await timeCalls(call, 1, integer('windowMs'))).p50Us };
+}
+
+/** The warm-up has each kind of load that is measured afterwards. Its first tenth shows the cost of a cold start. */
+async function measureCalls(call: Call): Promise<Values> {
+  await onceStarted(() => call(nextMessage(32)));
+  const firstAnswerSeconds = (performance.now() - startMs) / 1000;
+  const coldCallMs = await medianMs(call, 0.1 * warmUpMs);
+  await timeCalls(call, WARM_UP_CALLERS, 0.2 * warmUpMs);
+  await timeCalls(call, WARM_UP_CALLERS, 0.3 * warmUpMs, 0, HEAVY_LOAD.length);
+  await p99UnderLoadMs(call, 0.15 * warmUpMs);
+  await medianMs(call, 0.25 * warmUpMs);
+  const callMs = await medianMs(call, windowMs);
+  const p99Ms = await p99UnderLoadMs(call, integer('pacedMs'));
+  return { firstAnswerSeconds, coldCallMs, callMs, p99Ms, memoryMib: site.total('proportionalBytes') / 2 ** 20 };
+}
+
+async function medianMs(call: Call, durationMs: number, length?: number): Promise<number> {
+  return (await timeCalls(call, 1, durationMs, 0, length)).p50Us / 1000;
+}
+
+async function p99UnderLoadMs(call: Call, durationMs: number): Promise<number> {
+  const timesMs = await startPacedCalls(call, { ...HEAVY_LOAD, warmUpMs: durationMs / 20, durationMs }).timesMs;
+  return timesMs.sort()[Math.floor(0.99 * timesMs.length)] as number;
+}
+
+async function measureTopics(open: OpenLog, topicsWarmUpMs: number): Promise<Values> {
+  const [backlog, live] = [await open('backlog'), await open('live')];
+  const warmAtMs = performance.now() + topicsWarmUpMs;
+  let left = BACKLOG_COUNT;
+  await publishWhile(backlog, IN_FLIGHT, () => left-- > 0);
+  let consumerCount = 0;
+  const work = (): Promise<number> => backlog.work(`w${consumerCount++}`).then(() => BACKLOG_COUNT);
+  const measure = async (durationMs: number): Promise<Values> => ({
+    publishMs: await medianMs(live.publish, durationMs, MESSAGE_LENGTH),
+    publishRate: (await timeCalls(live.publish, IN_FLIGHT, durationMs, 0, MESSAGE_LENGTH)).perSecond / 1000,
+    workRate: await rateOf(durationMs, work),
+  });
+  while (performance.now() < warmAtMs) {
+    await measure(Math.min(windowMs, (warmAtMs - performance.now()) / 3));
+  }
+  return measure(windowMs);
+}
