@@ -61,6 +61,9 @@ export interface Contender {
 const DIST = dirname(fileURLToPath(import.meta.url));
 const DRIVER_COLLECTIONS = join(DIST, 'driver-collections.js');
 
+/** All members stop together, so the leader would wait in vain for another to take its role. */
+const QUICK_STOP: DriverProperties = { 'aeron.cluster.leadership.transfer.on.signal': 'false' };
+
 export const ours: Contender = {
   name: OURS,
   driver: (directory, properties, hasEventLog) => ({
@@ -79,7 +82,12 @@ export const ours: Contender = {
   program: (name, args) => ({ command: process.execPath, args: [join(DIST, `${name}.js`), ...pairs(args)] }),
   clusterNode: (properties, service) => ({
     command: process.execPath,
-    args: [aeronCluster(), 'node', join(DIST, `${service ?? 'cluster-service'}.js`), ...defines(properties)],
+    args: [
+      aeronCluster(),
+      'node',
+      join(DIST, `${service ?? 'cluster-service'}.js`),
+      ...defines({ ...QUICK_STOP, ...properties }),
+    ],
     endsBySignal: true,
   }),
 };

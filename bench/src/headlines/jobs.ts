@@ -19,7 +19,7 @@ export interface Durations extends Scale {
 /** docs/performance.md describes these durations. */
 export const PUBLISHED: Durations = {
   ...FULL,
-  warmUpMs: 2500,
+  warmUpMs: 2000,
   // This many messages touch each page of an IPC log.
   warmUpPings: 3_200_000,
   recordedBytes: 2 * FULL.recordedBytes,

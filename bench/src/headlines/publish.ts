@@ -40,7 +40,7 @@ export function publishedFiles(root: string, record: readonly Measurement[]): Re
     'docs/images/against-java.svg': ratioChart('Java Aeron', `${subtitle} The programs poll in a loop.`, java),
     'docs/images/against-nats.svg': ratioChart(
       'NATS',
-      `${subtitle} Services, topics and NATS JetStream have three members that sync to disk.`,
+      `${subtitle} Services, topics and JetStream have three synced members.`,
       nats,
     ),
   };

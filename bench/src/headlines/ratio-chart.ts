@@ -7,7 +7,7 @@ const ROW_HEIGHT = 26;
 const TOP = 84;
 const FOOTER_HEIGHT = 74;
 /** Horizontal positions. */
-const X = { margin: 16, barsStart: 240, barsEnd: 550, verdict: 566, ours: 706, peer: 786, unit: 798 };
+const X = { margin: 16, barsStart: 246, barsEnd: 536, verdict: 550, ours: 690, peer: 786, unit: 798 };
 const COLORS = { better: '#6baed6', worse: '#fd8d3c', mixed: '#c4c4c4' };
 
 /** @returns the text of an SVG file. */
