@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Ways to reach a 64-bit field of shared memory: what core/buffer/int64.ts does, and what else it could do. The numbers
- * of docs/adr/0001-int64-access.md come from here.
+ * Ways to reach a 64-bit field of shared memory: what core/buffer/int64.ts does, and what else it could do. See ADR 1.
  *
  *     npx --no-install tsx bench/micro/int64-access.ts
  */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * What the boundary to the operating system costs: clock, mapping by each provider, filling mapped memory, and dgram.
- * The numbers of docs/adr/0002-native-boundary.md come from here.
+ * See ADR 2.
  *
  *     npx --no-install tsx bench/micro/native-boundary.ts [path of mmap-io]
  */

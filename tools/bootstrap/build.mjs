@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Builds what is missing or older than its sources (docs/internals/testing.md#tiers). Bundles import each other only at
-// run time, so they are built in any order. Declarations need those of the packages below them, so Lerna schedules
-// them.
+// Builds what is missing or older than its sources. Bundles import each other only at run time, so they are built in
+// any order. Declarations need those of the packages below them, so Lerna schedules them.
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Checks that all links and paths in all pages exist. */
+/** Checks that all links and paths in all pages exist, and so do the pages and decisions that code cites. */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { anchorsOf, linksOf, pathsNamedIn } from './links.ts';
+import { listFiles } from '../tidy/source-files.ts';
+import { anchorsOf, decisionsCitedIn, linksOf, pagesCitedIn, pathsNamedIn } from './links.ts';
 
 const root = join(__dirname, '..', '..');
 /** Pages that are not ours, not committed, or generated and checked by another command. */
@@ -74,6 +75,33 @@ it('docs/README.md links all guides and generated pages, docs/adr/README.md all 
     ]),
   );
   expect(index('adr', 'README.md')).toEqual(expect.arrayContaining(pagesIn('adr')));
+});
+
+describe('citations', () => {
+  const decisions = readdirSync(join(root, 'docs', 'adr')).map((name) => Number.parseInt(name, 10));
+  const missingIn = (text: string): (string | number)[] => [
+    ...pagesCitedIn(text).filter((link) => problemWith(join(root, 'README.md'), link) !== undefined),
+    ...decisionsCitedIn(text).filter((number) => !decisions.includes(number)),
+  ];
+
+  it('name only existing pages, headings and decisions', () => {
+    const endings = ['.ts', '.tsx', '.mjs', '.cjs', '.java', '.go', '.yaml', '.yml', '.properties', '.md', 'Dockerfile'];
+    const broken = listFiles(root, endings)
+      .map((name) => join(root, name))
+      .filter((path) => path !== __filename && existsSync(path))
+      .flatMap((path) => missingIn(readFileSync(path, 'utf8')).map((cited) => `${relative(root, path)}: ${cited}`));
+    expect(broken).toEqual([]);
+  });
+
+  it.each([
+    ['// See docs/internals/consensus.md#elections, and ADR 1.', []],
+    ['// See docs/internals/nothing.md.', ['docs/internals/nothing.md']],
+    ['// (docs/internals/consensus.md#nothing)', ['docs/internals/consensus.md#nothing']],
+    [' * See ADR\n * 6, 1 and 7.', [6, 7]],
+    ['// https://example.com/docs/other.md', []],
+  ])('are checked in %j', (code, expected) => {
+    expect(missingIn(code)).toEqual(expected);
+  });
 });
 
 describe('the parser of pages', () => {

@@ -49,3 +49,14 @@ export function pathsNamedIn(page: string, folders: ReadonlySet<string>): string
   );
   return paths.filter((path) => folders.has(path.slice(0, path.indexOf('/'))) && !path.includes('NAME'));
 }
+
+/** The pages below `docs` that source code names, each with its anchor if it has one. */
+export function pagesCitedIn(code: string): string[] {
+  return code.match(/(?<![\w/-])docs\/[\w/-]+\.md(#[\w-]+)?/g) ?? [];
+}
+
+/** The numbers of the decisions that a text cites. A citation may list several, and span the lines of a comment. */
+export function decisionsCitedIn(text: string): number[] {
+  const citations = text.replaceAll(/\n\s*(\*|\/\/|#)? */g, ' ').match(/\bADRs? \d+((,| and| to) \d+)*/g) ?? [];
+  return citations.flatMap((citation) => citation.match(/\d+/g) ?? []).map(Number);
+}

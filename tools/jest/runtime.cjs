@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Loads the modules of a test file. Jest's own runtime compiles all of them again for each file, and V8 then optimises
- * them again. That was more than half of the time of the tests (docs/internals/testing.md#tiers). Here a worker loads
- * the packages once. Tests and their helpers are loaded for each file.
+ * them again. That was more than half of the time of the tests (ADR 153). Here a worker loads the packages once. Tests
+ * and their helpers are loaded for each file.
  */
 const { AsyncLocalStorage } = require('node:async_hooks');
 const { createRequire, isBuiltin } = require('node:module');

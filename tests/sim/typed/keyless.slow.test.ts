@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A cluster with keys whose ingress is open to clients without one. See docs/internals/transport.md#limits-for-peers.
+ * A cluster with keys whose ingress is open to clients without one.
  */
 
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';

@@ -34,11 +34,11 @@ export const layers: Rule = (files) =>
     return [...own.flatMap((file) => upwardImports(owner, file)), ...(isWholePackage ? misplaced(owner, own) : [])];
   });
 
-/** The first column of the table below the heading "### Folders of `name`". */
+/** The folders in the list below the heading "### Folders of `name`". */
 function listedFolders(name: string): string[] {
   const sections = readFileSync(`${ROOT}/${ARCHITECTURE}`, 'utf8').split(/^#+ /m);
   const section = sections.find((each) => each.startsWith(`Folders of \`${name}\``)) ?? '';
-  return [...section.matchAll(/^\| `([^`]+)` \|/gm)].map(([, folder = '']) => folder);
+  return [...section.matchAll(/^- `([^`]+)`/gm)].map(([, folder = '']) => folder);
 }
 
 /** Generated code and the fixtures of tests belong to the folder that contains them. */

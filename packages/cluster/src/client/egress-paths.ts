@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The network paths by which the members reach one egress subscription. The client's media driver keeps a path open to
- * the reply endpoint of each member. So a new leader already has a path to the client when it is elected. See
- * docs/internals/consensus.md#client-sessions.
+ * the reply endpoint of each member. So a new leader already has a path to the client when it is elected. See ADR 276.
  */
 import { RegistrationError, type Subscription } from '@aeron/client';
 import { ChannelUri, ErrorCode } from '@aeron/codecs/internal';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A leader that can't make progress is replaced, if the others can do without it. See
- * docs/internals/consensus.md#elections.
+ * docs/internals/consensus.md#leadership-transfer.
  *
  *     low disk space                                  ─▶ leadership transfer to a follower that has space
  *     its disk is much slower than the others'        ─▶ leadership transfer

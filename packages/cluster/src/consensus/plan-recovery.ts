@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Judges the data on a member's disk: whether something is missing, and if not, what the member loads. The first row of
- * `ROWS` that applies gives the verdict. See docs/internals/recovery.md#the-member-record.
+ * `ROWS` that applies gives the verdict. See docs/internals/recovery.md#the-start.
  */
 import { assert } from '@aeron/core/internal';
 import { type LogTerm, withoutFillers } from './log-terms.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides what a member may delete. See docs/internals/recovery.md#repairing-a-member.
+ * Decides what a member may delete. See docs/internals/consensus.md#snapshots.
  *
  *     log   ──────S1──────S2──────S3──────S4───▶     keep 2, and the log of another member ends between S2 and S3:
  *           ╰── deleted ──╯                          S2 and the log after it stay until that member has caught up

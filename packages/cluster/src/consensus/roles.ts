@@ -132,7 +132,7 @@ export class Leader {
 
 // Signs that another member would be a better leader. Each sign compares the leader with its followers. So leadership
 // stays where it is when all members are slow, or when clients reach no member. See
-// docs/internals/consensus.md#elections.
+// docs/internals/consensus.md#leadership-transfer.
 
 /**
  * An entry counts as late if the leader takes this many times as long as the followers to record it. The followers'

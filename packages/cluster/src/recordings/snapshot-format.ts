@@ -123,7 +123,7 @@ export function* writeSnapshot(archive: ArchiveSession, snapshot: NewSnapshot): 
 /**
  * Returns the channel with a term length that fits the snapshot, unless the channel already sets one. A driver's
  * default term length needs a mapping of 192 MiB, which makes V8 run a full garbage collection in each thread. See
- * docs/internals/consensus.md#snapshots.
+ * docs/internals/transport.md#memory-of-logs.
  */
 function fittedChannel({ channel, entries, bodyLengths }: NewSnapshot): string {
   const uri = ChannelUri.parse(channel);

@@ -4,8 +4,7 @@
  * fails, this class sends the error to the client. Conductor only.
  *
  * A command that waits long for a name server is deferred, and later commands overtake it. Only commands that touch the
- * same resources wait behind it. See docs/internals/transport.md#loss-and-flow-control and
- * docs/internals/transport.md#the-conductor.
+ * same resources wait behind it. See docs/internals/transport.md#the-conductor.
  */
 
 import { commandById, ErrorCode } from '@aeron/codecs/internal';

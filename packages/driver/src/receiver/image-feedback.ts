@@ -30,7 +30,7 @@ const AT_ONCE_NS = -1;
 const PROBE_INTERVAL_NS = 200_000_000;
 /**
  * While status messages do not change, their interval doubles. It grows up to this time multiplied by the number of the
- * driver's images. See docs/internals/consensus.md#client-sessions.
+ * driver's images. See docs/internals/transport.md#loss-and-flow-control.
  */
 const SM_INTERVAL_PER_STREAM_NS = 2_000_000;
 const MAX_SM_INTERVAL_NS = 1_000_000_000;

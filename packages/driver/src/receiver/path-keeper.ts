@@ -2,7 +2,7 @@
 /**
  * Keeps open the network paths by which senders reach the subscriptions that have a `path-id`. To do so, it sends a
  * probe to each target of those subscriptions at intervals. The sender's half is sender/reply-paths.ts. Runs in the
- * receiver. See docs/internals/consensus.md#client-sessions.
+ * receiver. See ADR 276.
  */
 import type { CycleTime, SocketAddress } from '@aeron/core/internal';
 import { isSameSocketAddress } from '../channels/ip-addresses.ts';

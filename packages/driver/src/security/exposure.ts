@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Checks for sockets that strangers could use to send and receive. Depending on the settings, the driver warns about
- * such a socket or refuses to open it. See docs/internals/transport.md#keys-and-identities.
+ * such a socket or refuses to open it.
  */
 
 import { warningLine } from '@aeron/core/internal';

@@ -204,8 +204,7 @@ export class Responder {
 
   /**
    * Whether a client may have reached this socket through a published UDP port that the settings do not declare. A
-   * stranger who forwards datagrams looks the same, so the client must have named the cluster. See
-   * docs/internals/consensus.md#client-sessions.
+   * stranger who forwards datagrams looks the same, so the client must have named the cluster. See ADR 276.
    */
   #isPublished(own: OwnKey, { role }: Origin['peer']): boolean {
     const { isPublishedToClients } = this.#table.dependencies;

@@ -2,8 +2,7 @@
 /**
  * The paths that receivers have opened to this driver. A publication with a `path-id` sends from the socket at which
  * that id arrived, to the address from which the id came. So its datagrams pass every NAT and firewall that the
- * receiver's probes have passed. The receiver's half is receiver/path-keeper.ts. Runs in the sender. See
- * docs/internals/consensus.md#client-sessions.
+ * receiver's probes have passed. The receiver's half is receiver/path-keeper.ts. Runs in the sender. See ADR 276.
  *
  * A source address can be forged. So a path is validated as in QUIC: its address gets little until it has echoed a
  * random number. That challenge is an RTT measurement for stream 0 and session 0.

@@ -50,7 +50,7 @@ const NO_CORRELATION = -1;
 export const HEARTBEAT_INTERVAL_NS = 100_000_000;
 /**
  * While a stream stays idle, its heartbeat interval doubles. The interval can grow up to this constant multiplied by
- * the number of the driver's publications. See docs/internals/consensus.md#client-sessions.
+ * the number of the driver's publications. See docs/internals/transport.md#loss-and-flow-control.
  */
 const HEARTBEAT_INTERVAL_PER_STREAM_NS = 1_000_000;
 const MAX_HEARTBEAT_INTERVAL_NS = 1_000_000_000;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Checks the topic settings that a program passes, and applies them when the program opens a topic. See
- * docs/internals/typed-services.md#validation.
+ * docs/internals/typed-services.md#topics.
  */
 import { AeronError, isName } from '@aeron/base/internal';
 import { type CallOptions, invalid } from '../session/calls.ts';

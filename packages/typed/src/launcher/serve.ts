@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A member of a typed service inside the application's process. See docs/internals/typed-services.md#commands.
+ * A member of a typed service inside the application's process. See ADR 50.
  *
  *     calling thread: the service, as a guest of the event loop        worker thread: driver, archive, consensus module
  */

@@ -166,7 +166,7 @@ export class Retention implements Session {
 
   /**
    * Tells the operator about active recordings that have data older than the age limit. This happens to slow streams,
-   * because the last segment of an active recording can't be deleted. See docs/internals/archive.md#readers-and-copies.
+   * because the last segment of an active recording can't be deleted. See docs/internals/archive.md#retention.
    */
   #nameSlowStreams(): void {
     const { config, catalog, store, platform } = this.#archive.dependencies;

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Keeps the reply endpoint of a member open, in every role and during elections. Each client opens a path to that
- * endpoint, and the media driver sends the client's egress along the path. See
- * docs/internals/consensus.md#client-sessions.
+ * endpoint, and the media driver sends the client's egress along the path. See ADR 276.
  */
 import type { Publication } from '@aeron/client';
 import { addPublication, type PendingResource } from '@aeron/client/internal';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Decides which settings a topic gets. A setting can come from an operator, from a program that opens the topic, or
- * from the topic's first message. See docs/internals/typed-services.md#validation.
+ * from the topic's first message. See docs/internals/typed-services.md#topics.
  */
 import {
   encode,
