@@ -85,7 +85,19 @@ describe('citations', () => {
   ];
 
   it('name only existing pages, headings and decisions', () => {
-    const endings = ['.ts', '.tsx', '.mjs', '.cjs', '.java', '.go', '.yaml', '.yml', '.properties', '.md', 'Dockerfile'];
+    const endings = [
+      '.ts',
+      '.tsx',
+      '.mjs',
+      '.cjs',
+      '.java',
+      '.go',
+      '.yaml',
+      '.yml',
+      '.properties',
+      '.md',
+      'Dockerfile',
+    ];
     const broken = listFiles(root, endings)
       .map((name) => join(root, name))
       .filter((path) => path !== __filename && existsSync(path))

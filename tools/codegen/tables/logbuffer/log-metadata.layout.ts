@@ -50,9 +50,7 @@ export const logMetadata = offsets(
     pad3: reserved(2).at(498),
     untetheredLingerTimeoutNs: i64.at(500).about('Not aligned to 8: no ordered access.'),
     unused: reserved(3268).at(508),
-    confirmedPosition: i64
-      .at(3776)
-      .about('Our extension: all connected receivers have the stream up to here.'),
+    confirmedPosition: i64.at(3776).about('Our extension: all connected receivers have the stream up to here.'),
     abandonedPosition: i64.at(3784).about('Our extension: a receiver fell silent before it confirmed this position.'),
     receiptRequestCount: i32.at(3792).about('Our extension: incremented to make the sender ask for receipts.'),
     hasReceipts: i32.at(3796).about('Our extension: 1 if the sender answers such requests.'),
