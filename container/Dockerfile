@@ -12,23 +12,22 @@ RUN npm run build
 RUN mkdir -p /packed/recordings && npm pack --pack-destination /packed --loglevel=error \
     -w packages/base -w packages/core -w packages/codecs -w packages/client -w packages/driver -w packages/agent -w packages/archive \
     -w packages/cluster -w packages/services -w packages/typed -w packages/topics -w packages/view -w samples
+# Each image gets its part of package-lock.json, so it has the tested version of every dependency.
+RUN node tools/release/lock-image.mjs /packed/driver @aeron/driver @aeron/agent \
+    && node tools/release/lock-image.mjs /packed/archive @aeron/archive @aeron/driver @aeron/agent \
+    && node tools/release/lock-image.mjs /packed/samples aeron-samples @aeron/topics @aeron/view @aeron/agent
 
 # The published packages, without sources, compiler and development dependencies.
 FROM node:${NODE_VERSION}-slim AS driver-files
 WORKDIR /opt/aeron
 COPY --from=build /packed /packed
-RUN npm install --ignore-scripts --no-audit --no-fund --no-package-lock \
-    /packed/aeron-base-*.tgz \
-    /packed/aeron-core-*.tgz /packed/aeron-codecs-*.tgz /packed/aeron-driver-*.tgz /packed/aeron-agent-*.tgz
+RUN cp /packed/driver/*.json . && npm ci --ignore-scripts --no-audit --no-fund
 
 FROM driver-files AS archive-files
-RUN npm install --ignore-scripts --no-audit --no-fund --no-package-lock \
-    /packed/aeron-client-*.tgz /packed/aeron-archive-*.tgz
+RUN cp /packed/archive/*.json . && npm ci --ignore-scripts --no-audit --no-fund
 
 FROM archive-files AS samples-files
-RUN npm install --ignore-scripts --no-audit --no-fund --no-package-lock \
-    /packed/aeron-services-*.tgz /packed/aeron-typed-*.tgz /packed/aeron-cluster-*.tgz /packed/aeron-topics-*.tgz \
-    /packed/aeron-view-*.tgz /packed/aeron-samples-*.tgz
+RUN cp /packed/samples/*.json . && npm ci --ignore-scripts --no-audit --no-fund
 
 FROM node:${NODE_VERSION}-slim AS driver
 COPY --from=driver-files /opt/aeron /opt/aeron

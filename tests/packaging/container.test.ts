@@ -65,6 +65,11 @@ describe('Dockerfile', () => {
     }
   });
 
+  it('installs only what a lock file names', () => {
+    const commands = stages.flatMap((each) => named(each, 'RUN')).map(({ text }) => text);
+    expect(commands.filter((text) => text.includes('npm install'))).toEqual([]);
+  });
+
   it('copies only from its stages and from a build context without build output', () => {
     for (const { name, instructions } of stages) {
       for (const { text } of instructions.filter((one) => one.name === 'COPY')) {

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { settingsPage } from '../docs/settings-page.ts';
 
-const API = join(__dirname, '..', '..', 'api');
+const API = join(__dirname, 'reports');
 
 /** Names of Aeron, Agrona and SBE. */
 const AERON_NAMES = `

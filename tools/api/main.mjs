@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes a report of each entry for users into `api`: `npm run api`. With `--check` it writes nothing, and fails if a
-// report would change.
+// Writes a report of each entry for users into tools/api/reports: `npm run api`. With `--check` it writes nothing, and
+// fails if a report would change.
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -14,7 +14,7 @@ const NOT_FOR_USERS =
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const work = join(root, '.build', 'api');
-const committed = join(root, 'api');
+const committed = join(root, 'tools', 'api', 'reports');
 const packages = readPackages(root);
 const entries = packages.flatMap(({ name, entryPoints }) =>
   entryPoints

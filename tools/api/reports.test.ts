@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-const API = join(__dirname, '..', '..', 'api');
+const API = join(__dirname, 'reports');
 
 it('the main entry of the client has at most 70 exports', () => {
   expect(readFileSync(join(API, 'client.api.md'), 'utf8').match(/^export/gm)?.length).toBeLessThanOrEqual(70);

@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-const API = join(__dirname, '..', '..', 'api');
+const API = join(__dirname, 'reports');
 
 /** @returns the string literals that contain white space, which no code or name does. */
 function textsOf(report: string): string[] {

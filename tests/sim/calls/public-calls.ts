@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ArchiveClient } from '@aeron/archive';
 
-const API = join(__dirname, '..', '..', '..', 'api');
+const API = join(__dirname, '..', '..', '..', 'tools', 'api', 'reports');
 /** Mechanism, tools and Java Aeron's classes are not in the table. The report of a new entry point is. */
 const LEFT_OUT = /^(core|codecs|sbe|view|agent)\b|-(low-level|tool|testing|metrics)\./;
 const WAITS =

@@ -1,0 +1,26 @@
+# Java Aeron and aeron-go are left out: docs/interop.md names the versions that the tests use.
+version: 2
+updates:
+  - package-ecosystem: npm
+    directory: /
+    schedule:
+      interval: weekly
+    commit-message:
+      prefix: chore
+      include: scope
+    groups:
+      compatible:
+        update-types: [minor, patch]
+    ignore:
+      # The types are those of the oldest Node that we support.
+      - dependency-name: '@types/node'
+        update-types: ['version-update:semver-major']
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: monthly
+    commit-message:
+      prefix: ci
+    groups:
+      actions:
+        patterns: ['*']
