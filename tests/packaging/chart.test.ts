@@ -41,7 +41,9 @@ function render(...settings: string[]) {
     expect(three('ConfigMap').data['pod.mjs'].trim()).toBe(program.trim());
     const names: string[] = template.spec.containers[0].env.map(({ name }: { name: string }) => name);
     expect(names).toEqual(expect.arrayContaining([...(program.match(/(?<=env\.)(POD|MEMBER)_\w+/g) ?? [])]));
-    const settings = readFileSync(join(ROOT, 'docs', 'reference', 'CONFIG.md'), 'utf8');
+    const settings = readFileSync(join(ROOT, 'docs', 'reference', 'CONFIG.md'), 'utf8')
+      .toUpperCase()
+      .replaceAll('.', '_');
     expect(names.filter((name) => name.startsWith('AERON_') && !settings.includes(`\`${name}\``))).toEqual([]);
   });
 

@@ -271,7 +271,7 @@ const ALL: Readonly<Record<string, (flow: Flow) => Promise<void>>> = {
     const { near, far } = flow.scene;
     const channel = `aeron:udp?endpoint=${far.address}:${await freePort()}`;
     // With a window of half a term, the datagram with the term's padding can be dropped as an over-run: see
-    // docs/limits.md.
+    // docs/reference/TRANSPORT.md.
     const subscription = await flow.subscription(far, `${channel}|reliable=false|rcv-wnd=16k`);
     const publication = await flow.publication(near, channel);
     await flow.connected([publication], [subscription]);

@@ -33,7 +33,7 @@ const TERM_ID = 100;
 const TERM_LENGTH = 64 * 1024;
 const WINDOW_LENGTH = 16 * 1024;
 const SESSION_LIMIT = 10;
-/** The driver waits for at most this many SETUP frames at a time, each for a second (docs/limits.md). */
+/** The driver waits for at most this many SETUP frames at a time, each for a second. */
 const MAX_PENDING_SETUPS = 1024;
 const PENDING_SETUP_TIMEOUT_MS = 1000;
 const FLOOD = 3000;

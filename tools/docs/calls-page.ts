@@ -6,7 +6,7 @@ import {
   NEEDED_RIGHTS,
   needsFreeDisk,
 } from '../../packages/services/src/wire/built-in-calls.ts';
-import { GENERATED, markdownTable } from './markdown.ts';
+import { GENERATED, groupedBy, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# Built-in calls
 
@@ -46,13 +46,31 @@ export function callsPage(): string {
     ['needs', 'who fulfils that'],
     Object.entries(NEEDED_RIGHTS).map(([name, doc]) => [code(name), doc]),
   );
-  return `${[INTRODUCTION, overview, RIGHTS, rights, '## Fields and results', ...rows.map(sectionOf)].join('\n\n')}\n`;
+  const sections = ['## Fields and results', ...rows.map(sectionOf), '## Values of the fields', valuesTable(rows)];
+  return `${[INTRODUCTION, overview, RIGHTS, rights, ...sections].join('\n\n')}\n`;
 }
 
 function sectionOf([name, { doc, fields, result }]: [string, CallRow]): string {
-  const table = markdownTable(
-    ['field', 'value'],
-    Object.entries(fields).map(([field, kind]) => [code(field), kind.doc.replace(/"[^"]+"|\{[^}]+\}/g, code)]),
+  const names = Object.keys(fields).map(code).join(', ') || 'no fields';
+  return `### ${code(name)}\n\n${doc}\nIt takes ${names}.\nIt returns ${result.doc}.`;
+}
+
+/** Names the calls only for a field whose values differ between them. */
+function valuesTable(rows: readonly [string, CallRow][]): string {
+  const uses = rows.flatMap(([call, { fields }]) =>
+    Object.entries(fields).map(([field, { doc }]) => ({ call, field, doc })),
   );
-  return `### ${code(name)}\n\n${doc}\nIt returns ${result.doc}.\n\n${table}`;
+  const variants = groupedBy(uses, ({ field }) => field).flatMap(([field, ofField]) =>
+    groupedBy(ofField, ({ doc }) => doc).map(([doc, same]) => {
+      const calls = 2 * same.length > ofField.length ? 'other calls' : same.map(({ call }) => code(call)).join(', ');
+      return { doc, name: same.length === ofField.length ? code(field) : `${code(field)} (of ${calls})` };
+    }),
+  );
+  return markdownTable(
+    ['field', 'value'],
+    groupedBy(variants, ({ doc }) => doc).map(([doc, same]) => [
+      same.map(({ name }) => name).join(', '),
+      doc.replace(/"[^"]+"|\{[^}]+\}/g, code),
+    ]),
+  );
 }

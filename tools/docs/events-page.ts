@@ -2,7 +2,7 @@
 /** The page docs/reference/EVENTS.md, generated from the tables of log events. */
 import { EVENT_TABLES } from '../../packages/codecs/src/eventlog/catalogue.ts';
 import type { EventTable, FieldKind, LogEventRow } from '../../packages/codecs/src/eventlog/event-table.ts';
-import { GENERATED } from './markdown.ts';
+import { GENERATED, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# Log events
 
@@ -34,14 +34,26 @@ function tableText(table: EventTable): string {
   const { context, typeCode, property, rows, groups } = table;
   const words = ['all', ...Object.keys(groups)].map((word) => `\`${word}\``).join(', ');
   const head = `## ${context}\n\nType code ${typeCode}; property \`${property}\`; groups ${words}.`;
-  const columns = '| id | event | when | fields | older line |\n| --- | --- | --- | --- | --- |';
-  const lines = Object.entries(rows)
-    .sort(([, a], [, b]) => a.id - b.id)
-    .map(([name, row]) => rowText(name, row));
-  return [head, [columns, ...lines].join('\n')].join('\n\n');
+  const events = Object.entries(rows).sort(([, a], [, b]) => a.id - b.id);
+  const messages = events.filter(([, row]) => isMessage(row)).map(([name, { id, doc }]) => [id, name, doc]);
+  const others = events.filter(([, row]) => !isMessage(row)).map(cellsOf);
+  const ofMessages = [
+    'These events have only the field `buffer`, which is the message:',
+    markdownTable(['id', 'event', 'when'], messages),
+  ];
+  return [
+    head,
+    markdownTable(['id', 'event', 'when', 'fields', 'older line'], others),
+    ...(messages.length > 0 ? ofMessages : []),
+  ].join('\n\n');
 }
 
-function rowText(name: string, { id, doc, fields, classic }: LogEventRow): string {
+function isMessage({ fields, classic }: LogEventRow): boolean {
+  return classic.text === '{buffer}' && Object.keys(fields).length === 1;
+}
+
+function cellsOf([name, { id, doc, fields, classic }]: [string, LogEventRow]): (string | number)[] {
   const kinds = Object.entries(fields).map(([field, kind]) => `${field}: ${KINDS[kind]}`);
-  return `| ${id} | ${name} | ${doc} | ${kinds.join(', ')} | \`${classic.text}\` |`;
+  const older = classic.text === Object.keys(fields).join(' ') ? 'the same' : `\`${classic.text}\``;
+  return [id, name, doc, kinds.join(', '), older];
 }

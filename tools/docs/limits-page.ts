@@ -25,7 +25,7 @@ ${GENERATED}
 Each limit is checked before the cost arises, and is counted for each identity. An identity is the name of a [key](../guides/operating/security.md), or an IP address on a
 channel without keys. Addresses can be forged, so only keys keep peers apart for certain. Members with keys and local clients have no limits of their own.
 
-Each limit has a [counter](COUNTERS.md) with the type id ${LIMIT_COUNTER_TYPE_ID}, which \`aeron-stat\` shows. [Limits](../limits.md) lists the fixed sizes of tables and buffers.`;
+Each limit has a [counter](COUNTERS.md) with the type id ${LIMIT_COUNTER_TYPE_ID}, which \`aeron-stat\` shows. A driver also has [fixed bounds](TRANSPORT.md#bounds-of-a-driver).`;
 
 const QUOTAS = `## Quotas
 
@@ -35,7 +35,7 @@ A quota is the part of a limit that one peer or caller may use. Three mechanisms
 | --- | --- | --- | --- | --- |
 | \`PeerQuotas\` | [streams, memory and sessions](#drivers-archives-and-members) of a driver, an archive or a consensus module | each identity of a peer | a fixed amount, as long as all peers together stay within their limit | no, each process counts for itself |
 | \`CallerQuotas\` | [the resources of a typed service](#typed-services), such as the bytes of topics | each caller | the limit, minus half of what the others use | yes, except for \`readers\` and \`reserveLogBytes\`, which the member that answers counts |
-| \`GatewayQuotas\` | [the connections and buffers of a gateway](../limits.md#connections-and-requests-at-a-gateway) | each caller that a token names | three quarters of what the others have left; a full gateway takes from the caller that holds most | no, each gateway counts for itself |
+| \`GatewayQuotas\` | [the connections and buffers of a gateway](GATEWAY.md#limits) | each caller that a token names | three quarters of what the others have left; a full gateway takes from the caller that holds most | no, each gateway counts for itself |
 
 ## Drivers, archives and members`;
 

@@ -14,7 +14,7 @@ import { settingsMarkdown } from '../../packages/core/src/config/settings-text.t
 import { driverSettings } from '../../packages/driver/src/config/driver-config.ts';
 import { healthSettings } from '../../packages/driver/src/health/health-endpoint.ts';
 import { toolSettings } from '../../packages/topics/src/tool/tool-settings.ts';
-import { GENERATED } from './markdown.ts';
+import { GENERATED, groupedBy, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# Settings
 
@@ -22,6 +22,8 @@ ${GENERATED}
 
 Most programs run with the defaults. The basic settings are those that a team should know for production: directories, addresses, keys, health, memory, disks, retention and timeouts.
 \`--help\` of a server shows its basic settings, and \`--help-all\` shows all. On this page, the others are folded, [further down](#client).
+
+Each property is also an environment variable, in upper case and with underscores: \`aeron.dir\` is \`AERON_DIR\`. The tables name the exceptions.
 
 ## Basic settings`;
 
@@ -136,13 +138,38 @@ export function settingsPage(): string {
     ...PARTS.flatMap(({ title, text, tables }) => [
       `## ${title}`,
       text,
-      ...tables.flatMap(({ groups }) => groups.map(folded)),
+      ...tables.flatMap(({ groups }) => groups.flatMap(folded)),
     ]),
+    '## Without effect',
+    'These settings of Aeron are accepted, but do nothing here. A component that is given one says so at its start.',
+    ignoredTable(),
   ]
     .join('\n\n')
     .concat('\n');
 }
 
-function folded({ title, rows }: SettingsGroup): string {
-  return `### ${title}\n\n<details><summary>All settings of this group (${Object.keys(rows).length})</summary>\n\n${settingsMarkdown(rows)}\n\n</details>`;
+/** Leaves out the settings that the page describes elsewhere: the basic ones, and those without effect. */
+function folded({ title, rows }: SettingsGroup): string[] {
+  const basicRows = Object.values(basicSettings()).flatMap((each) => Object.values(each));
+  const effective = Object.entries(rows).filter(([, row]) => row.ignoredBecause === undefined);
+  const basic = effective.filter(([, row]) => basicRows.includes(row)).map(([key]) => `\`${key}\``);
+  const others = effective.filter(([, row]) => !basicRows.includes(row));
+  const table = settingsMarkdown(Object.fromEntries(others));
+  return [
+    ...(effective.length > 0 ? [`### ${title}`] : []),
+    ...(basic.length > 0 ? [`[Basic settings](#basic-settings): ${basic.join(', ')}.`] : []),
+    ...(others.length > 0 ? [`<details><summary>Settings (${others.length})</summary>\n\n${table}\n\n</details>`] : []),
+  ];
+}
+
+function ignoredTable(): string {
+  const lines = PARTS.flatMap(({ title, tables }) => {
+    const ignored = tables.flatMap(({ rows }) => Object.values(rows)).filter((row) => row.ignoredBecause !== undefined);
+    return groupedBy(ignored, (row) => row.ignoredBecause ?? '').map(([reason, rows]) => [
+      title,
+      rows.map(({ property }) => `\`${property}\``).join(', '),
+      reason,
+    ]);
+  });
+  return markdownTable(['part', 'property', 'reason'], lines);
 }

@@ -41,12 +41,12 @@ describe('the text of a settings table', () => {
     expect(lines.join(' ').match(/word/g)).toHaveLength(40);
   });
 
-  it('documents option, property, environment variable, default, limits and channel parameter', () => {
+  it('documents option, property, default, limits and channel parameter', () => {
     const page = settingsMarkdown(table.rows);
     expect(page).toContain(
-      '| `timerIntervalNs` | `aeron.timer.interval` | `AERON_TIMER_INTERVAL` | `1s` | ≥ 1us | How often, in \\<user> time. |',
+      '| `timerIntervalNs` | `aeron.timer.interval` | `1s` | ≥ 1us | How often, in \\<user> time. |',
     );
-    expect(page).toContain('| `onlyOption` | – | – | `3` |  | Set by options alone. |');
+    expect(page).toContain('| `onlyOption` | – | `3` |  | Set by options alone. |');
     expect(page).toContain('| unset | ≤ 1g |');
     expect(page).toContain('Channel parameter `term-length`.');
   });

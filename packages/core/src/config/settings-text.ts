@@ -1,12 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Texts about a settings table: for `--help`, for the documentation, and for the output at start-up. */
-import {
-  environmentName,
-  type Setting,
-  type SettingRows,
-  type SettingsConfig,
-  type SettingsTable,
-} from './settings.ts';
+import type { Setting, SettingRows, SettingsConfig, SettingsTable } from './settings.ts';
 
 const HELP_COLUMNS = 100;
 const HELP_INDENT = 6;
@@ -30,11 +24,11 @@ export function helpText(tables: readonly SettingsTable[], listsAll: boolean): s
   return Array.from(groups, ([title, lines]) => [`${title}:`, ...lines].join('\n')).join('\n\n');
 }
 
-/** Formats settings as a Markdown table. */
+/** Formats settings as a Markdown table. It names only the variables that don't follow from their properties. */
 export function settingsMarkdown(rows: SettingRows): string {
   return [
-    '| option | property | environment | default | bounds | meaning |',
-    '| --- | --- | --- | --- | --- | --- |',
+    '| option | property | default | bounds | meaning |',
+    '| --- | --- | --- | --- | --- |',
     ...Object.entries(rows).map(([key, row]) => markdownRow(key, row)),
   ].join('\n');
 }
@@ -60,13 +54,13 @@ export function ignoredSettingNotices(table: SettingsTable, config: object): str
 
 function markdownRow(key: string, row: Setting<unknown, unknown>): string {
   const uri = row.uriParameter === undefined ? '' : ` Channel parameter \`${row.uriParameter}\`.`;
+  const variable = row.environment === undefined ? '' : ` Environment variable \`${row.environment}\`.`;
   const cells = [
     code(key),
     code(row.property),
-    code(environmentName(row)),
     row.defaultText === undefined ? 'unset' : code(row.defaultText),
     row.bounds,
-    `${row.doc.replaceAll('<', '\\<')}${uri}`,
+    `${row.doc.replaceAll('<', '\\<')}${uri}${variable}`,
   ];
   return `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
 }
