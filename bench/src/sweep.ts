@@ -1,3 +1,8 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * `npm run bench -- --sweep`: looks for cliffs. It measures each way of sending and reading over all lengths of
+ * messages and numbers of streams that the default settings allow.
+ */
 import { ours } from './contenders/contender.ts';
 import { Program, type Values } from './contenders/program.ts';
 import type { Options } from './options.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Rules for the reports in `api`. `npm run check` proves that the reports are up to date. */
+/** Rules for the API reports. `npm run api -- --check` proves that the reports are up to date. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Rewording an error or a description must not change a report in `api`. `widenTexts` keeps a text out of its type. */
+/** Rewording an error or a description must not change an API report. `widenTexts` keeps a text out of its type. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 

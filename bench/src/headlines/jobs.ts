@@ -22,10 +22,8 @@ export const PUBLISHED: Durations = {
   warmUpMs: 2000,
   // This many messages touch each page of an IPC log.
   warmUpPings: 3_200_000,
-  recordedBytes: 2 * FULL.recordedBytes,
-  touchedBytes: 1024 ** 3,
   replicatedWarmUpMs: 30_000,
-  replicatedWindowMs: 2500,
+  replicatedWindowMs: 2000,
   pacedMs: 15_000,
 };
 
@@ -45,12 +43,15 @@ export interface Job {
   run(durations: Durations, java: Contender): Promise<Values>;
 }
 
+/** These workloads use too few new pages after their warm-up for those to matter. */
+const FEW_PAGES = { touchedBytes: 0 };
+
 /** The jobs of a group are compared with each other, so they run one after the other. */
 const GROUPS: readonly (readonly Job[])[] = [
   besideJava('ipc-rate', workloadOf('ipc.rate.offer.32.1x1.poll')),
-  besideJava('ipc-trip', workloadOf('ipc.ping.32.p50')),
-  besideJava('udp-rate', workloadOf('udp.rate.32.1408')),
-  besideJava('udp-trip', workloadOf('udp.ping.32.1408.p50')),
+  besideJava('ipc-trip', workloadOf('ipc.ping.32.p50', FEW_PAGES)),
+  besideJava('udp-rate', workloadOf('udp.rate.32.1408', FEW_PAGES)),
+  besideJava('udp-trip', workloadOf('udp.ping.32.1408.p50', FEW_PAGES)),
   // The pings of this workload measure a delay that is not published.
   besideJava('archive', workloadOf('archive.288.record', { pings: 100 })),
   besideJava('cluster', (contender, durations) =>
@@ -80,8 +81,9 @@ function besideJava(name: string, measure: Measure): Job[] {
 function workloadOf(metricId: string, changes: Partial<Scale> = {}): Measure {
   const workload = WORKLOADS.find(({ metrics }) => metrics.some(({ id }) => id === metricId)) as Workload;
   return (contender, durations) => {
-    touchMemory(durations.touchedBytes);
-    return workload.run(createStage(contender, { ...durations, ...changes }, {}));
+    const scale = { ...durations, ...changes };
+    touchMemory(scale.touchedBytes);
+    return workload.run(createStage(contender, scale, {}));
   };
 }
 
