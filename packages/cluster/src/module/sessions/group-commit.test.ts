@@ -20,15 +20,15 @@ it('never holds back calls that come one at a time', () => {
   }
 });
 
-it('holds back the next batch until the commit, but only for a few milliseconds', () => {
-  const log = { endPosition: 9600, entryCount: 100 };
+it('holds back the next batch until the commit, but not for a slow one', () => {
+  const log = { endPosition: 9600, entryCount: 150 };
   expect(afterBatch(log).mustWait(MS, 9504, log)).toBe(true);
   expect(afterBatch(log).isReleasedBy(9600)).toBe(true);
   expect(afterBatch(log).mustWait(MS, 9600, log)).toBe(false);
-  expect(afterBatch(log).mustWait(10 * MS, 0, log)).toBe(false);
+  expect(afterBatch(log).mustWait(30 * MS, 0, log)).toBe(false);
 });
 
 it('does not wait for a long batch', () => {
-  const log = { endPosition: 1024 ** 2, entryCount: 100 };
+  const log = { endPosition: 1024 ** 2, entryCount: 150 };
   expect(afterBatch(log).mustWait(0, 0, log)).toBe(false);
 });

@@ -7,11 +7,14 @@
 import { NS_PER_MS } from '@aeron/core/internal';
 
 /** Fewer uncommitted entries than this are no load, so nothing waits for them. */
-const MIN_ENTRY_COUNT = 16;
+const MIN_ENTRY_COUNT = 128;
 /** A batch of this length gains little from growing. The next one is replicated beside it. */
-const FULL_BATCH_LENGTH = 256 * 1024;
-/** The longest wait. With distant members or slow disks, several batches are on their way at once. */
-const MAX_WAIT_NS = 5 * NS_PER_MS;
+const FULL_BATCH_LENGTH = 1024 ** 2;
+/**
+ * The longest wait. It exceeds the time of a commit on a busy machine. With distant members or slow disks, several
+ * batches are on their way at once.
+ */
+const MAX_WAIT_NS = 25 * NS_PER_MS;
 
 interface AppendedLog {
   readonly endPosition: number;
