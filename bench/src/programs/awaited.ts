@@ -4,7 +4,7 @@ import type { Values } from '../contenders/program.ts';
 import { integer, text } from './arguments.ts';
 import { nextMessage, timeCalls } from './everyday/call-times.ts';
 import { NATS_JOBS } from './everyday/nats-jobs.ts';
-import { OUR_JOBS, WIDE_EGRESS_CHANNEL } from './everyday/our-jobs.ts';
+import { OUR_JOBS } from './everyday/our-jobs.ts';
 import { type Call, onceStarted, Site } from './everyday/site.ts';
 import { startPacedCalls } from './tail/paced-calls.ts';
 import { type OpenLog, startJetStream, startOurs } from './topics/logs.ts';
@@ -24,7 +24,7 @@ const JOBS = {
   'request.ipc': async () => measureRequests(await OUR_JOBS.ipc(site)),
   'request.udp': async () => measureRequests(await OUR_JOBS.udp(site)),
   'request.nats': async () => measureRequests(await NATS_JOBS.udp(site)),
-  'replicated.raw': async () => measureCalls(await OUR_JOBS.cluster(site, { egressChannel: WIDE_EGRESS_CHANNEL })),
+  'replicated.raw': async () => measureCalls(await OUR_JOBS.cluster(site)),
   'replicated.typed': async () => measureCalls(await OUR_JOBS.typed(site)),
   'replicated.topics': async () => measureTopics(await startOurs(site), warmUpMs),
   'replicated.nats': async () => {

@@ -6,7 +6,7 @@ import { integer, text } from './arguments.ts';
 import { nextMessage, timeCalls } from './everyday/call-times.ts';
 import { floorJob } from './everyday/floor.ts';
 import { NATS_JOBS } from './everyday/nats-jobs.ts';
-import { OUR_JOBS, WIDE_EGRESS_CHANNEL } from './everyday/our-jobs.ts';
+import { OUR_JOBS } from './everyday/our-jobs.ts';
 import { type Call, onceStarted, Site } from './everyday/site.ts';
 import { startJavaCalls } from './tail/java-jobs.ts';
 import { type Pace, type PacedCalls, startPacedCalls } from './tail/paced-calls.ts';
@@ -59,7 +59,7 @@ function java(): Contender {
 async function startJob(): Promise<Call> {
   const job = text('job') as keyof typeof OUR_JOBS;
   const starts = {
-    ours: () => OUR_JOBS[job](site, { rowCount: integer('rowCount'), egressChannel: WIDE_EGRESS_CHANNEL }),
+    ours: () => OUR_JOBS[job](site, { rowCount: integer('rowCount') }),
     nats: () => NATS_JOBS[job](site),
     floor: () => floorJob(site),
   };

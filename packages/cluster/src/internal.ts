@@ -4,14 +4,15 @@
 export { formatClusterMembers, formatIngressEndpoints, memberAt } from './config/cluster-members.ts';
 export { directorySettings } from './config/directory-settings.ts';
 export { requireFeatureLevel, SUPPORTED_LEVELS, type SupportedLevels } from './config/feature-levels.ts';
+export { socketDefaults } from './config/socket-defaults.ts';
 export { DISK_EXHAUSTED, DISK_LEVEL_TIMER_IDS, DISK_OK, type DiskLevel } from './consensus/disk-levels.ts';
 // The main entry exports this too, but importing that would load the consensus module and the tools.
 export { FILE_BLOCK_HEADER_BYTES } from './files/file-blocks.ts';
 export { storedMembers } from './files/member-record.ts';
 export { DEFAULT_ADDRESS, isAddress, membersOf, replyEndpointsOf } from './launcher/port-plan.ts';
-export { socketDefaults } from './launcher/socket-defaults.ts';
 export { ENTRY_OVERHEAD_LENGTH, SESSION_HEADER_LENGTH } from './protocol/session-header.ts';
 export { deadlineOf, type Moment, nowMsOf } from './service/cluster-time.ts';
 export { type Membership, membershipOf } from './service/membership.ts';
 export { MEMBER_PRINCIPAL } from './state/session-owner.ts';
 export { SERVICE_METRIC_TYPE_ID } from './status/service-metrics.ts';
+export { clusterToolSettings } from './tools/tool-call.ts';

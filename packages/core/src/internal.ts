@@ -99,6 +99,7 @@ export * from './platform/node/tcp-segments.ts';
 export * from './platform/node/threads.ts';
 export { nodeThreadContext } from './platform/node/threads.ts';
 export * from './platform/platform.ts';
+export * from './platform/socket-limits.ts';
 export * from './platform/time-units.ts';
 export { elapsedNs } from './platform/time-units.ts';
 export * from './platform/unreadable-files.ts';

@@ -4,7 +4,6 @@
 export * from './config/driver-config.ts';
 export { platformOptions } from './config/driver-config.ts';
 export { securitySettings } from './config/security-settings.ts';
-export { settableLimits } from './config/socket-buffer-limits.ts';
 export * from './index.ts';
 export { inspectKeys, type KeyInspection } from './resources/inspect-keys.ts';
 export { OwnedDirectory } from './shared/owned-directory.ts';

@@ -15,8 +15,6 @@ const ENDPOINTS_PER_MEMBER = 5;
 const ROWS_PER_CALL = 1000;
 /** `serve` also uses the ports after its own, so these can't be chosen by the system. */
 const TYPED_PEERS = ['localhost:19340', 'localhost:19350', 'localhost:19360'];
-/** At a fixed rate, nothing limits the calls in flight, so the answers need a longer receiver window. */
-export const WIDE_EGRESS_CHANNEL = 'aeron:udp?endpoint=localhost:0|rcv-wnd=1m|so-rcvbuf=1m';
 
 const echo = typedCluster
   .defineService({
@@ -39,8 +37,6 @@ const echo = typedCluster
 interface JobOptions {
   /** Rows of the typed service that the calls do not touch, but a snapshot has to write. */
   readonly rowCount?: number;
-  /** For the client of the clustered service. */
-  readonly egressChannel?: string;
 }
 
 export const OUR_JOBS = {
@@ -106,11 +102,10 @@ export async function startMembers(site: Site, contender: Contender, properties:
   return members.map(([ingress], id) => `${id}=${ingress}`).join();
 }
 
-async function cluster(site: Site, { egressChannel }: JobOptions = {}): Promise<Call> {
+async function cluster(site: Site): Promise<Call> {
   const client = await ClusterClient.connect({
     ingressEndpoints: await startMembers(site, ours, {}),
     aeronDirectoryName: site.startDriver('client'),
-    ...(egressChannel !== undefined && { egressChannel }),
     messageTimeoutNs: '30s',
     keyOf: ({ data }) => data.readUInt32LE(),
   });

@@ -19,7 +19,7 @@ import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, NS_PER_MS, type Task, until, widenTexts } from '@aeron/core/internal';
 import { withSecurity } from '../protocol/client-security.ts';
 import { isReaderId, newSessionSecret, type SessionName } from '../state/session-owner.ts';
-import { channelAdvice } from './cluster-channels.ts';
+import { channelAdvice, responseChannelOf } from './cluster-channels.ts';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
 import { EgressPaths, newEgressChannel } from './egress-paths.ts';
 import { type ClusterSessionEvent, sessionEventOf } from './egress-stream.ts';
@@ -181,7 +181,7 @@ export class AsyncConnect {
 
   *#run(): Task<OpenedSession, ConnectStep> {
     const subscription = yield* this.#subscribe();
-    const responseChannel = yield* until('ADD_EGRESS_SUBSCRIPTION', () => subscription.tryResolveChannelEndpointPort());
+    const egress = yield* until('ADD_EGRESS_SUBSCRIPTION', () => subscription.tryResolveChannelEndpointPort());
     const answers = new AnswerReader(subscription);
     const paths = new EgressPaths(subscription, this.#known);
     let answer: Answer | undefined;
@@ -190,7 +190,7 @@ export class AsyncConnect {
       const namedIncarnation = this.#known.requiredIncarnationId !== undefined;
       answer = answer?.challenge
         ? yield* this.#answerChallenge(answer.member, answer.challenge, answers)
-        : yield* this.#requestSession(responseChannel, answers);
+        : yield* this.#requestSession(responseChannelOf(egress), answers);
       if (answer === undefined || answer.challenge !== undefined || answer.event.code === 'CLOSED') {
         continue; // CLOSED comes from a member that takes part in an election
       }
@@ -322,7 +322,7 @@ export class AsyncConnect {
     const { settings, channels } = this.#config;
     const details =
       `step=${this.#step} messageTimeoutMs=${settings.messageTimeoutNs / NS_PER_MS} ingress=${this.#members} ` +
-      `ingressStreamId=${settings.ingressStreamId} egressChannel=${channels.egress}${channelAdvice(channels)}${this.#known.strangersText}`;
+      `ingressStreamId=${settings.ingressStreamId} egressChannel=${responseChannelOf(channels.egress)}${channelAdvice(channels)}${this.#known.strangersText}`;
     const error = new AeronError('TIMEOUT', `no session with the cluster: ${CONNECT_STEPS[this.#step]} ${details}`);
     if (this.onTimeout === undefined) {
       throw error;

@@ -106,3 +106,11 @@ export function channelAdvice({ ingress, egress, endpoints, replyEndpoints }: Cl
     ? '; egressChannel is a loopback address, which members on other machines cannot reach'
     : '';
 }
+
+/** The egress channel as the members need it. The lengths of the client's own socket must not apply to theirs. */
+export function responseChannelOf(egress: string): string {
+  const uri = ChannelUri.parse(egress);
+  uri.remove('so-rcvbuf');
+  uri.remove('rcv-wnd');
+  return uri.toString();
+}

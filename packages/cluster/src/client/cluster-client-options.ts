@@ -6,8 +6,10 @@
 
 import { resolveConnectOptions } from '@aeron/client/internal';
 import type { ConnectConfig, ConnectDependencies } from '@aeron/client/low-level';
+import { ChannelUri } from '@aeron/codecs/internal';
 import type { Duration } from '@aeron/core';
 import type { RequestKey, SettingsOptions } from '@aeron/core/internal';
+import { receiveLengths } from '../config/socket-defaults.ts';
 import { type ClusterChannels, clusterChannels } from './cluster-channels.ts';
 import { type ClusterClientSettings, clusterClientSettings } from './cluster-client-settings.ts';
 import type { ClusterMessage } from './egress-stream.ts';
@@ -45,6 +47,29 @@ export function resolveClusterClientOptions(options: ClusterClientOptions): Clus
     defaultClientName: 'cluster-client',
     channels: clusterChannels(config.settings, config.platform),
   });
+}
+
+/**
+ * Gives the egress the same receiver window as a node gives its ingress. With a driver's shorter default, a busy client
+ * would send faster than it receives, and its answers would pile up until the leader closed its session. A channel with
+ * a fixed port stays as it is, because other subscriptions may share its socket.
+ */
+export async function withEgressWindow(
+  config: ClusterClientConfig,
+  { properties = {} }: ClusterClientOptions,
+): Promise<ClusterClientConfig> {
+  const { channels, platform } = config;
+  const uri = ChannelUri.parse(channels.egress);
+  if (uri.get('endpoint')?.endsWith(':0') !== true || uri.containsKey('rcv-wnd')) {
+    return config;
+  }
+  const lengths = await receiveLengths(platform, [properties, platform.host.environment, { egress: channels.egress }]);
+  if (lengths === undefined) {
+    return config;
+  }
+  uri.put('so-rcvbuf', String(lengths.bufferLength));
+  uri.put('rcv-wnd', String(lengths.windowLength));
+  return Object.freeze({ ...config, channels: { ...channels, egress: uri.toString() } });
 }
 
 /** The timeout and the abort signal of a call that waits for the cluster. */

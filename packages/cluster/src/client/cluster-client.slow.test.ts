@@ -52,6 +52,20 @@ describe('a ClusterClient', () => {
     });
   });
 
+  it.each([
+    ['aeron:udp?endpoint=localhost:0', '1048576'],
+    ['aeron:udp?endpoint=localhost:0|rcv-wnd=64k', '64k'],
+    ['aeron:udp?endpoint=localhost:0|so-rcvbuf=256k', undefined],
+    ['aeron:udp?endpoint=localhost:20999', undefined],
+  ])('receives from %s with the window %s, and tells the members no lengths', async (egressChannel, window) => {
+    const client = connecting({ egressChannel });
+    const { correlationId, responseChannel } = await first().awaitConnectRequest();
+    await first().answer(correlationId, 'OK');
+    const { hooks } = await stage.settle(client);
+    expect(/rcv-wnd=(\w+)/.exec(String(hooks.session?.egressSubscription.channel))?.[1]).toBe(window);
+    expect(responseChannel).not.toMatch(/rcv/);
+  });
+
   it('answers a challenge', async () => {
     const client = connecting({
       credentialsSupplier: {

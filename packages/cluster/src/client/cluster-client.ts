@@ -27,6 +27,7 @@ import {
   type ClusterRequestOptions,
   type ClusterWaitOptions,
   resolveClusterClientOptions,
+  withEgressWindow,
 } from './cluster-client-options.ts';
 import type { ClusterClientEvents, ClusterSessionInfo } from './cluster-link.ts';
 import { connectTurnsOf } from './connect-turns.ts';
@@ -71,7 +72,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    */
   static async connect(options: ClusterConnectOptions = {}): Promise<ClusterClient> {
     const { signal, keyOf, connectTimeoutMs = 0, ...others } = options;
-    const config = resolveClusterClientOptions(others);
+    const config = await withEgressWindow(resolveClusterClientOptions(others), others);
     const { clock } = config.platform;
     const endNs = clock.nanoTime() + millisecondsOf('connectTimeoutMs', connectTimeoutMs) * NS_PER_MS;
     const isOverdue = (): boolean => clock.nanoTime() >= endNs;

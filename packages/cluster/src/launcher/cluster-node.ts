@@ -29,6 +29,7 @@ import {
 import { MediaDriver, platformOptions, resolveDriverConfig } from '@aeron/driver/internal';
 import { resolveConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { directorySettings } from '../config/directory-settings.ts';
+import { socketDefaults } from '../config/socket-defaults.ts';
 import { ConsensusModule } from '../module/consensus-module.ts';
 import {
   type NodeSources,
@@ -38,7 +39,6 @@ import {
   withNodeDefaults,
 } from './node-defaults.ts';
 import { startServiceThread } from './service-thread.ts';
-import { socketDefaults } from './socket-defaults.ts';
 import { closeInReverse, endingOnlyByFailure, type Part, startParts, startRestartable } from './start-parts.ts';
 
 export const NODE_PARTS = ['driver', 'archive', 'module', 'service'] as const;

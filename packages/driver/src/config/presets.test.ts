@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseProperties } from '@aeron/core/internal';
+import { parseProperties, settableLimits } from '@aeron/core/internal';
 import { SimulatedWorld } from '@aeron/core/testing';
 import { driverSettings, resolveDriverConfig } from './driver-config.ts';
-import { settableLimits, socketBufferProblems, socketBufferWarnings } from './socket-buffer-limits.ts';
+import { socketBufferProblems, socketBufferWarnings } from './socket-buffer-limits.ts';
 
 const FOLDER = join(__dirname, '..', '..', 'presets');
 const { host, files } = new SimulatedWorld(5).platform('host', { userName: 'ann' });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { isAeronError, nodePlatform } from '@aeron/core/internal';
-import { probeSocketBuffers, type SocketBufferConfig, settableLimits } from './socket-buffer-limits.ts';
+import { isAeronError, nodePlatform, settableLimits } from '@aeron/core/internal';
+import { probeSocketBuffers, type SocketBufferConfig } from './socket-buffer-limits.ts';
 
 const CONFIG: SocketBufferConfig = {
   mtuLength: 1408,

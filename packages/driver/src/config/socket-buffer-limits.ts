@@ -9,6 +9,7 @@ import {
   formatSize,
   type Host,
   type SocketBufferLimits,
+  settableLimits,
   warningLine,
 } from '@aeron/core/internal';
 import type { DriverConfig } from './driver-config.ts';
@@ -45,21 +46,6 @@ export async function probeSocketBuffers(
     throw new ConfigurationError(problems.join('; '));
   }
   return limits;
-}
-
-/**
- * Converts the limits that the operating system reports into lengths that can be set. Linux reports twice the length
- * that was set, because it includes its own overhead.
- */
-export function settableLimits(reported: SocketBufferLimits, operatingSystem: string): SocketBufferLimits {
-  const divisor = operatingSystem === 'linux' ? 2 : 1;
-  const settable = (length: number): number => Math.floor(length / divisor);
-  return {
-    defaultReceive: settable(reported.defaultReceive),
-    maxReceive: settable(reported.maxReceive),
-    defaultSend: settable(reported.defaultSend),
-    maxSend: settable(reported.maxSend),
-  };
 }
 
 /** Warnings about buffers that will be smaller than in the settings. */

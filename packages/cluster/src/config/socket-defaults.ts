@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The default receive buffers and windows of members and their clients. */
+import { type Platform, settableLimits } from '@aeron/core/internal';
+
+type Properties = Readonly<Record<string, string | undefined>>;
+type Sockets = Pick<Platform, 'datagrams' | 'host'>;
+
+/** The longest receiver window. A longer one would not reduce how often a member syncs, reports and wakes up. */
+const MAX_WINDOW_LENGTH = 1024 ** 2;
+/** The receive buffer holds several windows, because several peers can each send a whole window at once. */
+const MAX_RECEIVE_BUFFER_LENGTH = 4 * MAX_WINDOW_LENGTH;
+const DRIVER_WINDOW_LENGTH = 128 * 1024;
+/** Matches the settings and channel parameters with which a user sets the receive buffer or the window. */
+const OWN_SOCKETS = /so[-_]rcvbuf|rcv[._]initial[._]window/i;
+
+/**
+ * Chooses a receive buffer and a window that are as large as the system allows, up to the limits above.
+ *
+ * @param given the user's settings and channels.
+ * @returns undefined if the user has set either length, or if the system allows no more than a driver's defaults.
+ */
+export async function receiveLengths(
+  { datagrams, host }: Sockets,
+  given: readonly Properties[],
+): Promise<{ readonly bufferLength: number; readonly windowLength: number } | undefined> {
+  const { maxReceive } = settableLimits(await datagrams.bufferLimits(), host.operatingSystem);
+  const isOwn = given.some((each) => Object.entries(each).some((entry) => OWN_SOCKETS.test(entry.join())));
+  return isOwn || maxReceive <= DRIVER_WINDOW_LENGTH
+    ? undefined
+    : {
+        bufferLength: Math.min(maxReceive, MAX_RECEIVE_BUFFER_LENGTH),
+        windowLength: Math.min(maxReceive, MAX_WINDOW_LENGTH),
+      };
+}
+
+/** The `receiveLengths` as the settings of a driver that serves only a cluster. */
+export async function socketDefaults(platform: Sockets, given: readonly Properties[]): Promise<Properties> {
+  const lengths = await receiveLengths(platform, given);
+  return lengths === undefined
+    ? {}
+    : {
+        'aeron.socket.so_rcvbuf': String(lengths.bufferLength),
+        'aeron.rcv.initial.window.length': String(lengths.windowLength),
+        'aeron.receiver.io.vector.capacity': '16',
+      };
+}
