@@ -17,7 +17,6 @@ export { ReplayedFiles } from './tools/replayed-files.ts';
 export { type ReplayStart, StoredLog, toPositionOf } from './tools/stored-log.ts';
 export {
   type ClusterToolCall,
-  clusterToolSettings,
   fail,
   fieldsText,
   serviceModuleOf,

@@ -2,4 +2,6 @@
 /** For other packages of this project. Not a stable API. */
 
 export { servedMemberSettings } from './launcher/serve.ts';
-export { typedToolProgram } from './tools/program.ts';
+
+/** Loads the program aeron-typed. A member does not need its code. */
+export const loadTypedToolProgram = async () => (await import('./tools/program.ts')).typedToolProgram;

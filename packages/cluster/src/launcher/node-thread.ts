@@ -3,19 +3,16 @@
  * Runs driver, archive and consensus module in a worker thread, so that heartbeats and votes continue whatever the
  * application does.
  */
-import { writeSync } from 'node:fs';
 import type { ErrorHandler } from '@aeron/core';
 import {
   ConfigurationError,
   isModulePresent,
   nodePlatform,
-  type ServerThread,
-  type StartedServer,
   startServerThread,
   threadModule,
 } from '@aeron/core/internal';
 import { OwnedDirectory } from '@aeron/driver/internal';
-import { launchNode, type RunningNode } from './cluster-node.ts';
+import type { RunningNode } from './cluster-node.ts';
 import type { NodeSources } from './node-defaults.ts';
 
 /**
@@ -51,39 +48,4 @@ export async function startNodeThread(
     node.closed.then(cancel, cancel);
   }
   return node;
-}
-
-/** The main function of the thread. */
-export async function runNodeThread({
-  data,
-  onError,
-  callOwner,
-}: ServerThread<NodeSources, never>): Promise<StartedServer> {
-  const parts = ['driver', 'archive', 'module'] as const;
-  const node = await launchNode({
-    parts,
-    sources: data,
-    serviceModules: [],
-    serviceThreadModule: '',
-    onError,
-    notice: printNow,
-    beforeModuleStart: callOwner,
-  });
-  const close = (): Promise<void> => node.close().then(() => node.closed);
-  return {
-    server: { closed: node.closed, close, fail: close, closeNow: () => undefined },
-    prepareClose: node.prepareClose,
-  };
-}
-
-/**
- * Writes directly to stderr. The console of a worker prints through the main thread, where the service runs and may
- * hang.
- */
-function printNow(text: string): void {
-  try {
-    writeSync(2, `${text}\n`);
-  } catch {
-    console.error(text); // the pipe is full or closed
-  }
 }

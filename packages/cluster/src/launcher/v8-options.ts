@@ -4,7 +4,7 @@
  * warm-up (ADR 267).
  */
 import v8 from 'node:v8';
-import { trimMalloc } from '@aeron/core/internal';
+import { IdleTrimmer } from './idle-trimmer.ts';
 
 /**
  * A small heap may grow by this percentage between two full garbage collections. With a lower limit, the collections
@@ -14,9 +14,6 @@ const SMALL_GROWTH_PERCENT = 200;
 const LARGE_GROWTH_PERCENT = 30;
 const LARGE_RESIDENT_LENGTH = 256 * 1024 ** 2;
 const CHECK_INTERVAL_MS = 1000;
-/** A process counts as idle if it has used less processor time than this between two checks. */
-const IDLE_CPU_US = 100_000;
-const TRIM_STEP_LENGTH = 1024 ** 2;
 
 /**
  * The options that make V8 optimise a function after some hundred calls, and not after many thousand. With less
@@ -49,23 +46,6 @@ export function limitHeapGrowth(): void {
       clearInterval(timer);
     }
   }, CHECK_INTERVAL_MS).unref();
-}
-
-/** Returns the memory that V8's parser and compiler have freed, once the process is idle. glibc would keep it. */
-class IdleTrimmer {
-  #cpuUs = 0;
-  #trimmedLength = 0;
-
-  check(residentLength: number): void {
-    const { user, system } = process.cpuUsage();
-    const isIdle = user + system - this.#cpuUs < IDLE_CPU_US;
-    this.#cpuUs = user + system;
-    // A process that has shrunk has collected garbage, which frees memory of the C library too.
-    if (isIdle && Math.abs(residentLength - this.#trimmedLength) >= TRIM_STEP_LENGTH) {
-      trimMalloc();
-      this.#trimmedLength = process.memoryUsage.rss();
-    }
-  }
 }
 
 /**

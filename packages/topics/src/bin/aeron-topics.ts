@@ -8,11 +8,10 @@ import { once } from 'node:events';
 import { readFileSync, statSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { optimiseEarly } from '@aeron/cluster/launcher';
-import { clusterToolProgram } from '@aeron/cluster/tool';
 import { ConfigurationError, findCommand } from '@aeron/core/internal';
 import { type Program, type ProgramCall, runProgram } from '@aeron/core/program';
 import { CallError, type TokenSource, type TopicServerCalls } from '@aeron/typed';
-import { servedMemberSettings, typedToolProgram } from '@aeron/typed/internal';
+import { loadTypedToolProgram, servedMemberSettings } from '@aeron/typed/internal';
 import { connect, serve } from '../server/topic-server.ts';
 import { BACKUP_COMMANDS } from '../tool/backup-commands.ts';
 import { COMMANDS, type Command } from '../tool/commands.ts';
@@ -24,9 +23,13 @@ const PROGRESS_INTERVAL_MS = 2000;
 const CONNECTION_OPTIONS: readonly OptionName[] = ['peers', 'standby', 'securityKeyFile', 'securityPeersFile'];
 /**
  * Programs of other packages that aeron-topics also offers as commands. The user may have no other way to run them,
- * because a global installation or pnpm puts only this package's programs on the path.
+ * because a global installation or pnpm puts only this package's programs on the path. Each is loaded when it is
+ * called, so that a member does not hold its code.
  */
-const OTHER_PROGRAMS: readonly Program[] = [clusterToolProgram, typedToolProgram];
+const OTHER_PROGRAMS: readonly { readonly name: string; load(): Promise<Program> }[] = [
+  { name: 'cluster-tool', load: async () => (await import('@aeron/cluster/tool')).clusterToolProgram },
+  { name: 'aeron-typed', load: loadTypedToolProgram },
+];
 
 const ALL: Readonly<
   Record<string, Command & { run(call: Call, name: string, args: string[]): Promise<number | undefined> }>
@@ -98,7 +101,7 @@ const otherProgram = OTHER_PROGRAMS.find(({ name }) => name === process.argv[2])
 if (otherProgram === undefined) {
   void runProgram(program);
 } else {
-  void runProgram(otherProgram, process.argv.slice(3));
+  void otherProgram.load().then((loaded) => runProgram(loaded, process.argv.slice(3)));
 }
 
 function advise(error: Error): string[] | undefined {

@@ -3,7 +3,7 @@
  * The commands of aeron-topics for backups and restore points. They run cluster-tool with the addresses and security
  * keys that were given to aeron-topics.
  */
-import { ClusterTool, type ClusterToolOptions } from '@aeron/cluster';
+import type { ClusterToolOptions } from '@aeron/cluster';
 import { memberAt } from '@aeron/cluster/internal';
 import { DEFAULT_DIRECTORY } from '../server/topic-server.ts';
 import type { Command } from './commands.ts';
@@ -57,17 +57,14 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
         keepWithinMs,
         acceptedIncarnation,
       };
-      return new ClusterTool(path, options).run(
-        'backup',
-        peers.map((peer) => memberAt(0, peer).consensusEndpoint).join(),
-      );
+      return runTool(path, options, 'backup', peers.map((peer) => memberAt(0, peer).consensusEndpoint).join());
     },
   },
   'list-points': {
     group: GROUP,
     usage: '<backup-dir>',
     doc: 'Lists the restore points, with the times that each covers.',
-    run: ({ settings, ...call }, path) => new ClusterTool(path, call).run('list-points'),
+    run: ({ settings, ...call }, path) => runTool(path, call, 'list-points'),
   },
   'prune-points': {
     group: GROUP,
@@ -76,9 +73,7 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
     options: ['keepLast', 'keepWithinMs', 'droppedIncarnation', 'isDryRun'],
     run({ settings, ...call }, path) {
       const { keepLast, keepWithinMs, droppedIncarnation, isDryRun } = settings;
-      return new ClusterTool(path, { ...call, keepLast, keepWithinMs, droppedIncarnation, isDryRun }).run(
-        'prune-points',
-      );
+      return runTool(path, { ...call, keepLast, keepWithinMs, droppedIncarnation, isDryRun }, 'prune-points');
     },
   },
   'verify-backup': {
@@ -86,8 +81,7 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
     usage: '<backup-dir>',
     doc: 'Reads all restore points, or one, and names those that are damaged.',
     options: ['pointId'],
-    run: ({ settings, ...call }, path) =>
-      new ClusterTool(path, { ...call, pointId: settings.pointId }).run('verify-backup'),
+    run: ({ settings, ...call }, path) => runTool(path, { ...call, pointId: settings.pointId }, 'verify-backup'),
   },
   repair: {
     group: GROUP,
@@ -95,7 +89,7 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
     doc: 'Repairs damaged messages in the --directory of a member, which may run. The others then get them from it.',
     options: ['directory'],
     run: ({ settings: { directory = DEFAULT_DIRECTORY }, ...call }, path) =>
-      new ClusterTool(`${directory}/cluster`, call).run('repair', path),
+      runTool(`${directory}/cluster`, call, 'repair', path),
   },
   restore: {
     group: GROUP,
@@ -104,7 +98,9 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
     options: ['directory', 'peers', 'pointId', 'to'],
     run({ settings, ...call }, path) {
       const { directory = DEFAULT_DIRECTORY, peers = [], pointId, to } = settings;
-      return new ClusterTool(path, { ...call, pointId, to }).run(
+      return runTool(
+        path,
+        { ...call, pointId, to },
         'restore',
         `${directory}/cluster`,
         `${directory}/archive`,
@@ -113,3 +109,9 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
     },
   },
 };
+
+/** Loads cluster-tool only now, so that a member does not hold its code. */
+async function runTool(path: string, options: ClusterToolOptions, command: string, ...args: string[]): Promise<number> {
+  const { ClusterTool } = await import('@aeron/cluster');
+  return new ClusterTool(path, options).run(command, ...args);
+}

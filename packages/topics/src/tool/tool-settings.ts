@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options of aeron-topics. */
 
-import { clusterToolSettings } from '@aeron/cluster/tool';
+import { clusterToolSettings } from '@aeron/cluster/internal';
 import { boolean, durationInMs, list, type SettingsConfig, settingsTable, text } from '@aeron/core/internal';
 import { GATEWAY_OPTIONS, gatewaySettings } from './gateway-settings.ts';
 
