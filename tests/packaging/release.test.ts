@@ -7,8 +7,11 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { VERSION_PARTS } from '../../packages/core/src/base/version.ts';
 import { MINUTE_MS, PACKAGES, temporaryFolder } from './support/packages.ts';
 import { REPOSITORY_URL, releaseCopy } from './support/release.ts';
+
+const NEXT_VERSION = `${VERSION_PARTS[0]}.${VERSION_PARTS[1] + 1}.0`;
 
 interface PublishDocument {
   readonly name: string;
@@ -72,7 +75,7 @@ describe('a release', () => {
         '--no-changelog-entry-additional-markdown',
       );
       const version = (JSON.parse(readFileSync(join(copy, 'lerna.json'), 'utf8')) as { version: string }).version;
-      expect(version).toBe('0.2.0');
+      expect(version).toBe(NEXT_VERSION);
       for (const { folder: name, manifest } of PACKAGES) {
         const path = join(copy, 'packages', name, 'package.json');
         const bumped = JSON.parse(readFileSync(path, 'utf8')) as typeof manifest;
@@ -86,7 +89,11 @@ describe('a release', () => {
         ]);
       }
       expect(readFileSync(join(copy, 'CHANGELOG.md'), 'utf8')).toContain('what is being tested');
-      expect(git('show', 'HEAD:packages/core/src/base/version.ts')).toMatch(/'0\.2\.0'.*\[0, 2, 0\]/s);
+      const source = git('show', 'HEAD:packages/core/src/base/version.ts');
+      expect(source).toContain(`'${version}'`);
+      expect(source).toContain(`[${version.replaceAll('.', ', ')}]`);
+      expect(git('show', 'HEAD:container/chart/Chart.yaml')).toContain(`version: ${version}`);
+      expect(git('show', 'HEAD:container/chart/values.yaml')).toContain(`image: aeron-cluster:${version}`);
       expect(git('tag', '--points-at', 'HEAD')).toBe(`v${version}`);
     },
     3 * MINUTE_MS,
@@ -100,14 +107,14 @@ describe('a release', () => {
       const names = registry.published.map(({ name }) => name);
       expect([...names].sort()).toEqual(PACKAGES.map(({ manifest }) => manifest.name).sort());
       for (const document of registry.published) {
-        expect(document['dist-tags']).toEqual({ latest: '0.2.0' });
+        expect(document['dist-tags']).toEqual({ latest: NEXT_VERSION });
         const directory = document.name.replace('@aeron', 'packages');
         const repository = { url: `git+${REPOSITORY_URL}.git`, directory };
-        expect(document).toMatchObject({ access: 'public', versions: { '0.2.0': { repository } } });
+        expect(document).toMatchObject({ access: 'public', versions: { [NEXT_VERSION]: { repository } } });
         expect(readFileSync(join(copy, directory, 'README.md'), 'utf8')).not.toContain('](../');
         const [attachment] = Object.values(document._attachments);
         expect(attachment?.length).toBeGreaterThan(1000);
-        const dependencies = Object.keys(document.versions['0.2.0']?.dependencies ?? {});
+        const dependencies = Object.keys(document.versions[NEXT_VERSION]?.dependencies ?? {});
         const before = names.slice(0, names.indexOf(document.name));
         expect(dependencies.filter((name) => name.startsWith('@aeron/') && !before.includes(name))).toEqual([]);
       }

@@ -6,7 +6,8 @@
  * It goes from this build to a test build. With a folder in which the last release is installed as its argument, it
  * starts from that release instead.
  */
-import { deepStrictEqual, match } from 'node:assert/strict';
+import { deepStrictEqual, match, notStrictEqual } from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -21,7 +22,7 @@ import type { WorkloadClient } from '../../support/topics/program.ts';
 import { connectThroughTunnel, crash } from '../../support/topics/thin-clients.ts';
 import { TopicWorkload } from '../../support/topics/workload.ts';
 import { until } from '../../support/until.ts';
-import { installTestBuild, NEW_HEADER } from './test-build.ts';
+import { installTestBuild, NEW_HEADER, NEW_VERSION } from './test-build.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');
 const NEW_LEVEL = SUPPORTED_LEVELS.newestLevel + 1;
@@ -42,6 +43,9 @@ type Build = keyof typeof folders;
 const KINDS = (['old', 'new'] as const).flatMap((build) => (['udp', 'thin'] as const).map((way) => ({ build, way })));
 const pathOf = (build: Build, file: string) => join(folders[build], 'node_modules', '@aeron', 'topics', 'dist', file);
 const libraryOf = (build: Build) => pathToFileURL(pathOf(build, 'index.js')).href;
+const versionOf = (build: Build): string => JSON.parse(readFileSync(pathOf(build, '../package.json'), 'utf8')).version;
+deepStrictEqual(versionOf('new'), NEW_VERSION);
+notStrictEqual(versionOf('old'), NEW_VERSION);
 
 const nodes = await ClusterNodes.plan({ parentFolder: tmpdir(), hasShippedDriverDirectories: true });
 const peers = nodes.addresses;
@@ -148,17 +152,18 @@ async function restart(id: number, build: Build, signal: 'SIGTERM' | 'SIGKILL'):
   if (nodes.runningIds.includes(id)) {
     await stop(id, signal);
   }
+  const version = versionOf(build);
   const member = start(id, build);
   await until(() => member.stdout.includes('is running'), `member ${id} runs`);
   await until(async () => {
     const all = await operator.cluster.members();
-    return all.every(({ isInStep }) => isInStep) && (all[id]?.build === 'test') === (build === 'new');
-  }, `member ${id} has caught up`);
+    return all.every(({ isInStep }) => isInStep) && all[id]?.build.split('+')[0] === version;
+  }, `member ${id} has caught up, and reports the version ${version}`);
   const longestMs = { udp: longestCallMs('udp', offset), thin: longestCallMs('thin', offset) };
   if (signal === 'SIGTERM') {
     plannedMs[role] = Math.max(plannedMs[role], longestMs.udp, longestMs.thin);
   }
-  console.log(`${signal} of the ${role} ${id}, to the ${build} build: longestCallMs=${JSON.stringify(longestMs)}`);
+  console.log(`${signal} of the ${role} ${id}, to version ${version}: longestCallMs=${JSON.stringify(longestMs)}`);
 }
 
 /** Buries a message, and looks at which rule has written its letter. */

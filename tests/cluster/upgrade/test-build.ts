@@ -1,8 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A copy of the built packages that stands in for the next release. It differs in one rule, and in its texts. */
+/**
+ * A copy of the built packages that stands in for the next release. It has a higher version and feature level, and
+ * differs in one rule and in its texts.
+ */
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { VERSION, VERSION_PARTS } from '../../../packages/core/src/base/version.ts';
 import { reworded } from '../../support/reword.ts';
+
+const NEW_VERSION_PARTS = [VERSION_PARTS[0], VERSION_PARTS[1] + 1, 0];
+export const NEW_VERSION = NEW_VERSION_PARTS.join('.');
 
 /** From its level on, the test build gives each dead letter this header. */
 export const NEW_HEADER = 'aeron-test-rule';
@@ -24,7 +31,15 @@ export function installTestBuild(root: string, level: number): string {
       writeFileSync(path, readFileSync(path, 'utf8').replace(pattern, replacement));
     }
   };
-  replace('cluster', /(?<=oldestLevel: \d+, )newestLevel: \d+/, () => `newestLevel: ${level}, build: "test"`);
+  // A release changes the manifests, and the two constants that tools/release/write-version.mjs writes.
+  for (const name of readdirSync(scope)) {
+    const path = join(scope, name, 'package.json');
+    const ownVersions = new RegExp(`(?<="(version|@aeron/\\w+)": ")${VERSION}`, 'g');
+    writeFileSync(path, readFileSync(path, 'utf8').replace(ownVersions, NEW_VERSION));
+  }
+  replace('core', /(?<=const VERSION=")[^"]+/, () => NEW_VERSION);
+  replace('core', /(?<=const VERSION_PARTS=\[)[\d, ]+/, () => NEW_VERSION_PARTS.join(', '));
+  replace('cluster', /(?<=oldestLevel: \d+, )newestLevel: \d+/, () => `newestLevel: ${level}`);
   replace(
     'typed',
     /"aeron-reason": dying\.reason,/,
