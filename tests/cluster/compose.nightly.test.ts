@@ -93,7 +93,8 @@ async function until(what: string, condition: () => boolean | Promise<boolean>):
       const key = `${engine.peersFolder}/shop.key`;
       containers.clear();
       NODES.forEach((name) => void engine.attach(name));
-      await exec('aeron-key', 'new', key, '--role', 'client', '--peers', `${engine.peersFolder}/peers.txt`);
+      const peersFile = `${engine.peersFolder}/peers.txt`;
+      await exec('aeron-key', 'new', key, '--cluster', 'production', '--role', 'client', '--peers', peersFile);
       NODES.forEach((name) => void containers.set(name, engine.run(name)));
       for (const name of NODES) {
         await until(`the gateway of ${name}`, () => containers.get(name)?.stdout.includes('gateway is at') === true);

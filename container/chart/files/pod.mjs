@@ -105,7 +105,7 @@ async function membersToJoin() {
 }
 
 /**
- * Only one volume may ever found the cluster: the one whose token is in a ConfigMap, which can be created only once.
+ * Only one volume may bootstrap the cluster: the one whose token is in a ConfigMap, which can be created only once.
  * An empty volume that comes later has another token.
  */
 async function isInitialMember() {
