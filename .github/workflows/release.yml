@@ -29,6 +29,7 @@ jobs:
           cache-dependency-path: tests/interop/go/go.sum
       # It leaves the packages built, so exactly what has passed is published.
       - run: bash .ci/run
+      - run: npm run docs
       - uses: actions/upload-artifact@v4
         with:
           name: api-reference

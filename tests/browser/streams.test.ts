@@ -7,6 +7,7 @@ import { JAVA_AERON_VERSIONS } from '../interop/support/java-versions.ts';
 import { LOSSES } from '../interop/support/losses.ts';
 import { freePort } from '../support/ports.ts';
 import { runTool } from '../support/tools.ts';
+import { variants } from '../support/variants.ts';
 import { DRIVER_PROPERTIES, Traffic } from './support/traffic.ts';
 import { Viewer } from './support/viewer.ts';
 
@@ -30,7 +31,8 @@ beforeAll(async () => {
 afterEach(() => expect(viewer.complaints).toEqual([]));
 afterAll(() => viewer?.close());
 
-describe.each(['aeronmd', 'java'] as const)('with the driver %s', (kind) => {
+const drivers = variants(['aeronmd', 'java'] as const, (kind) => kind === 'aeronmd');
+describe.each(drivers)('with the driver %s', (kind) => {
   let driver: InteropDriver;
   let traffic: Traffic;
 

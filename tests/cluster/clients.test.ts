@@ -202,7 +202,7 @@ it('both report an outage and its end once, and go on', async () => {
   }
 });
 
-it('a leader that is stopped keeps its gateway during the leadership transfer, and no call fails', async () => {
+it('a leader that is stopped keeps its gateway during the leadership transfer, and no call fails @nightly', async () => {
   await until(async () => (await clients.udp.cluster.members()).every(({ isInStep }) => isInStep), 'all are in step');
   await goThrough('planned', async () => {
     const [child, url] = [nodes.node(leaderId()), leaderUrl()];

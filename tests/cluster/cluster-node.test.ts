@@ -75,7 +75,7 @@ it('deletes old snapshots by default, because its service takes snapshots @night
   }
 });
 
-it('runs each part in a process of its own, and reports the end of a service in the words of Java Aeron', async () => {
+it('runs each part in a process of its own, and reports the end of a service in the words of Java Aeron @nightly', async () => {
   await using nodes = await ClusterNodes.plan(OPTIONS);
   await nodes.runProgram(0, {}, ['--parts', 'driver']);
   const children = [];

@@ -139,7 +139,7 @@ it('shows lag and dead letters in the tool, the metrics and the view, and sends 
   await working;
 });
 
-it('says why a consumer is stuck, and gets it going', async () => {
+it('says why a consumer is stuck, and gets it going @nightly', async () => {
   const hooks = await client.topic('hooks');
   let failureCount = 0;
   const working = hooks

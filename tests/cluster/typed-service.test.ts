@@ -44,7 +44,7 @@ const printed = (child: Child, pattern: RegExp) =>
     LIMIT_MS / 2,
   );
 
-it('three members repair one that goes wrong, count each call once through a kill, and end in order', async () => {
+it('three members repair one that goes wrong, count each call once through a kill, and end in order @nightly', async () => {
   await using nodes = await plan(3);
   const peers = nodes.addresses;
   const members = nodes.memberIds.map((id) => nodes.serve(id, MEMBER, { peers, step: 1 }));

@@ -74,7 +74,7 @@ describe('a deployed program', () => {
   );
 
   it(
-    'opens nothing more when its modules are evaluated again, and leaves nothing open',
+    'opens nothing more when its modules are evaluated again, and leaves nothing open @nightly',
     () =>
       Scene.run(async (scene) => {
         const { code, stdout, stderr } = await scene.start({ folder: project.path }, 'reloads.mjs').ended;

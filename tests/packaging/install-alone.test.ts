@@ -25,7 +25,7 @@ describe('packed packages', () => {
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   // The thin client, the top of Aeron's layer, and the top of ours.
-  const packages = variants(PACKAGES, ({ folder }) => ['services', 'cluster', 'topics'].includes(folder));
+  const packages = variants(PACKAGES, ({ folder }) => ['services', 'cluster'].includes(folder));
   it.each(packages.map((each) => [each.manifest.name, each]))(
     '%s installs with only the packages that it needs',
     (name, each) => {

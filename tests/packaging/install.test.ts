@@ -2,6 +2,7 @@
 /** Installs the packages from their tarballs into an empty project, as users do. */
 import { rmSync } from 'node:fs';
 import { buildSync } from 'esbuild';
+import { variants } from '../support/variants.ts';
 import { entriesOf, MINUTE_MS, PACKAGES, packedPackages, programs, temporaryFolder } from './support/packages.ts';
 import { Project } from './support/project.ts';
 import { entriesProgram, LIFE_CJS, LIFE_ESM, LIFE_ESM_IN_FUNCTION, LIFE_OUTPUT } from './support/user-programs.ts';
@@ -27,7 +28,8 @@ describe('packed packages', () => {
     3 * MINUTE_MS,
   );
 
-  it.each(programs())('contain the command %s, which prints help and version', (name) => {
+  const commands = variants(programs(), (_, index) => index % 4 === 0);
+  it.each(commands)('contain the command %s, which prints help and version', (name) => {
     const help = together.command(name, '--help');
     expect([help.status, help.stderr]).toEqual([0, '']);
     expect(help.stdout).toMatch(/usage/i);

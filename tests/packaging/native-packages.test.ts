@@ -32,7 +32,7 @@ describe('packed packages', () => {
   );
 
   it(
-    'install and work if mmap-io cannot be built',
+    'install and work if mmap-io cannot be built @nightly',
     () => {
       const unbuildable = project('unbuildable', { environment: NO_COMPILER });
       expect(existsSync(join(unbuildable.path, 'node_modules', 'mmap-io', 'build', 'Release', 'mmap-io.node'))).toBe(

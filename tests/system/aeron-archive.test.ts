@@ -61,7 +61,7 @@ async function textsOf(archive: ArchiveClient, recordingId: number): Promise<str
 }
 
 describe('aeron-archive', () => {
-  it('keeps all recordings after kill -9, and shuts down on SIGTERM', () =>
+  it('keeps all recordings after kill -9, and shuts down on SIGTERM @nightly', () =>
     onStage(async (stage) => {
       const place = newPlace(stage);
       const first = await startArchive(stage, place);

@@ -91,7 +91,7 @@ function expectIntact({ code, stdout, stderr }: Ended, content: Uint8Array): voi
 describe('npm start', () => {
   // The step `start` of CI transfers a long file.
   it.each(variants([0, 3_000_001], (length) => length === 0))(
-    'transfers a file of %i bytes and compares its checksum',
+    'transfers a file of %i bytes and compares its checksum @nightly',
     async (length) => {
       const content = randomBytes(length);
       const child = transfer(file(`of-${length}.bin`, content));

@@ -7,6 +7,7 @@ import { Child } from '../support/child.ts';
 import { freeAddress } from '../support/ports.ts';
 import { environmentOf } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
+import { variants } from '../support/variants.ts';
 
 const LIMIT_MS = 200_000;
 const bin = (name: string, program: string): string =>
@@ -65,7 +66,8 @@ const LAUNCHERS: [string, (place: Place) => string[], Record<string, string>][] 
   ],
 ];
 
-it.each(LAUNCHERS)('the environment wins over the defaults of %s', async (_, commandOf, settings) => {
+const launchers = variants(LAUNCHERS, (_, index) => index % 3 === 0);
+it.each(launchers)('the environment wins over the defaults of %s', async (_, commandOf, settings) => {
   const folder = mkdtempSync(join(tmpdir(), 'aeron-defaults-'));
   const [script = '', ...args] = commandOf({ folder, address: await freeAddress() });
   const places = script === launch ? {} : { 'aeron.dir': join(folder, 'driver') };

@@ -53,7 +53,7 @@ describeOnLinux('a program that does not close', () => {
       const isFull = start === 'MediaDriver.launchEmbedded';
       const endings = variants(
         Object.keys(ENDINGS) as Ending[],
-        (each) => isFull || ['SIGKILL', 'terminate', 'exit'].includes(each),
+        (each) => isFull || ['SIGKILL', 'terminate'].includes(each),
       );
       await onStage(async (stage) => {
         // Each run is the next start of the one before, with the same directory and port.

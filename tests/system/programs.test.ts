@@ -168,7 +168,7 @@ it.each(Object.entries(ROWS))(
 /**
  * Each case starts a process. The others have tests of their own in CI, such as tools.test.ts, and all run at night.
  */
-const IN_CI = ['aeron-archive', 'aeron-key', 'aeron-sbe', 'archive-tool', 'cluster-tool'];
+const IN_CI = ['aeron-archive', 'aeron-key', 'aeron-sbe'];
 
 describe.each(variants(Object.entries(ROWS), ([name]) => IN_CI.includes(name)))(
   '%s',

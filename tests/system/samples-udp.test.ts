@@ -33,7 +33,7 @@ const startFar = (name: string, ...args: string[]) => new Sample(name, ['-p', fa
 const endpoint = async () => `aeron:udp?endpoint=localhost:${await freePort()}`;
 
 describe('over UDP', () => {
-  it('basic publisher and subscriber exchange messages', async () => {
+  it('basic publisher and subscriber exchange messages @nightly', async () => {
     const ends = ['-c', await endpoint(), '-s', '3001'];
     const subscriber = startFar('basic-subscriber', ...ends);
     const publisher = startNear('basic-publisher', ...ends);
@@ -85,7 +85,7 @@ describe('multi-destination subscriber', () => {
 });
 
 describe('response client and server', () => {
-  it('answer each client on a separate stream', async () => {
+  it('answer each client on a separate stream @nightly', async () => {
     const control = `aeron:udp?control=localhost:${await freePort()}`;
     const ends = ['-c', await endpoint(), '-s', '3006', '-d', control, '-r', '3007'];
     const server = startFar('response-server', ...ends);

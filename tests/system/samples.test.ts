@@ -53,7 +53,7 @@ describe('basic publisher and subscriber', () => {
 });
 
 describe.each(['streaming-publisher', 'streaming-exclusive-publisher'])('%s', (name) => {
-  it('sends the given number of messages to the rate subscriber', async () => {
+  it('sends the given number of messages to the rate subscriber @nightly', async () => {
     const subscriber = start('rate-subscriber', '-c', 'aeron:ipc', '-s', '2003', '-f', '50');
     const publisher = start(name, '-c', 'aeron:ipc', '-s', '2003', '-m', '20000', '-L', '2k');
     expect(await publisher.ended).toBe(0);

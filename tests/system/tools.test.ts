@@ -363,7 +363,7 @@ onTerminal('aeron-stat on a terminal', () => {
   });
 });
 
-describe('the tools for streams', () => {
+describe('the tools for streams @nightly', () => {
   it('print positions', async () => {
     const { sessionId, registrationId } = publication;
     const text = await output('stream-stat');
@@ -415,7 +415,7 @@ describe('error-stat', () => {
   });
 });
 
-describe('log-inspector', () => {
+describe('log-inspector @nightly', () => {
   it('prints the frames of a publication', async () => {
     const log = join(directory, 'publications', `${publication.registrationId}.logbuffer`);
     const text = await output('log-inspector', '-f', 'ascii', log, '10');

@@ -161,7 +161,7 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
       'GENERIC_ERROR',
       'rcv-wnd=32768 so-rcvbuf=16384',
     ],
-  ] as const)('a %s on %s is refused', async (kind, parameters, errorCode, words) => {
+  ] as const)('a %s on %s is refused @nightly', async (kind, parameters, errorCode, words) => {
     const error = await refusal(kind, `aeron:udp?${parameters}`, words);
     expect([error.errorCode, error.message]).toEqual([errorCode, expect.stringContaining(words)]);
   });

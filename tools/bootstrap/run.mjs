@@ -32,7 +32,7 @@ const tasks = {
   build: ['everything', build],
   codegen: ['everything', () => node(bin('tsx'), [join(root, 'tools', 'codegen', 'main.ts'), ...args])],
   check: ['everything', check],
-  docs: ['everything', docs],
+  docs: ['everything', () => docs(args)],
   api: ['everything', () => node(join(root, 'tools', 'api', 'main.mjs'), args)],
   site: ['everything', site],
   mutation: ['everything', mutation],
@@ -141,11 +141,11 @@ async function check() {
   return (await Promise.all(results)).includes(false) ? 1 : 0;
 }
 
-/** The generated pages, and the API reference, which is not committed. */
-function docs() {
+/** The generated pages, and the API reference, which is not committed. `--emit none` only checks it. */
+function docs(typedocArgs = []) {
   const pages = node(bin('tsx'), [join(root, 'tools', 'docs', 'main.ts')]);
   const options = join(root, 'tools', 'docs', 'typedoc.config.mjs');
-  return pages === 0 ? node(bin('typedoc'), ['--options', options]) : pages;
+  return pages === 0 ? node(bin('typedoc'), ['--options', options, ...typedocArgs]) : pages;
 }
 
 /** Builds docs/.vitepress/dist. With `--serve`, also serves it. Its tools are installed only here. */

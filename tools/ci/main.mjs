@@ -13,6 +13,10 @@ const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 /** See tests/support/variants.ts. */
 const ALL_VARIANTS = 'env AERON_TEST_ALL_VARIANTS=true';
 const SLOW_TESTS = 'npm test -- --tier=slow --selectProjects';
+const SHORT_SCENARIOS =
+  'npm run sim -- --except cluster-nodes,cluster-operator,cluster-secure,diagnoses,gateways,rights,settings,storage,topics,udp-secure';
+const SIMULATED_NODES = 'npm run sim -- --built --scenario cluster-nodes';
+const SIMULATED_RIGHTS = 'npm run sim -- --scenario rights --first 19';
 const INSTALL_CHROMIUM = 'node tools/ci/install-chromium.mjs';
 /** Machines differ by a factor of three, so a step is stopped only after three times what it may take. */
 const SLOW_MACHINE_FACTOR = 3;
@@ -20,29 +24,27 @@ const SLOW_MACHINE_FACTOR = 3;
 const NIGHTLY_STEP_MINUTES = 30;
 
 /**
- * The last argument of `step` is the minutes that it may take on two cores. The first four steps give a first verdict,
- * and leave everything installed and built. Then the steps that only compute run in the background, while the tests
+ * The last argument of `step` is the minutes that it may take on two cores. The first three steps give a first verdict,
+ * and leave everything installed and bundled. Then the steps that only compute run in the background, while the tests
  * with real processes and real timeouts wait (docs/internals/testing.md#tiers).
  */
 const CI_STEPS = [
   step('start', 'npm start', 3),
   step('test', 'npm test', 5),
-  step('build', 'npm run build', 4),
-  step('check', 'npm run check', 2),
+  step('check', 'npm run check', 3),
 
   background('api', 'npm run api -- --check'),
-  background('docs', 'npm run docs'),
+  background('docs', 'npm run docs -- --emit none'),
   background('allocation', `${SLOW_TESTS} allocation`),
   // Fixed seeds give the same result on each run. New ones belong to the nightly run.
-  background(
-    'simulation',
-    'npm run sim -- --except cluster-nodes,cluster-operator,cluster-secure,diagnoses,gateways,rights,settings,storage,topics,udp-secure --seeds 4',
-  ),
-  background('simulated-nodes', 'npm run sim -- --built --scenario cluster-nodes --seeds 8'),
-  background('simulated-rights', 'npm run sim -- --scenario rights --first 19 --seeds 3'),
+  background('simulation', `${SHORT_SCENARIOS} --seeds 1`),
+  background('simulated-nodes', `${SIMULATED_NODES} --seeds 2`),
+  background('simulated-rights', `${SIMULATED_RIGHTS} --seeds 1`),
   // This comes last, because it can use both cores when the other queue has ended.
   background('sim-tests', `${SLOW_TESTS} sim`),
 
+  // The declarations are written mostly on one core, so the background has the other one.
+  step('build', 'npm run build', 4),
   step('unit', `${SLOW_TESTS} unit`, 4),
   step('system', `${SLOW_TESTS} system --maxWorkers=3`, 10),
   step('cluster', `${SLOW_TESTS} cluster`, 7),
@@ -73,6 +75,10 @@ const NIGHTLY_STEPS = [
   ['fuzz', 'npm run sim -- --fuzz-minutes 2 --first random'],
   ['bench', 'npm run bench -- --quick'],
   ['sweep', 'npm run bench -- --sweep'],
+  [
+    'fixed-seeds',
+    ['sh', '-c', `${SHORT_SCENARIOS} --seeds 4 && ${SIMULATED_NODES} --seeds 8 && ${SIMULATED_RIGHTS} --seeds 3`],
+  ],
   ['simulated-nodes', 'npm run sim -- --built --scenario cluster-nodes --first random --minutes 27 --workers 2'],
   ['simulated-operator', 'npm run sim -- --built --scenario cluster-operator --first random --minutes 15 --workers 2'],
   ['simulated-diagnoses', 'npm run sim -- --scenario diagnoses --first random --minutes 10 --workers 2'],

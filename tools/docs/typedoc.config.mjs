@@ -28,7 +28,7 @@ export default {
       .map((entryPoint) => join(root, folder, 'src', `${entryPoint}.ts`)),
   ),
   basePath: join(root, 'packages'),
-  tsconfig: join(root, 'tsconfig.json'),
+  tsconfig: join(root, 'tools', 'docs', 'tsconfig.typedoc.json'), // leaves out the tests, which take long to parse
   skipErrorChecking: true, // `npm run check` checks the types
   readme: 'none',
   plugin: [nameEntries],

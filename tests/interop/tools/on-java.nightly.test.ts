@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, the same is proven by tools/on-aeronmd for the output, and golden/shared-memory, tools/endings and
-// browser/streams for reading the Java driver.
+// browser/servers for reading the Java driver.
 import { describeTools } from './suite.ts';
 
 describeTools('java');

@@ -104,9 +104,12 @@ const DAMAGES: Record<string, (disk: Node['disk'], path: string, offset: number,
   older: (disk, path, _, older) => disk.restore({ ...older, path }),
 };
 
-/** In CI, each file gets a flipped bit, and the log gets all kinds of damage. */
+/** In CI, each file gets a flipped bit, and the log is also cut and replaced by an older copy. */
 function damagesOf(file: string) {
-  return variants(Object.entries(DAMAGES), ([kind]) => kind === 'flipped' || file === 'the log');
+  return variants(
+    Object.entries(DAMAGES),
+    ([kind]) => kind === 'flipped' || (file === 'the log' && ['cut', 'older'].includes(kind)),
+  );
 }
 
 it.each(Object.entries(FILES))('a stopped follower recovers from each kind of damage to %s', (file, locate) =>

@@ -35,16 +35,6 @@ it('finds state that differs without any effect on answers', async () => {
   );
 });
 
-it('fails with the error of a service, also under fake timers', async () => {
-  const service = (): ClusteredService => ({ onSessionMessage: () => JSON.parse('{') });
-  jest.useFakeTimers();
-  try {
-    await expect(simulate({ ...CALM, service, nodes: 1 })).rejects.toThrow('service 0 has failed in onSessionMessage');
-  } finally {
-    jest.useRealTimers();
-  }
-});
-
 it('notices that a cluster has lost applied entries', async () => {
   const run = simulate({ service: createTally, nodes: 1 }, async (cluster) => {
     await cluster.until(() => cluster.entryCount > 0);

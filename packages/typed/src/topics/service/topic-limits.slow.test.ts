@@ -430,7 +430,7 @@ it('the workers of one caller have a quota, and end with their session or their 
   expect(requests.usage().workers).toMatchObject({ identity: 'ann', used: 1 });
 });
 
-it('a million waiting retries fit the default limit, and a healthy key goes on beside them', () => {
+it('a million waiting retries fit the default limit, and a healthy key goes on beside them @nightly', () => {
   const { callerOf, requests, state } = start(undefined, 2 ** 40, 640 * MIB);
   const { codeOf, take } = callerOf('eve');
   codeOf('aeron.create', { topic: 't', settings: {} });

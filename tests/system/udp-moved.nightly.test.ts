@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// In CI, the same is proven by the unit tests of driver/sender, in which a socket fails to reconnect.
 /**
  * The receiver of a publication moves to an address to which the socket of the publication can't be connected, and
  * comes back.

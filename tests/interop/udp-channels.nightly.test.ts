@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// In CI, the same is proven by sim/udp/channels for our side, and interop/udp and udp-groups for the frames.
 /** Kinds of UDP channels beyond plain ones, between drivers of both implementations, in both directions. */
 
 import { DriverView } from '../support/driver-view.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// In CI, the same is proven by sim/typed/calls, for the events and idempotency keys that these transfers use.
 /** The sharded bank of the samples on two simulated clusters. Each has its own virtual time, as two sites would. */
 import { type ServiceSimulation, simulateService } from '@aeron/typed/testing';
 import { defineShard, relay, type Shard, shardOf } from '../../../samples/src/shards/bank.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// In CI, the same is proven by the unit test of archive-tool, and interop/archive/directories for Java Aeron's files.
 /** archive-tool and the Java ArchiveTool on the same directory: what they print and what they change. */
 import { cpSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -102,7 +103,7 @@ describe.each<ArchiveKind>(['node', 'java'])('on the directory of an archive of 
     expect([{ ...own, lines }, theirs.status]).toEqual([{ ...theirs, status: 1 }, JAVA_FAILURE]);
   });
 
-  it('refuses the same: an unknown command @nightly', async () => {
+  it('refuses the same: an unknown command', async () => {
     const own = await outcomeOf(nodeTool, intact, ['no-such-command']);
     const theirs = await outcomeOf(javaToolAlone, intact, ['no-such-command']);
     expect([own.status, theirs.status, own.files]).toEqual([2, JAVA_FAILURE, theirs.files]);
@@ -115,13 +116,13 @@ describe.each<ArchiveKind>(['node', 'java'])('on the directory of an archive of 
     [[`checksum ${CRC32}`]],
     [[`checksum ${CRC32C} -a`]],
     [[`checksum ${CRC32C} ${LONG_ID} -a`]],
-  ])('leaves the same files: %j @nightly', async (commands) => {
+  ])('leaves the same files: %j', async (commands) => {
     const own = await outcomeOf(nodeTool, intact, commands);
     const theirs = await outcomeOf(javaTool, intact, commands);
     expect([own.status, own.files]).toEqual([theirs.status, theirs.files]);
   });
 
-  it('converts an old directory in the same way @nightly', async () => {
+  it('converts an old directory in the same way', async () => {
     const old = copyOf(intact);
     const catalog = join(old, 'archive.catalog');
     writeFileSync(catalog, oldCatalog(readFileSync(catalog)));

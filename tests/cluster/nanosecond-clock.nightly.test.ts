@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// In CI, the same is proven by sim/cluster-nodes/clocks and interop/cluster/consensus-module.
 import { ClusterNodes } from '../support/cluster-nodes.ts';
 
 it('three members with the nanosecond clock elect a leader and answer', async () => {

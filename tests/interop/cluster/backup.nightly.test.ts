@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+// In CI, the same is proven by sim/cluster-nodes/backup for our side, and interop/archive/replication for copies
+// between both kinds.
 /** Each implementation backs up a node of the other. Our tool verifies and restores both backups. */
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -149,7 +151,7 @@ it(
 );
 
 it(
-  'our backup tells two Java clusters apart, although they have no id and the second has the longer log @nightly',
+  'our backup tells two Java clusters apart, although they have no id and the second has the longer log',
   async () => {
     await using first = await ToolStage.start('java', {});
     const { directory, endpoints } = await prepare(first);

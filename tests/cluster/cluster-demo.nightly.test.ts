@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// In CI, the same is proven by cluster/cluster-kill and cluster/clients.
 /** Runs `npm start -- cluster`, and the clients of the samples against their services, as users do. */
 
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
@@ -63,7 +64,7 @@ it('npm start -- cluster loses nothing when it kills the leader, and leaves noth
   expect(readdirSync(folder)).toEqual([]);
 });
 
-it('npm start -- topics has each trip once although it kills the leader, and leaves nothing behind @nightly', async () => {
+it('npm start -- topics has each trip once although it kills the leader, and leaves nothing behind', async () => {
   const { code, stdout, stderr } = await start(join(SAMPLES_FOLDER, 'topics-demo.js'), [], { TMPDIR: folder }).ended;
   expect({ code, stderr, stdout }).toMatchObject({ code: 0, stderr: '' });
   expect(isAlive(Number(/kill -9 (\d+)$/m.exec(stdout)?.[1] ?? process.pid))).toBe(false);
@@ -71,7 +72,7 @@ it('npm start -- topics has each trip once although it kills the leader, and lea
   expect(readdirSync(folder)).toEqual([]);
 });
 
-describe('the samples on one node @nightly', () => {
+describe('the samples on one node', () => {
   let driver: MediaDriver;
 
   beforeAll(async () => {
