@@ -19,7 +19,8 @@ const PACKAGES = [
   {
     name: '@aeron/cluster',
     clientClass: 'ClusterClient',
-    clientSources: /^src\/(client|protocol)\/|^src\/(client|low-level|config\/versions|state\/session-owner)\.ts$/,
+    clientSources:
+      /^src\/(client|protocol)\/|^src\/(client|low-level|config\/(versions|socket-defaults)|state\/session-owner)\.ts$/,
     entries: { client: 'src/client/cluster-client.ts', 'low-level': 'src/client/aeron-cluster.ts' },
     serverSource: 'src/module/consensus-module.ts',
   },

@@ -11,7 +11,7 @@ function afterBatch(log: { endPosition: number; entryCount: number }): GroupComm
 
 it('never holds back calls that come one at a time', () => {
   const group = new GroupCommit();
-  for (let entryCount = 0; entryCount < 100; entryCount++) {
+  for (let entryCount = 0; entryCount < 1000; entryCount++) {
     const commitPosition = 96 * entryCount;
     expect(group.mustWait(0, commitPosition, { endPosition: commitPosition, entryCount })).toBe(false);
     const log = { endPosition: commitPosition + 96, entryCount: entryCount + 1 };
