@@ -32,3 +32,12 @@ it('does not wait for a long batch', () => {
   const log = { endPosition: 1024 ** 2, entryCount: 150 };
   expect(afterBatch(log).mustWait(0, 0, log)).toBe(false);
 });
+
+it('never holds back a light load whose commits overlap, as with distant members', () => {
+  const group = new GroupCommit();
+  for (let entryCount = 10; entryCount < 1000; entryCount++) {
+    const commitPosition = 96 * (entryCount - 10);
+    expect(group.mustWait(0, commitPosition, { endPosition: 96 * entryCount, entryCount })).toBe(false);
+    group.onIngressDrained(0, commitPosition, { endPosition: 96 * (entryCount + 1), entryCount: entryCount + 1 });
+  }
+});

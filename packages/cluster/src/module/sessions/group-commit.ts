@@ -26,12 +26,17 @@ export class GroupCommit {
   deadlineNs = 0;
   /** The end of the batch for whose commit the ingress waits; 0 if it does not wait. */
   #awaitedPosition = 0;
-  /** The number of entries that were appended before the current batch. */
+  /**
+   * Where the current batch begins, as a position and as a number of entries. A new batch begins whenever the commit
+   * passes that position, so a batch holds no committed entry.
+   */
+  #startPosition = 0;
   #startCount = 0;
 
   /** Whether the leader leaves its ingress unread now. */
   mustWait(nowNs: number, commitPosition: number, log: AppendedLog): boolean {
-    if (commitPosition >= log.endPosition) {
+    if (commitPosition > this.#startPosition || commitPosition >= log.endPosition) {
+      this.#startPosition = log.endPosition;
       this.#startCount = log.entryCount;
     }
     if (commitPosition >= this.#awaitedPosition || nowNs >= this.deadlineNs) {
@@ -48,6 +53,7 @@ export class GroupCommit {
   /** Call it when the leader has appended all that its ingress had. */
   onIngressDrained(nowNs: number, commitPosition: number, { endPosition, entryCount }: AppendedLog): void {
     if (entryCount - this.#startCount >= MIN_ENTRY_COUNT) {
+      this.#startPosition = endPosition;
       this.#startCount = entryCount;
       this.#awaitedPosition = endPosition - commitPosition < FULL_BATCH_LENGTH ? endPosition : 0;
       this.deadlineNs = nowNs + MAX_WAIT_NS;
