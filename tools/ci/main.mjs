@@ -52,8 +52,6 @@ const CI_STEPS = [
   step('packaging', `${SLOW_TESTS} packaging`, 5),
   step('chromium', INSTALL_CHROMIUM, 4),
   step('browser', `${SLOW_TESTS} browser`, 4),
-  // Shows that the benchmarks still run, with one workload for each part.
-  step('bench', 'npm run bench -- --quick --ours --only ipc.ping.32.p50,udp.rate.1344.1408,archive.288.record', 2),
 ];
 
 /** The long runs, and all tests in all variants: `npm run nightly`. */
@@ -74,6 +72,7 @@ const NIGHTLY_STEPS = [
   ['site', 'npm run site'],
   ['fuzz', 'npm run sim -- --fuzz-minutes 2 --first random'],
   ['bench', 'npm run bench -- --quick'],
+  ['bench-headlines', 'npm run bench -- --headlines --quick'],
   ['sweep', 'npm run bench -- --sweep'],
   [
     'fixed-seeds',
