@@ -111,6 +111,7 @@ class TopicCheck {
       ...loops.flatMap(({ messages }) => messages),
       ...consumers.flatMap(({ handlings }) => handlings.map(({ message }) => message)),
     ]);
+    this.#collectUnseen();
     this.#checkRemains();
     this.#checkProducers();
     this.#checkIds();
@@ -147,6 +148,26 @@ class TopicCheck {
         this.#report(kind, `the message is in the topic: offset=${offset} call=${call} outcome=${publish.outcome}`);
       }
       this.#add({ call, ...this.#placeOf(message), timeMs });
+    }
+  }
+
+  /**
+   * The first messages after a restore may be known only from their duplicates: their program has crashed, and
+   * retention has deleted them unread. Such a duplicate shows that its offset was filled again. The other checks then
+   * judge whether the backup was allowed to end there.
+   */
+  #collectUnseen(): void {
+    const unanswered = new Set<string>();
+    for (const [, { outcome, id, offset = -1, began, ended }] of this.#publishes) {
+      const era = this.#eraAt((ended ?? began).timeMs);
+      if (outcome === 'unknown') {
+        unanswered.add(`${era} ${id}`);
+      } else if (outcome === 'duplicate' && unanswered.has(`${era} ${id}`)) {
+        const known = this.#at(era, offset);
+        if (known !== undefined && known.era < era && this.#idOf(known) !== id) {
+          this.#firstOffsets[era] = offset;
+        }
+      }
     }
   }
 

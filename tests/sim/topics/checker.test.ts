@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+import { checkHistory } from '../../support/topics/checker.ts';
+import type { Publish } from '../../support/topics/history.ts';
+
+const at = (timeMs: number) => ({ step: timeMs, timeMs });
+
+function publish(timeMs: number, id: string, outcome: Publish['outcome'], offset?: number): Publish {
+  const message = { topic: 'small', key: undefined, id, length: 100, checksum: 0, delayMs: undefined };
+  const answer = offset !== undefined && { offset, ended: at(timeMs) };
+  return { ...message, program: timeMs, began: at(timeMs), outcome, ...answer };
+}
+
+/** Offset 0 has the id `old` before a restore. After it, the id `new` is called a duplicate of offset 0. */
+function findingsOf({ backupMs, unansweredId }: { backupMs: number; unansweredId: string }): string[] {
+  const messages = [{ call: 3, offset: 1, timeMs: 60, checksum: 0 }];
+  const noWork = { deadLetters: [], deletedLetterCount: 0, expiredCount: 0, outputs: [] };
+  return checkHistory({
+    topics: [{ name: 'small', maxBytes: 100 }],
+    deadlineMs: 1000,
+    publishes: [
+      publish(20, 'old', 'stored', 0),
+      publish(40, unansweredId, 'unknown'),
+      publish(50, 'new', 'duplicate', 0),
+      publish(60, 'last', 'stored', 1),
+    ],
+    loops: [],
+    consumers: [],
+    errors: [],
+    restores: [{ backupBegan: at(backupMs), at: at(30) }],
+    remains: { small: { firstOffset: 1, nextOffset: 2, messages, ...noWork, at: at(70) } },
+  }).map(({ text }) => text);
+}
+
+describe('a duplicate whose offset had another message before a restore', () => {
+  it('is right if an unanswered call can have filled that offset again', () => {
+    expect(findingsOf({ backupMs: 10, unansweredId: 'new' })).toEqual([]);
+  });
+
+  it('is a loss without such a call', () => {
+    expect(findingsOf({ backupMs: 10, unansweredId: 'other' })).toEqual([expect.stringContaining('was dropped')]);
+  });
+
+  it('is a loss if the backup had to contain the other message', () => {
+    expect(findingsOf({ backupMs: 25, unansweredId: 'new' })).toEqual([expect.stringContaining('the backup lacks')]);
+  });
+});
