@@ -66,7 +66,7 @@ export function parseOptions(args: readonly string[]): Options {
     throw new Error('--record needs --headlines');
   }
   if (values.seconds !== undefined && !values.tail) {
-    throw new Error(`--seconds needs --tail: ${values.seconds}`);
+    throw new Error(`--seconds needs --tail: seconds=${values.seconds}`);
   }
   const base = values.quick ? QUICK : { ...FULL, ...(values.headlines && { rounds: MIN_ROUNDS }) };
   const command = COMMAND_FLAGS.find((flag) => values[flag]) ?? 'run';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Each option that a command accepts is read by code that its row leads to. See
+ * Checks that the code of each command reads every option that the command accepts, so that none is ignored. See
  * docs/internals/testing.md#repository-checks.
  */
 import { existsSync, readFileSync } from 'node:fs';

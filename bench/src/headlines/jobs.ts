@@ -20,7 +20,7 @@ export interface Durations extends Scale {
 export const PUBLISHED: Durations = {
   ...FULL,
   warmUpMs: 2000,
-  // This many messages touch each page of an IPC log.
+  // The first write to a page is slow, so the warm-up sends enough messages to touch each page of an IPC log.
   warmUpPings: 3_200_000,
   replicatedWarmUpMs: 30_000,
   replicatedWindowMs: 2000,
@@ -52,7 +52,7 @@ const GROUPS: readonly (readonly Job[])[] = [
   besideJava('ipc-trip', workloadOf('ipc.ping.32.p50', FEW_PAGES)),
   besideJava('udp-rate', workloadOf('udp.rate.32.1408', FEW_PAGES)),
   besideJava('udp-trip', workloadOf('udp.ping.32.1408.p50', FEW_PAGES)),
-  // The pings of this workload measure a delay that is not published.
+  // This workload also measures the delay of a recording. That figure is not published, so a few pings suffice.
   besideJava('archive', workloadOf('archive.288.record', { pings: 100 })),
   besideJava('cluster', (contender, durations) =>
     syncedCluster(createStage(contender, durations, {}), {

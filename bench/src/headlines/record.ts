@@ -47,7 +47,9 @@ export function checkOrigins(origins: readonly Origin[]): void {
   for (const name of ['commit', 'machine', 'versions', 'isQuick'] as const) {
     const all = new Set(origins.map((origin) => origin[name]));
     if (all.size > 1) {
-      throw new Error(`a record must not mix runs; delete ${RECORD_PATH} first: ${name}=${[...all].join(' and ')}`);
+      throw new Error(
+        `the measurements of a record differ in their origin: ${name}=${[...all].join(' and ')}. Delete ${RECORD_PATH}, and measure again`,
+      );
     }
   }
 }

@@ -30,7 +30,7 @@ const JOBS = {
   'replicated.nats': async () => {
     const open = await startJetStream(site);
     const calls = await measureCalls((await open('calls')).publish);
-    // Those calls were publishes, so the servers and most of the client are warm already.
+    // A short warm-up suffices here, because the calls above were publishes to the same servers.
     return { ...calls, ...(await measureTopics(open, warmUpMs / 5)) };
   },
 };

@@ -11,7 +11,7 @@ import { connect, integer } from './arguments.ts';
 import { report } from './window.ts';
 
 /**
- * One turn can meet the compiler or the collector while no core is free, and then takes twice as long
+ * A measurement is repeated, because it takes twice as long if V8 compiles or collects garbage while no core is free
  * (docs/internals/testing.md#measuring).
  */
 const TURNS = 5;

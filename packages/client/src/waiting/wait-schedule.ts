@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs the `Schedule` of one client on the event loop, one pass in a turn
+ * Runs the `Schedule` of one client with one pass in each turn of the event loop
  * (docs/internals/transport.md#waiting-in-a-client). It needs one wake pipe, one immediate and one timer, however much
  * is awaited. The schedule has two stages:
  *
