@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { ClusterTool } from '@aeron/cluster';
+import { ClusterTool, type ClusterToolOptions } from '@aeron/cluster';
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { defineService, table } from '@aeron/typed';
 import { simulateService } from '@aeron/typed/testing';
@@ -17,10 +17,19 @@ const service = defineService({
   return count;
 });
 
-async function force(cluster: SimulatedCluster, { host }: SimulatedNode, isDryRun = false): Promise<[number, string]> {
+async function run(
+  cluster: SimulatedCluster,
+  { host }: SimulatedNode,
+  command: string,
+  given: ClusterToolOptions,
+): Promise<[number, string]> {
   const lines: string[] = [];
-  const options = { platform: cluster.world.platform(host.name), print: (line: string) => lines.push(line), isDryRun };
-  return [await new ClusterTool('/data/cluster', options).run('force-new-cluster'), lines.join('\n')];
+  const options = { platform: cluster.world.platform(host.name), print: (line: string) => lines.push(line), ...given };
+  return [await new ClusterTool('/data/cluster', options).run(command), lines.join('\n')];
+}
+
+function force(cluster: SimulatedCluster, node: SimulatedNode, isDryRun = false): Promise<[number, string]> {
+  return run(cluster, node, 'force-new-cluster', { isDryRun });
 }
 
 const properties = { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' };
@@ -73,3 +82,50 @@ it.each(['follower', 'standby'])('a %s that has missed calls begins a new cluste
     expect([await later.add(), (await later.cluster.members()).length]).toEqual([5, 2]);
   }),
 );
+
+it('the dry run shows which survivor has an answered call that neither knows to be committed', () =>
+  simulateService({ service, stepMs: 8 }, async ({ cluster, connect }) => {
+    const client = await connect();
+    await client.add();
+    await cluster.settle();
+    await cluster.advance(1500); // the members sync the commit position once a second
+    const [behind, ahead] = cluster.nodes.filter((node) => node !== cluster.leader) as [SimulatedNode, SimulatedNode];
+    const { leadershipTermId } = ahead;
+    const filesOf = ({ host }: SimulatedNode) => cluster.world.platform(host.name).files;
+    const paths = [0, 1].map((copy) => `/data/cluster/member-state-${copy}.dat`);
+    const synced = paths.map((path) => [path, filesOf(ahead).read(path).slice()] as const);
+    await behind.stop();
+    await client.add();
+    cluster.nodes.map((node) => node.kill());
+    // A power cut can lose the commit position of the last second.
+    synced.forEach(([path, bytes]) => void filesOf(ahead).write(path, bytes));
+    cluster.permitLoss();
+
+    const texts = [(await force(cluster, behind, true))[1], (await force(cluster, ahead, true))[1]];
+    const figures = (name: string) => texts.map((text) => Number(new RegExp(`${name}=(\\d+)`).exec(text)?.[1]));
+    const [committed = 0] = figures('commitPosition');
+    expect(figures('commitPosition')).toEqual([committed, committed]);
+    expect(figures('logEndPosition').map((end) => Math.sign(end - committed))).toEqual([0, 1]);
+    expect(figures('lastTermId')).toEqual([leadershipTermId, leadershipTermId]);
+
+    const elsewhere = { isDryRun: true, archiveDirectoryName: '/elsewhere' };
+    expect(await run(cluster, behind, 'force-new-cluster', elsewhere)).toEqual([
+      1,
+      expect.stringMatching(/--archive-dir/),
+    ]);
+    behind.disk.flip('/data/archive/0-0.rec', 40);
+    expect(await force(cluster, behind, true)).toEqual([1, expect.stringMatching(/lacks committed entries.*salvage/)]);
+
+    await force(cluster, ahead);
+    ahead.start();
+    expect(await (await connect()).add()).toBe(3);
+  }));
+
+it('salvage says that an intact member needs none', () =>
+  simulateService({ service, stepMs: 8 }, async ({ cluster, connect }) => {
+    await (await connect()).add();
+    const follower = cluster.nodes.find((node) => node !== cluster.leader) as SimulatedNode;
+    await cluster.settle();
+    await follower.stop();
+    expect(await run(cluster, follower, 'salvage', {})).toEqual([1, expect.stringMatching(/is intact.*Start it/)]);
+  }));

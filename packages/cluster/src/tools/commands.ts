@@ -229,7 +229,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   'force-new-cluster': {
     group: 'Repair',
     doc: 'After the loss of a majority: makes this stopped member the only one of a new cluster. It can lose answered calls.',
-    options: ['timeoutNs', 'isDryRun'],
+    options: ['timeoutNs', 'archiveDirectoryName', 'isDryRun'],
     run: withMark(forceNewCluster),
   },
   salvage: {

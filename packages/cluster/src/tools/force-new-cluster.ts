@@ -3,15 +3,18 @@
  * `force-new-cluster`: after a majority of the members is lost, makes this member the sole member of a new incarnation.
  * See docs/internals/recovery.md#incarnations.
  */
+import type { ArchivedRecording } from '@aeron/archive/internal';
 import { EXIT_SUCCESS } from '@aeron/core/internal';
 import { votersOf } from '../consensus/configuration.ts';
 import { incarnationText, NO_INCARNATION } from '../consensus/plan-rejoin.ts';
 import { REMEDIES, remedyText } from '../consensus/refusals.ts';
 import { MemberFiles } from '../files/member-files.ts';
-import { type MemberRecord, readNewestCopy } from '../files/member-record.ts';
+import { type MemberRecord, plausibleEntries, readNewestCopy } from '../files/member-record.ts';
+import { latestSnapshots } from '../files/recording-log-entry.ts';
 import { forgetRemoval } from '../files/removal-marker.ts';
 import { whileStopped } from './mark-files.ts';
 import { describeIncarnation, incarnationOfOne, type NewIncarnation, prepareIncarnation } from './new-incarnation.ts';
+import { damageOf, ownLogOf, recordingsOf } from './stored-log.ts';
 import { type ClusterToolCall, fail } from './tool-call.ts';
 
 export function forceNewCluster(call: ClusterToolCall): Promise<number> {
@@ -56,10 +59,14 @@ function force(call: ClusterToolCall, record: MemberRecord, store: (incarnation:
     call.print(`nothing was changed, because member ${own.id} is the only voter already, and needs no other to start`);
     return EXIT_SUCCESS;
   }
+  const status = call.settings.isDryRun ? describeLogEnd(call, record) : EXIT_SUCCESS;
+  if (status !== EXIT_SUCCESS) {
+    return status;
+  }
   const incarnation = incarnationOfOne(call, { ...record, configuration }, commitPosition);
   store(incarnation);
-  const details = `leadershipTermId=${latestTermId} commitPosition=${commitPosition} incarnationId=${incarnationText(incarnationId)}`;
-  call.print(`Member ${own.id} has all that was committed up to: ${details}`);
+  const details = `commitPosition=${commitPosition} incarnationId=${incarnationText(incarnationId)}`;
+  call.print(`Member ${own.id} knows that its log is committed at least up to: ${details}`);
   if (record.isRejoining) {
     call.print('This member was still catching up after a repair or after it had joined, so it may be far behind.');
   }
@@ -70,4 +77,50 @@ function force(call: ClusterToolCall, record: MemberRecord, store: (incarnation:
       : `Member ${own.id} is now the only member of a new cluster. Start it, and then each other member in turn. ${REMEDIES.JOIN}`,
   );
   return EXIT_SUCCESS;
+}
+
+/**
+ * Prints what an election would compare. The commit position can't rank the survivors, because a follower learns and
+ * stores it only after the leader has answered.
+ * @returns the exit status.
+ */
+function describeLogEnd(call: ClusterToolCall, record: MemberRecord): number {
+  const { directory, platform, print, settings } = call;
+  const { commitPosition, logOrigin, memberId } = record;
+  const entries = plausibleEntries(record.recordingLog) ?? [];
+  const log = ownLogOf(recordingsOf(platform.files, directory, settings.archiveDirectoryName), entries, logOrigin);
+  if (log === undefined) {
+    const advice = 'If its archive is elsewhere, name it with --archive-dir';
+    return fail(call, `the log of this member was not found: path=${directory}. ${advice}`);
+  }
+  const logEndPosition = intactEndOf(call, log, latestSnapshots(entries)?.[0]?.logPosition ?? 0);
+  if (logEndPosition < commitPosition) {
+    const details = `intactPosition=${logEndPosition} expected=${commitPosition}`;
+    const advice = `Choose another member. ${remedyText('SALVAGE', directory)}`;
+    return fail(call, `the log of this member lacks committed entries: ${details}. ${advice}`);
+  }
+  // The record's `latestTermId` would not do, because it may name a term that was truncated.
+  const lastTermId = entries
+    .filter(
+      ({ type, isValid, termBaseLogPosition }) => type === 'TERM' && isValid && termBaseLogPosition <= logEndPosition,
+    )
+    .reduce((last, { leadershipTermId }) => Math.max(last, leadershipTermId), -1);
+  const end = { lastTermId, logEndPosition };
+  print(`The log of member ${memberId} ends at: lastTermId=${lastTermId} logEndPosition=${logEndPosition}`, end);
+  print('Choose the survivor with the highest lastTermId, and among those the one with the highest logEndPosition.');
+  return EXIT_SUCCESS;
+}
+
+/** Reads the log after the snapshots, because the catalog does not have the end of a recording after a crash. */
+function intactEndOf({ print }: ClusterToolCall, log: ArchivedRecording, snapshotPosition: number): number {
+  const to = log.stopPosition < 0 ? Number.POSITIVE_INFINITY : log.stopPosition;
+  let position = Math.min(Math.max(log.startPosition, snapshotPosition), to);
+  try {
+    for (const { endPosition } of log.frames(position, to)) {
+      position = endPosition;
+    }
+  } catch (error) {
+    print(`The log counts only up to an unfinished write or damage: ${damageOf(error)}`);
+  }
+  return position;
 }

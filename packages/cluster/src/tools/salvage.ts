@@ -12,7 +12,7 @@ import {
   type StoredFrame,
   storedRecordings,
 } from '@aeron/archive/internal';
-import { AeronError, EXIT_SUCCESS, type Task, toError } from '@aeron/core/internal';
+import { AeronError, EXIT_SUCCESS, type Task } from '@aeron/core/internal';
 import { votersOf } from '../consensus/configuration.ts';
 import { isSeed } from '../consensus/plan-recovery.ts';
 import { REMEDIES } from '../consensus/refusals.ts';
@@ -31,8 +31,8 @@ import {
   prepareIncarnation,
   replaceEntries,
 } from './new-incarnation.ts';
-import { archiveDirectoryOf } from './stored-log.ts';
-import { type ClusterToolCall, runDiskTask } from './tool-call.ts';
+import { archiveDirectoryOf, damageOf, ownLogOf } from './stored-log.ts';
+import { type ClusterToolCall, fail, runDiskTask } from './tool-call.ts';
 
 /** Extra disk space for the catalog and the commit files, in bytes. */
 const SPARE_LENGTH = 128 * 1024;
@@ -57,9 +57,8 @@ class Wreck {
       refuse(`the archive of the member was not found: path=${directory}. ${elsewhere}. ${NOTHING_LEFT}`);
     this.#recordings = storedRecordings(files, this.archiveDirectory) ?? new Map();
     this.entries = plausibleEntries(recordingLog) ?? [];
-    const logId = this.entries.findLast(({ type, isValid }) => type === 'TERM' && isValid)?.recordingId ?? -1;
-    const log = this.#recordings.get(logId);
-    if (log === undefined || (logOrigin?.recordingId === logId && logOrigin.origin !== originOf(log))) {
+    const log = ownLogOf(this.#recordings, this.entries, logOrigin);
+    if (log === undefined) {
       refuse(
         `the archive does not have the log of this member: path=${this.archiveDirectory}. ${elsewhere}. ${NOTHING_LEFT}`,
       );
@@ -131,7 +130,8 @@ export function salvage(call: ClusterToolCall): Promise<number> {
     const hasOthers = votersOf(configuration, memberId).otherIds.length > 0;
     const isWhole = wreck.findings.size === 0 && remains.reader.logPosition >= record.commitPosition;
     if (hasOthers && isWhole && record.repairCause === undefined) {
-      refuse(`this member is intact, and its cluster has other voters: path=${directory}. ${REMEDIES.FORCE}`);
+      const advice = `Start it as it is, unless a majority of the voters is lost for good. ${REMEDIES.FORCE}`;
+      return fail(call, `nothing was changed, because this member is intact: path=${directory}. ${advice}`);
     }
     const incarnation = incarnationOfOne(call, { ...record, configuration }, remains.reader.logPosition);
     describeRemains(call, wreck, remains, record.commitPosition);
@@ -180,19 +180,6 @@ function newestIntactStart(wreck: Wreck): Remains {
   return log.startPosition === 0 && !entries.some(isSeed)
     ? { snapshots: [], reader: new SnapshotAndLogReader([]) }
     : refuseAll(wreck);
-}
-
-/**
- * Returns the message of an error that means damage. Other errors must not lead to giving data up: for example, this
- * user may just lack the permission to open a file.
- * @throws the error, unless it means damage.
- */
-function damageOf(thrown: unknown): string {
-  const error: Error & { readonly code?: string } = toError(thrown);
-  if (!['FILE_ACCESS', 'SNAPSHOT_UNUSABLE', 'EIO'].includes(error.code ?? '')) {
-    throw error;
-  }
-  return error.message;
 }
 
 function describeRemains(

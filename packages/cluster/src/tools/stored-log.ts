@@ -3,12 +3,18 @@
  * Reads the committed log and the snapshots from the files of a member or a backup. It changes nothing, so the member
  * may be running.
  */
-import { type StoredMessage, type StoredRecording, storedRecordings } from '@aeron/archive/internal';
-import { AeronError, type Files } from '@aeron/core/internal';
-import { readCopies } from '../files/member-record.ts';
+import {
+  type ArchivedRecording,
+  type StoredMessage,
+  type StoredRecording,
+  storedRecordings,
+} from '@aeron/archive/internal';
+import { AeronError, type Files, toError } from '@aeron/core/internal';
+import { type MemberRecord, readCopies } from '../files/member-record.ts';
 import { RECORDING_LOG_NAME, readRecordingLog } from '../files/recording-log.ts';
-import { snapshotSets } from '../files/recording-log-entry.ts';
+import { type RecordingLogEntry, snapshotSets } from '../files/recording-log-entry.ts';
 import { serviceFilesDirectory } from '../files/service-file-list.ts';
+import { originOf } from '../module/recovery/inspect-disk.ts';
 import { BackupDirectory, fileReader, type ReadFile } from '../points/backup-directory.ts';
 import { choosePoint } from '../points/choose-points.ts';
 import { olderOf } from '../points/manifest.ts';
@@ -119,9 +125,33 @@ export function recordingsOf(
   files: Files,
   directory: string,
   archiveDirectory: string | undefined,
-): ReadonlyMap<number, StoredRecording> | undefined {
+): ReadonlyMap<number, ArchivedRecording> | undefined {
   const place = archiveDirectoryOf(files, directory, archiveDirectory);
   return place === undefined ? undefined : storedRecordings(files, place);
+}
+
+/** The recording of a member's log. Undefined if the archive lacks it, or has another log under its id. */
+export function ownLogOf(
+  recordings: ReadonlyMap<number, ArchivedRecording> | undefined,
+  entries: readonly RecordingLogEntry[],
+  logOrigin: MemberRecord['logOrigin'],
+): ArchivedRecording | undefined {
+  const logId = entries.findLast(({ type, isValid }) => type === 'TERM' && isValid)?.recordingId ?? -1;
+  const log = recordings?.get(logId);
+  return log !== undefined && logOrigin?.recordingId === logId && logOrigin.origin !== originOf(log) ? undefined : log;
+}
+
+/**
+ * Returns the message of an error that means damage. Other errors must not lead to giving data up: for example, this
+ * user may just lack the permission to open a file.
+ * @throws the error, unless it means damage.
+ */
+export function damageOf(thrown: unknown): string {
+  const error: Error & { readonly code?: string } = toError(thrown);
+  if (!['FILE_ACCESS', 'SNAPSHOT_UNUSABLE', 'EIO'].includes(error.code ?? '')) {
+    throw error;
+  }
+  return error.message;
 }
 
 /** Where the archive of a cluster directory may be. */
