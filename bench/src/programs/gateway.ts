@@ -7,6 +7,7 @@ import { connect, serve, type Topic, type TopicServerCalls } from '@aeron/topics
 import { jetstreamManager } from '@nats-io/jetstream';
 import { ours } from '../contenders/contender.ts';
 import { Program, type Values } from '../contenders/program.ts';
+import { median } from '../report/samples.ts';
 import { namedValue } from '../workloads/workload.ts';
 import { integer, text } from './arguments.ts';
 import { startServers } from './everyday/nats-jobs.ts';
@@ -52,7 +53,7 @@ async function mediansOf(count: number, measure: () => Promise<Values>): Promise
   while (runs.length < count) {
     runs.push(await measure());
   }
-  const medianOf = (key: string) => Float64Array.from(runs, (run) => namedValue(run, key)).sort()[count >> 1] as number;
+  const medianOf = (key: string) => median(runs.map((run) => namedValue(run, key)));
   return Object.fromEntries(keys.map((key) => [key, medianOf(key)]));
 }
 

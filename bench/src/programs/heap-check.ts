@@ -5,6 +5,7 @@
  * heap has grown.
  */
 import { GCProfiler } from 'node:v8';
+import { median } from '../report/samples.ts';
 
 const WARM_UP_MS = 15_000;
 const WINDOW_MS = 60_000;
@@ -22,7 +23,7 @@ function report(): void {
     collections: statistics.length,
     garbageBytes: before.reduce((sum, bytes, i) => sum + bytes - (after[i] as number), 0),
     growthBytes: (after.at(-1) ?? 0) - (after[0] ?? 0),
-    medianPauseUs: pausesUs[pausesUs.length >> 1],
+    medianPauseUs: median(pausesUs),
     longestPauseUs: pausesUs.at(-1),
   });
 }

@@ -4,6 +4,7 @@
  * servers.
  */
 import { serve } from '@aeron/topics';
+import { median } from '../report/samples.ts';
 import { integer, text } from './arguments.ts';
 import { Site } from './everyday/site.ts';
 import { startPacedCalls } from './tail/paced-calls.ts';
@@ -58,7 +59,7 @@ async function timeSingle(log: Log, durationMs: number): Promise<number> {
     await log.publish(message);
     timesMs.push(performance.now() - startMs);
   }
-  return 1000 * percentileOf(Float64Array.from(timesMs.slice(timesMs.length >> 1)), 0.5);
+  return 1000 * median(timesMs.slice(timesMs.length >> 1));
 }
 
 /** @returns the p99 in µs from when a publish was due until a reader has the message. */
