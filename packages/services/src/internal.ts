@@ -173,6 +173,7 @@ export {
   MAX_INSPECTED_MESSAGES,
   type WaitingMessage,
 } from './wire/inspection.ts';
+export { isLoopback } from './wire/loopback.ts';
 export {
   countRecords,
   type DecodedRecord,

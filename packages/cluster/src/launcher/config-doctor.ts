@@ -7,6 +7,7 @@ import {
   cncFileLength,
   type DriverConfig,
   inspectKeys,
+  isLoopbackAddress,
   type KeyInspection,
   resolveDriverConfig,
 } from '@aeron/driver/internal';
@@ -81,7 +82,7 @@ async function checkNetwork(config: ConsensusModuleConfig, platform: Platform): 
     return address === undefined ? [] : [{ ...endpoint, ...address }];
   });
   const local = new Set(platform.datagrams.interfaces().map(({ address }) => address));
-  const isLocal = ({ address }: ResolvedEndpoint): boolean => local.has(address) || isLoopback(address);
+  const isLocal = ({ address }: ResolvedEndpoint): boolean => local.has(address) || isLoopbackAddress(address);
   const names = [...hosts].map((host) => {
     const isOwn = endpoints.some((each) => each.host === host && each.isOwn);
     const found = resolved.find((each) => each.host === host);
@@ -139,7 +140,9 @@ function knownName({ host, address }: ResolvedEndpoint, isMisplaced: boolean): F
 }
 
 function checkLoopback(endpoints: readonly ResolvedEndpoint[], isOneMachine: boolean): Finding {
-  const hosts = [...new Set(endpoints.filter(({ address }) => isLoopback(address)).map(({ host }) => host))].join();
+  const hosts = [
+    ...new Set(endpoints.filter(({ address }) => isLoopbackAddress(address)).map(({ host }) => host)),
+  ].join();
   if (hosts === '') {
     return { level: 'ok', check: 'loopback', text: 'no endpoint is on loopback' };
   }
@@ -188,10 +191,6 @@ async function checkBinding(endpoints: readonly ResolvedEndpoint[], platform: Pl
 
 function describe({ purpose, memberId, host, port }: Endpoint): string {
   return `the ${purpose} endpoint of member ${memberId} (${host}:${port})`;
-}
-
-function isLoopback(address: string): boolean {
-  return address.startsWith('127.') || address === '::1';
 }
 
 async function waitUntil({ scheduler }: Platform, condition: () => boolean): Promise<void> {

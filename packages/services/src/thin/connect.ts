@@ -7,10 +7,11 @@ import type { Definition } from '../definition/service-definition.ts';
 import type { Shape } from '../definition/shape.ts';
 import { DEFAULT_TIMEOUT_MS } from '../session/calls.ts';
 import { type OutageOptions, OutageReport } from '../session/outage-report.ts';
+import { isLoopback } from '../wire/loopback.ts';
 import { type TokenSource, tokenProblem } from './gateway-link.ts';
 import { openGatewayTransport } from './gateway-transport.ts';
 import { portableHost } from './portable-host.ts';
-import { isLoopback, socketUrlOf, webSocketsTo } from './web-sockets.ts';
+import { socketUrlOf, webSocketsTo } from './web-sockets.ts';
 
 /** The registration gets at least this much time, even if connecting to the gateway has used up the connect timeout. */
 const MIN_REGISTRATION_MS = 5000;
@@ -77,7 +78,7 @@ export async function connect(first: Definition | UrlConnectOptions, second?: Ur
   const { url, token, signal, connectTimeoutMs = DEFAULT_TIMEOUT_MS, errorHandler = print } = options;
   const timeoutMs = millisecondsOf('connectTimeoutMs', connectTimeoutMs);
   const urls = [url].flat().map(socketUrlOf);
-  const insecure = urls.find((each) => each.protocol === 'ws:' && !isLoopback(each));
+  const insecure = urls.find((each) => each.protocol === 'ws:' && !isLoopback(each.hostname));
   if (token !== undefined && insecure !== undefined && !options.allowInsecureToken) {
     const advice = 'Use https://. On a network that you trust, set allowInsecureToken (--allow-insecure-token)';
     throw new ConfigurationError(`the token would leave this machine without TLS: host=${insecure.host}. ${advice}`);

@@ -7,6 +7,7 @@ import type { IncomingMessage } from 'node:http';
 import { AeronError, ConfigurationError, fail, nodeModule } from '@aeron/base/internal';
 import type { ClientOptions, WebSocket as NodeWebSocket } from 'ws';
 import { DROPPED_UPGRADE, GATEWAY_PROTOCOL } from '../wire/gateway-frames.ts';
+import { isLoopback } from '../wire/loopback.ts';
 import type { OpenFrameSocket } from './gateway-link.ts';
 
 /**
@@ -30,11 +31,6 @@ interface SocketHooks {
 
 type CreateSocket = (url: URL, hooks: SocketHooks) => { socket: StandardSocket; needsParts: boolean; close(): void };
 type Libraries = typeof import('./load-ws.cjs');
-
-/** No other name than `localhost` counts, because the owner of a name can change its address. */
-export function isLoopback({ hostname }: URL): boolean {
-  return /^(localhost|\[::1\]|127(\.\d+){3})$/.test(hostname);
-}
 
 /** @returns the URL with the scheme `ws` or `wss`. @throws ConfigurationError. */
 export function socketUrlOf(given: string | URL): URL {
@@ -170,7 +166,7 @@ async function nodeSockets(urls: readonly URL[]): Promise<CreateSocket | undefin
 
 /** @returns the forward proxy that HTTPS_PROXY and its relatives name. @throws ConfigurationError. */
 function proxyFor(url: URL, libraries: Libraries): URL | undefined {
-  const found = isLoopback(url) ? '' : libraries.getProxyForUrl(url.href.replace(/^ws/, 'http'));
+  const found = isLoopback(url.hostname) ? '' : libraries.getProxyForUrl(url.href.replace(/^ws/, 'http'));
   if (found === '') {
     return undefined;
   }

@@ -6,9 +6,9 @@
 import type { IncomingMessage } from 'node:http';
 import { BlockList, isIP } from 'node:net';
 import { AeronError } from '@aeron/base/internal';
-import type { CallError } from '@aeron/services/internal';
+import { type CallError, isLoopback } from '@aeron/services/internal';
 import { GATEWAY_LIMITS } from '../plan/limits.ts';
-import { type GatewayPlan, isLoopback } from '../plan/plan.ts';
+import type { GatewayPlan } from '../plan/plan.ts';
 import { TimeSlices, threadHost } from '../relay/time-slices.ts';
 import { GatewayQuotas, type Holder, OpenRate, Queues } from './gateway-quotas.ts';
 import { type OnError, refusal } from './refusal.ts';

@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { BlockList, isIP } from 'node:net';
 import { ConfigurationError } from '@aeron/base/internal';
 import { PORT_MAX } from '@aeron/core/internal';
-import type { Rules } from '@aeron/services/internal';
+import { isLoopback, type Rules } from '@aeron/services/internal';
 import { GATEWAY_LIMITS } from './limits.ts';
 import type { GatewayOptions, IdentityProvider } from './options.ts';
 import { describeService, type ServiceDescription } from './service-description.ts';
@@ -122,14 +122,6 @@ export function planGateway(option: true | string | GatewayOptions, info: Member
     service: describeService(info.rules),
     checkChannel: `aeron-gateway-${randomUUID()}`,
   };
-}
-
-/**
- * Whether the host is `localhost` or a loopback address. No other host name counts, because the owner of a name could
- * change its address in the DNS.
- */
-export function isLoopback(host: string): boolean {
-  return /^(localhost|\[::1\])$/i.test(host) || (isIP(host) === 4 && host.startsWith('127.'));
 }
 
 export function isUrl(text: string): boolean {
