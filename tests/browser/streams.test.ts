@@ -24,8 +24,6 @@ const openFile = (text: string) =>
   });
 
 beforeAll(async () => {
-  expect(missingTools()).toBeUndefined();
-  compilePeer(VERSION);
   viewer = await Viewer.launch();
 });
 afterEach(() => expect(viewer.complaints).toEqual([]));
@@ -37,6 +35,10 @@ describe.each(drivers)('with the driver %s', (kind) => {
   let traffic: Traffic;
 
   beforeAll(async () => {
+    if (kind === 'java') {
+      expect(missingTools()).toBeUndefined();
+      compilePeer(VERSION);
+    }
     driver = await startDriver(kind, VERSION, DRIVER_PROPERTIES);
     traffic = new Traffic(driver.directory);
     const udp = `aeron:udp?endpoint=127.0.0.1:${await freePort()}|alias=`;

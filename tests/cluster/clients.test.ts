@@ -73,7 +73,7 @@ it('a thin client names the URL that it cannot reach, with the error class of th
   expect(error).toMatchObject({ code: 'TIMEOUT', message: expect.stringContaining(url) });
 });
 
-it('a client over UDP waits for a name that does not resolve yet, until its timeout', async () => {
+it('a client over UDP waits for a name that does not resolve yet, until its timeout @nightly', async () => {
   const script = `const dns = require('node:dns/promises');
     const { lookup } = dns;
     const unknown = Object.assign(new Error('ENOTFOUND'), { syscall: 'getaddrinfo' });
@@ -88,7 +88,7 @@ it('a client over UDP waits for a name that does not resolve yet, until its time
   expect(ended).toMatchObject({ code: 0, stdout: expect.stringMatching(/^TIMEOUT.*ENOTFOUND/) });
 });
 
-it('a process ends by itself when its thin client waits for nothing, and aeron-topics takes a URL', async () => {
+it('a process ends by itself when its thin client waits for nothing, and aeron-topics takes a URL @nightly', async () => {
   const url = leaderUrl();
   const script = `const client = await (await import('@aeron/services')).connect({ url: '${url}' });
     await (await client.topic('notes')).publish('hello');`;

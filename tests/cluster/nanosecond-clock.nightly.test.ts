@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// In CI, the same is proven by sim/cluster-nodes/clocks and interop/cluster/consensus-module.
+// In CI, the same is proven by sim/cluster-nodes/clocks.
 import { ClusterNodes } from '../support/cluster-nodes.ts';
 
 it('three members with the nanosecond clock elect a leader and answer', async () => {

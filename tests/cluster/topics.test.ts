@@ -66,7 +66,7 @@ it('creates, publishes and tails, as text and as JSON', async () => {
   ]);
 });
 
-it('refuses bad input with one clear line', async () => {
+it('refuses bad input with one clear line @nightly', async () => {
   const cases = {
     'tail typo': /^1 .*there is no such topic: topic=typo/,
     'create trips --max-age 7': /^2 .*'7' is invalid/,

@@ -152,7 +152,7 @@ it('the logs of handlers go to standard error, and a reader that leaves ends the
   expect(readdirSync(scratch)).toEqual([]);
 });
 
-it('compare fails if there is nothing to compare', async () => {
+it('compare fails if there is nothing to compare @nightly', async () => {
   expect(await tool(directory, 'compare', deployed, '--to', '0')).toEqual([1, expect.stringContaining('no calls')]);
 });
 
@@ -169,8 +169,6 @@ it('compare names the first difference in a backup, and tries new migrations', a
     1,
     expect.stringMatching(/deployed: .*"count":3\} error=SOLD_OUT 2\n.*result=11\n.*table=sold key="tea"/),
   ]);
-  expect(await tool(backup, 'compare', changed)).toEqual([1, expect.stringContaining('do not say which results')]);
-  expect(await tool(directory, 'compare', changed)).toEqual([1, expect.stringContaining('another result')]);
   const upgrades = moduleOf(
     'upgrades',
     `shopWith(10).upgrade({ version: 2 }).upgrade({ version: 3, migrate: ({ previous }) => previous.sold.get('gin').x })`,
@@ -181,6 +179,12 @@ it('compare names the first difference in a backup, and tries new migrations', a
       /^no difference: calls=7 .*\nthe migration works: version=2 .*\naeron-typed: CLUSTER: the migration fails.*version=3/,
     ),
   ]);
+});
+
+it('compare works with one module and with permissions, and a damaged backup is refused @nightly', async () => {
+  const backup = join(nodes.folder, 'backup');
+  expect(await tool(backup, 'compare', changed)).toEqual([1, expect.stringContaining('do not say which results')]);
+  expect(await tool(directory, 'compare', changed)).toEqual([1, expect.stringContaining('another result')]);
   // The module also exports the link before the permission, under a name that comes first.
   const whole = `shop.allow('consumers', () => false).allow('admin', () => false)`;
   const closed = moduleOf('closed', `shopWith(10, false);\nexport const whole = ${whole}`);

@@ -37,11 +37,12 @@ describe('a deployed program', () => {
 
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
+  it('runs with only the files that nft finds', () => Scene.run((scene) => scene.checkEverything(shipped)), LIMIT_MS);
+
   it(
-    'runs with only the files that nft finds, and loses nothing at SIGTERM',
+    'loses nothing at SIGTERM @nightly',
     () =>
       Scene.run(async (scene) => {
-        await scene.checkEverything(shipped);
         await scene.checkSender(shipped);
         await scene.checkProducerAndConsumer(shipped);
       }),

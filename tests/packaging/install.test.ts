@@ -28,7 +28,7 @@ describe('packed packages', () => {
     3 * MINUTE_MS,
   );
 
-  const commands = variants(programs(), (_, index) => index % 4 === 0);
+  const commands = variants(programs(), (_, index) => index % 10 === 0);
   it.each(commands)('contain the command %s, which prints help and version', (name) => {
     const help = together.command(name, '--help');
     expect([help.status, help.stderr]).toEqual([0, '']);
@@ -53,7 +53,7 @@ describe('packed packages', () => {
   it.each([
     ['esm', 'mjs'],
     ['cjs', 'cjs'],
-  ] as const)('say in a bundle of format %s that a cluster member must be external', (format, extension) => {
+  ] as const)('say in a bundle of format %s that a cluster member must be external @nightly', (format, extension) => {
     const contents = `import { defineService, serve } from '@aeron/typed';
       serve(defineService({ version: 1, state: {} }), { self: 'localhost:9900', directory: 'member' });`;
     const { status, stderr } = together.attempt(`member.${extension}`, bundle(contents, format));

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A program that imports only a client of an archive or a cluster loads no server, no tool and no media driver. */
+
+import { variants } from '../support/variants.ts';
 import { importOf, type LoadedCode, loadedBy, runProgram } from './support/loaded-code.ts';
 import { closureOf } from './support/packages.ts';
 
@@ -32,7 +34,7 @@ describe.each(PACKAGES)('$name', ({ name, clientClass, clientSources, entries, s
     ...sources.filter((source) => !clientSources.test(source)),
   ];
 
-  describe.each(['module', 'commonjs'] as const)('as %s', (format) => {
+  describe.each(variants(['module', 'commonjs'] as const, (format) => format === 'module'))('as %s', (format) => {
     describe.each(Object.entries(entries))('the entry %s', (entry, clientSource) => {
       let loaded: LoadedCode;
       beforeAll(() => {

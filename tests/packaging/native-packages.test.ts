@@ -60,7 +60,7 @@ describe('packed packages', () => {
   );
 
   it(
-    'report missing native packages',
+    'report missing native packages @nightly',
     () => {
       const bare = project('bare', { npmOptions: ['--omit=optional', '--ignore-scripts'] });
       const program =

@@ -29,8 +29,10 @@ const pages = [
  */
 const NIGHTLY_PAGES = [
   'docs/guides/aeron/cluster',
-  'docs/guides/aeron/coming-from-zeromq-or-nats',
+  'docs/guides/aeron/coming-from-',
   'docs/guides/aeron/fan-out',
+  'docs/guides/aeron/ipc',
+  'docs/guides/aeron/udp',
   'docs/guides/operating/',
   'docs/guides/topics/',
   'docs/guides/typed/operating',

@@ -137,7 +137,7 @@ describe('aeron-archive', () => {
     [['-Daeron.archive.threading.mode=INVOKER'], 2, /needs an application that calls the invoker/],
     [['-Daeron.threading.mode=INVOKER'], 2, /aeron\.threading\.mode=INVOKER needs an application/],
     [['--existing-driver', '-Daeron.dir=/nonexistent', '-Daeron.driver.timeout=100'], 1, /DRIVER_TIMEOUT/],
-  ] as const)('answers %j', (args, code, answer) =>
+  ] as const)('answers %j @nightly', (args, code, answer) =>
     onStage(async (stage) => {
       const archiveDirectory = `-Daeron.archive.dir=${stage.newFolder()}`;
       const ended = await stage.start(AERON_ARCHIVE, [archiveDirectory, ...args]).ended;

@@ -101,7 +101,7 @@ describe('aeronmd', () => {
     expect(existsSync(directory)).toBe(true);
   });
 
-  it('deletes its directory on shutdown when told to', async () => {
+  it('deletes its directory on shutdown when told to @nightly', async () => {
     const directory = newDirectory();
     const { child, ended } = await startDriver(directory, '-D', 'aeron.dir.delete.on.shutdown=true');
     child.kill('SIGTERM');
@@ -124,7 +124,7 @@ describe('aeronmd', () => {
     running.delete(shell);
   });
 
-  it('exits with status 0 when a permitted client terminates it', async () => {
+  it('exits with status 0 when a permitted client terminates it @nightly', async () => {
     const directory = newDirectory();
     const { ended } = await startDriver(directory, '-Daeron.driver.termination.validator=allow');
     expect(requestDriverTermination(platform, directory)).toBe(true);
@@ -172,19 +172,19 @@ describe('aeronmd', () => {
     expect(stdout).toContain(`${property}=${value}\n`);
   });
 
-  it('finds its presets', () => {
+  it('finds its presets @nightly', () => {
     const help = execFileSync(process.execPath, [AERONMD, '--help'], { encoding: 'utf8' });
     expect(help).toContain('fan-out.properties');
   });
 
-  it('reports all invalid settings', async () => {
+  it('reports all invalid settings @nightly', async () => {
     const { code, stderr } = await start('-Daeron.timer.interval=soon', '-Daeron.ipc.mtu.length=100').ended;
     expect(code).toBe(2);
     expect(stderr).toContain('aeron.timer.interval=soon');
     expect(stderr).toContain('aeron.ipc.mtu.length=100');
   });
 
-  it('reports a truncated CnC file', async () => {
+  it('reports a truncated CnC file @nightly', async () => {
     const directory = newDirectory();
     const { child, ended } = await startDriver(directory);
     child.kill('SIGTERM');
@@ -203,12 +203,12 @@ describe('aeronmd', () => {
     ['-v', /^aeronmd <\d+\.\d+\.\d+> major \d+ minor \d+ patch \d+ git \w+\n$/],
     ['-h', /aeron\.mtu\.length=1408/],
     ['--help-all', /aeron\.timer\.interval=1s/],
-  ])('prints the output of %s and exits', async (option, answer) => {
+  ])('prints the output of %s and exits @nightly', async (option, answer) => {
     expect(await start(option).ended).toMatchObject({ code: 0, stdout: expect.stringMatching(answer), stderr: '' });
   });
 
   it.each([['-Dnonsense'], ['--nonsense'], ['/nonexistent.properties']])(
-    'exits with status 2 for %s',
+    'exits with status 2 for %s @nightly',
     async (argument) => {
       const { code, stderr } = await start(argument).ended;
       expect(code).toBe(2);
@@ -216,7 +216,7 @@ describe('aeronmd', () => {
     },
   );
 
-  it('warns about a property with a mistyped name', async () => {
+  it('warns about a property with a mistyped name @nightly', async () => {
     const { code, stderr } = await start('-Daeron.theading.mode=SHARED', '-Daeron.mtu.length=soon').ended;
     expect(code).toBe(2);
     expect(stderr).toMatch(
@@ -266,7 +266,7 @@ describe('an embedded driver in its thread', () => {
     expect(first.aeronDirectoryName).toBe(aeronDirectoryName);
   });
 
-  it('closes when a permitted client terminates it', async () => {
+  it('closes when a permitted client terminates it @nightly', async () => {
     const aeronDirectoryName = newDirectory();
     const driver = await MediaDriver.launch({ aeronDirectoryName, terminationValidator: 'allow' });
     requestDriverTermination(platform, aeronDirectoryName);

@@ -85,7 +85,7 @@ whereMountable(`the disk of an archive${problem === undefined ? '' : ` (skipped:
       await driver.close();
     }));
 
-  it('is read-only at first: the error names a file in it, and the archive starts as soon as it is writable', () =>
+  it('is read-only at first: the error names a file in it, and the archive starts as soon as it is writable @nightly', () =>
     onDisk(24 * MIB, async (disk) => {
       const { driver, launch } = await open(disk);
       const remount = (mode: 'ro' | 'rw') => expect(spawnSync('mount', ['-o', `remount,${mode}`, disk]).status).toBe(0);

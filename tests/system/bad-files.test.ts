@@ -9,6 +9,7 @@ import { Aeron, DriverDirectory } from '@aeron/client';
 import { type AeronError, isAeronError } from '@aeron/core';
 import { onStage, Stage, stopDriver } from '../support/stage.ts';
 import { until } from '../support/until.ts';
+import { variants } from '../support/variants.ts';
 
 jest.setTimeout(120_000);
 
@@ -166,25 +167,29 @@ function scramble(file: string, seed: number): void {
 }
 
 describe('a driver', () => {
-  it.each([
+  const damages: [string, (file: string) => void, string, string][] = [
     ['cut off', (file: string) => truncateSync(file, 1024 * 1024), 'CNC_CORRUPT', 'length=1048576'],
     ['damaged', (file: string) => patch(file, 4, 777), 'CNC_CORRUPT', 'toDriverBufferLength=777'],
     ['of another version', (file: string) => patch(file, VERSION_OFFSET, 0x070000), 'CNC_VERSION', 'file=7.0.0'],
-  ])('reports a file that is %s, says what to do, and changes nothing', async (_what, change, code, words) => {
-    const { directory, file } = damaged(change);
-    const before = readFileSync(file);
-    const { code: status, stderr } = await stage.launchDriver(directory).ended;
-    expect(status).toBe(1);
-    for (const word of [code, words, file, 'aeron.dir.delete.on.start']) {
-      expect(stderr).toContain(word);
-    }
-    expect(readFileSync(file).equals(before)).toBe(true);
-    const next = await stage.startDriver(directory, { 'aeron.dir.delete.on.start': 'true' });
-    await stopDriver(next);
-    expect(existsSync(directory)).toBe(false);
-  });
+  ];
+  it.each(variants(damages, ([what]) => what === 'cut off'))(
+    'reports a file that is %s, says what to do, and changes nothing',
+    async (_what, change, code, words) => {
+      const { directory, file } = damaged(change);
+      const before = readFileSync(file);
+      const { code: status, stderr } = await stage.launchDriver(directory).ended;
+      expect(status).toBe(1);
+      for (const word of [code, words, file, 'aeron.dir.delete.on.start']) {
+        expect(stderr).toContain(word);
+      }
+      expect(readFileSync(file).equals(before)).toBe(true);
+      const next = await stage.startDriver(directory, { 'aeron.dir.delete.on.start': 'true' });
+      await stopDriver(next);
+      expect(existsSync(directory)).toBe(false);
+    },
+  );
 
-  it('refuses the directory of a running driver, which is not affected', async () => {
+  it('refuses the directory of a running driver, which is not affected @nightly', async () => {
     await onStage(async (own) => {
       const directory = own.newDirectory();
       const driver = await own.startDriver(directory);

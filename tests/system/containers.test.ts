@@ -55,29 +55,36 @@ describeOnLinux('a directory that is removed', () => {
 });
 
 describe('in a container', () => {
-  itWithMounts('the directories of driver, archive and cluster can be mount points, also after a kill', async () => {
-    await onStage(async (stage) => {
-      const folder = stage.newFolder();
-      const paths = ['driver', 'archive', 'cluster'].map((name) => join(folder, name));
-      const env = { ...process.env, START_PROPERTIES: JSON.stringify({ 'aeron.dir': paths[0] }) };
-      const command = [
-        ...withMounts('4g', ...paths),
-        'sh',
-        '-c',
-        `mkdir ${paths.map((path) => `${path}/lost+found`).join(' ')}; ENDING=kill "$@"; exec "$@"`,
-        'sh',
-      ];
-      const { code, stdout, stderr } = await stage.start(ENDING, ['serve', 'exit', folder, String(await freePorts())], {
-        command,
-        env,
-      }).ended;
-      expect({ code, starts: stdout.trim().split('\n').length, stderr }).toEqual({
-        code: 3,
-        starts: 2,
-        stderr: expect.not.stringMatching(/can't|error/i),
+  itWithMounts(
+    'the directories of driver, archive and cluster can be mount points, also after a kill @nightly',
+    async () => {
+      await onStage(async (stage) => {
+        const folder = stage.newFolder();
+        const paths = ['driver', 'archive', 'cluster'].map((name) => join(folder, name));
+        const env = { ...process.env, START_PROPERTIES: JSON.stringify({ 'aeron.dir': paths[0] }) };
+        const command = [
+          ...withMounts('4g', ...paths),
+          'sh',
+          '-c',
+          `mkdir ${paths.map((path) => `${path}/lost+found`).join(' ')}; ENDING=kill "$@"; exec "$@"`,
+          'sh',
+        ];
+        const { code, stdout, stderr } = await stage.start(
+          ENDING,
+          ['serve', 'exit', folder, String(await freePorts())],
+          {
+            command,
+            env,
+          },
+        ).ended;
+        expect({ code, starts: stdout.trim().split('\n').length, stderr }).toEqual({
+          code: 3,
+          starts: 2,
+          stderr: expect.not.stringMatching(/can't|error/i),
+        });
       });
-    });
-  });
+    },
+  );
 
   itWithMounts(
     'a start leaves alone what a stopped process of another container uses, and takes it at once after a kill',

@@ -326,7 +326,7 @@ describe('a program with an embedded driver', () => {
     });
   });
 
-  it('does not start with invalid settings', async () => {
+  it('does not start with invalid settings @nightly', async () => {
     await onStage(async (stage) => {
       const env = { ...process.env, AERON_EVENT_BUFFER_LENGTH: '1000' };
       const child = stage.start(join(PROGRAMS, 'events-embedded.cjs'), ['SHARED'], { execArgv: REGISTER, env });

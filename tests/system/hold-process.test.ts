@@ -21,7 +21,7 @@ const STAY_MS = 300;
 
 describe.each(
   variants(MODES, ([mode, thread]) =>
-    mode === 'SHARED' ? thread !== 'owner' : mode === 'DEDICATED' && thread === '-',
+    mode === 'SHARED' ? thread === 'guest' : mode === 'DEDICATED' && thread === '-',
   ),
 )('a driver in mode %s, calling thread %s', (threadingMode, callingThread) => {
   it('lets the process exit after unref, and keeps it alive after ref', async () => {
@@ -39,7 +39,7 @@ describe.each(
 
 // A process that exits ends its threads wherever they are, and koffi aborts the process if that happens while it binds
 // a function.
-it.each(['SHARED', 'DEDICATED'])(
+it.each(variants(['SHARED', 'DEDICATED'], (mode) => mode === 'DEDICATED'))(
   'the threads of a driver bind all native calls before they are ready: %s',
   async (mode) => {
     await onStage(async (stage) => {

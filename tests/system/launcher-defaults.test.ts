@@ -66,7 +66,7 @@ const LAUNCHERS: [string, (place: Place) => string[], Record<string, string>][] 
   ],
 ];
 
-const launchers = variants(LAUNCHERS, (_, index) => index % 3 === 0);
+const launchers = variants(LAUNCHERS, ([name]) => name === 'ArchivingMediaDriver.launchEmbedded');
 it.each(launchers)('the environment wins over the defaults of %s', async (_, commandOf, settings) => {
   const folder = mkdtempSync(join(tmpdir(), 'aeron-defaults-'));
   const [script = '', ...args] = commandOf({ folder, address: await freeAddress() });

@@ -18,9 +18,12 @@ const SHORT_MS = 200;
 const ROOT = join(__dirname, '..', '..');
 const isLinuxRoot = process.platform === 'linux' && process.getuid?.() === 0;
 
+/** The others mostly check wording, so they run at night. */
+const IN_CI = ['nothing keeps the program alive'];
+
 /** A test with the name that the mistake has in the guide. */
 function mistake(title: string, make: () => Promise<void>): void {
-  it(title, make);
+  it(IN_CI.includes(title) ? title : `${title} @nightly`, make);
 }
 
 /** Runs a user's program in a folder where it finds the packages. */

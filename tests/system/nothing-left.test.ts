@@ -47,13 +47,13 @@ async function run(stage: Stage, start: Start, ending: Ending, place: readonly s
 }
 
 describeOnLinux('a program that does not close', () => {
-  it.each(variants(STARTS, (start) => start !== 'serve' && start !== 'ArchivingMediaDriver.launch'))(
+  it.each(variants(STARTS, (start) => start === 'MediaDriver.launchEmbedded' || start === 'serve and connect'))(
     '%s',
     async (start) => {
-      const isFull = start === 'MediaDriver.launchEmbedded';
+      const isCheap = start === 'MediaDriver.launchEmbedded';
       const endings = variants(
         Object.keys(ENDINGS) as Ending[],
-        (each) => isFull || ['SIGKILL', 'terminate'].includes(each),
+        (each) => ['SIGKILL', 'terminate'].includes(each) || (isCheap && each === 'exit'),
       );
       await onStage(async (stage) => {
         // Each run is the next start of the one before, with the same directory and port.

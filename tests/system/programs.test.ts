@@ -103,7 +103,7 @@ const ROWS: Record<string, Row> = {
   'error-stat': driverTool(),
   'loss-stat': driverTool(),
   'stream-stat': driverTool(),
-  'set-controllable-idle-strategy': driverTool(' 1'),
+  'set-controllable-idle-strategy': { ...driverTool(' 1'), reports: 'its own test below' },
   'log-inspector': { badValue: 'MISSING soon', failures: ['DAMAGED/cnc.dat'], reports: 'tools.test.ts' },
 };
 
@@ -138,7 +138,7 @@ beforeAll(async () => {
     writeFileSync(join(PATHS.DAMAGED, name), 'damaged '.repeat(600));
   }
   const settings =
-    'dir=DRIVER archive.dir=ARCHIVE archive.control.channel.enabled=false archive.segment.file.length=64k ipc.term.buffer.length=64k shared.idle.strategy=controllable';
+    'dir=DRIVER archive.dir=ARCHIVE archive.control.channel.enabled=false archive.segment.file.length=64k ipc.term.buffer.length=64k';
   archive = start('aeron-archive', settings.replace(/\S+/g, '-Daeron.$&'));
   await until(() => archive.stdout.includes('Archive is ready'), 'the archive');
   await using client = await ArchiveClient.connect({
@@ -155,7 +155,8 @@ it('every program has a row', () => {
   expect(Object.keys(ROWS).sort()).toEqual(Object.keys(PROGRAMS).sort());
 });
 
-it.each(Object.entries(ROWS))(
+// The programs named *-stat share the code of their command lines.
+it.each(variants(Object.entries(ROWS), ([name]) => name === 'aeron-stat' || !name.endsWith('-stat')))(
   '%s offers --json and --stack-trace, and shows only basic settings',
   async (name, { reports, settings }) => {
     const { code, stdout } = await start(name, '--help').ended;
@@ -168,7 +169,7 @@ it.each(Object.entries(ROWS))(
 /**
  * Each case starts a process. The others have tests of their own in CI, such as tools.test.ts, and all run at night.
  */
-const IN_CI = ['aeron-archive', 'aeron-key', 'aeron-sbe'];
+const IN_CI = ['aeron-archive', 'aeron-key'];
 
 describe.each(variants(Object.entries(ROWS), ([name]) => IN_CI.includes(name)))(
   '%s',
@@ -207,21 +208,29 @@ describe.each(variants(Object.entries(ROWS), ([name]) => IN_CI.includes(name)))(
 );
 
 // The help of each program has shown that `runProgram` runs it, and these two are its work alone.
-describe.each(variants(Object.entries(ROWS), ([name]) => name === 'aeronmd' || name === 'aeron-key'))(
-  '%s',
-  (name, { badValue }) => {
-    it('names a wrong option, and ends with status 2', () =>
-      expectUsageError(name, `${badValue.replace('soon', '1s')} --nonsense`, '--nonsense'));
+describe.each(variants(Object.entries(ROWS), ([name]) => name === 'aeronmd'))('%s', (name, { badValue }) => {
+  it('names a wrong option, and ends with status 2', () =>
+    expectUsageError(name, `${badValue.replace('soon', '1s')} --nonsense`, '--nonsense'));
 
-    it('ends quietly if nobody reads its output', async () => {
-      const child = start(name, '--help');
-      child.process.stdout?.destroy();
-      expect(await child.ended).toMatchObject({ code: 0, stderr: '' });
-    });
-  },
-);
+  it('ends quietly if nobody reads its output', async () => {
+    const child = start(name, '--help');
+    child.process.stdout?.destroy();
+    expect(await child.ended).toMatchObject({ code: 0, stderr: '' });
+  });
+});
 
-it('the help of aeron-topics serve fits on one screen, and --help-all has the rest', async () => {
+// A controllable driver never sleeps, so only this test has one.
+it('set-controllable-idle-strategy prints one JSON object, and nothing else @nightly', async () => {
+  const directory = stage.newDirectory();
+  const settings = { 'aeron.threading.mode': 'SHARED', 'aeron.shared.idle.strategy': 'controllable' };
+  const driver = await stage.startDriver(directory, settings);
+  const { code, stdout, stderr } = await start('set-controllable-idle-strategy', `-d ${directory} 1 --json`).ended;
+  await driver.kill();
+  expect([code, stdout, stderr]).toEqual([0, expect.stringMatching(/^\{.*\}\n$/), '']);
+  expect(() => JSON.parse(stdout)).not.toThrow();
+});
+
+it('the help of aeron-topics serve fits on one screen, and --help-all has the rest @nightly', async () => {
   const help = async (flag: string) => (await start('aeron-topics', `serve ${flag}`).ended).stdout;
   const [short, long] = await Promise.all([help('--help'), help('--help-all')]);
   expect(short.split('\n').length).toBeLessThan(36);
@@ -229,7 +238,7 @@ it('the help of aeron-topics serve fits on one screen, and --help-all has the re
   expect(long).toMatch(/--gateway-cert <.*aeron\.mtu\.length=/s);
 });
 
-it('a command refuses the options of other commands, and its help leaves them out', async () => {
+it('a command refuses the options of other commands, and its help leaves them out @nightly', async () => {
   await expectUsageError(
     'cluster-tool',
     'DAMAGED restore NEW NEW --follow',
@@ -239,7 +248,7 @@ it('a command refuses the options of other commands, and its help leaves them ou
   expect(['--to', '--follow'].map((flag) => stdout.includes(`\n  ${flag} `))).toEqual([true, false]);
 });
 
-it('--stack-trace adds the stack to an error', async () => {
+it('--stack-trace adds the stack to an error @nightly', async () => {
   const { code, stderr } = await start('aeron-key', 'list --peers MISSING --stack-trace').ended;
   expect([code, stderr]).toEqual([1, expect.stringMatching(STACK_FRAME)]);
 });

@@ -167,7 +167,7 @@ describe('file sender and receiver', () => {
     expect(existsSync(join(folder, 'elsewhere'))).toBe(false);
   });
 
-  it('report invalid arguments', async () => {
+  it('report invalid arguments @nightly', async () => {
     const missing = startNear('file-sender', join(folder, 'nothing'));
     expect(await missing.ended).toBe(1);
     expect(missing.output).toMatch(/file-sender: .*ENOENT/);

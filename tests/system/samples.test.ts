@@ -40,7 +40,7 @@ describe('basic publisher and subscriber', () => {
     expect(subscriber.output).toContain('Shutting down...');
   });
 
-  it('report missing subscribers, and exit after the last message', async () => {
+  it('report missing subscribers, and exit after the last message @nightly', async () => {
     const publisher = start('basic-publisher', '-c', 'aeron:ipc', '-s', '2002', '-m', '1', '-f', '-l', '20ms');
     expect(await publisher.ended).toBe(0);
     expect(publisher.output).toContain('Using message of 1376 bytes');
@@ -118,7 +118,7 @@ describe('every sample', () => {
     expect(sample.output).toContain(`Usage: ${name} [options]`);
   });
 
-  it('reads options, -D properties and the environment, in this order of precedence', async () => {
+  it('reads options, -D properties and the environment, in this order of precedence @nightly', async () => {
     const environment = { AERON_SAMPLE_CHANNEL: 'aeron:ipc?alias=env', AERON_SAMPLE_STREAMID: '2006' };
     const args = ['-p', driver.aeronDirectoryName, '-Daeron.sample.streamId=2007', '-m', '1'];
     const publisher = new Sample('basic-publisher', args, environment);
@@ -126,21 +126,21 @@ describe('every sample', () => {
     expect(publisher.output).toContain('Publishing to aeron:ipc?alias=env on stream id 2007');
   });
 
-  it('reports invalid options', async () => {
+  it('reports invalid options @nightly', async () => {
     const sample = start('streaming-publisher', '-L', '4', '-m', 'many');
     expect(await sample.ended).toBe(1);
     expect(sample.output).toContain('streaming-publisher: CONFIGURATION: 2 invalid settings');
     expect(sample.output).toContain('--length=4: less than 8');
   });
 
-  it('reports a missing driver', async () => {
+  it('reports a missing driver @nightly', async () => {
     const args = ['-p', join(driver.aeronDirectoryName, 'nobody'), '-Daeron.driver.timeout=100'];
     const sample = new Sample('rate-subscriber', args);
     expect(await sample.ended).toBe(1);
     expect(sample.output).toContain('rate-subscriber: DRIVER_TIMEOUT: ');
   });
 
-  it('exits with an error when its driver ends', async () => {
+  it('exits with an error when its driver ends @nightly', async () => {
     const own = await MediaDriver.launchEmbedded();
     const sample = new Sample('rate-subscriber', ['-p', own.aeronDirectoryName, '-c', 'aeron:ipc']);
     await sample.untilPrinted(/totals 0 messages/);

@@ -15,6 +15,7 @@ import { itWithMounts } from '../support/own-mounts.ts';
 import { freePort } from '../support/ports.ts';
 import { onStage } from '../support/stage.ts';
 import { until } from '../support/until.ts';
+import { variants } from '../support/variants.ts';
 
 jest.setTimeout(120_000);
 
@@ -79,7 +80,8 @@ beforeEach(async () => {
 });
 afterEach(() => loopback.close());
 
-it.each(PAIRS)('drivers deliver all messages while a key is rotated: %j and %j', async (aOptions, bOptions) => {
+const pairs = variants(PAIRS, (_, index) => index === 0);
+it.each(pairs)('drivers deliver all messages while a key is rotated: %j and %j', async (aOptions, bOptions) => {
   const notices: string[] = [];
   const a = await loopback.node({ ...aOptions, ...keysOf('a'), notice: (_, text) => notices.push(text) });
   const b = await loopback.node({ ...bOptions, ...keysOf('b'), notice: () => undefined });

@@ -127,7 +127,7 @@ describe('a tool', () => {
     expect(await output('driver-tool', 'pid')).toBe(`${pid}\n`);
   });
 
-  it('says what to do if there is no driver', async () => {
+  it('says what to do if there is no driver @nightly', async () => {
     const { code, stdout, stderr } = await run('stream-stat', '-t', '0', '-d', join(parent, 'aeron-none'));
     expect([code, stdout]).toEqual([1, '']);
     expect(stderr).toMatch(/^stream-stat: CNC_NOT_READY: no CnC file: path=.*aeron-none\/cnc\.dat\n/);
@@ -135,7 +135,7 @@ describe('a tool', () => {
     expect(stderr).toContain(`Other directories with driver files: ${directory}\n`);
   });
 
-  it('reports a file of another version and a damaged file', async () => {
+  it('reports a file of another version and a damaged file @nightly', async () => {
     const broken = join(parent, 'broken');
     mkdirSync(broken);
     const content = readFileSync(cncFilePath(directory));
@@ -215,7 +215,7 @@ describe('aeron-stat', () => {
     expect(text).toContain(`64 - sub-pos: ${subscription.registrationId} ${sessionId} ${STREAM} aeron:ipc @0`);
   });
 
-  it('filters counters, as text and as JSON', async () => {
+  it('filters counters, as text and as JSON @nightly', async () => {
     const { counters } = await json('aeron-stat', 'watch=false', 'type=^[1-9]', `session=^${exclusive.sessionId}$`);
     const labels = counters
       .map(({ label }: { label: string }) => label.split(':')[0])
@@ -229,7 +229,7 @@ describe('aeron-stat', () => {
     });
   });
 
-  it('refuses unknown arguments', async () => {
+  it('refuses unknown arguments @nightly', async () => {
     for (const [argument, message] of [
       ['nonsense', 'name=pattern format'],
       ['colour=red', "Unrecognised argument: 'colour=red'"],
@@ -404,7 +404,7 @@ describe('error-stat', () => {
     expect(await json('error-stat')).toMatchObject({ distinctErrorCount: 1, errors: [{ observationCount: 1 }] });
   });
 
-  it('reads other files that contain an error log', async () => {
+  it('reads other files that contain an error log @nightly', async () => {
     const file = join(parent, 'errors.dat');
     writeFileSync(file, Buffer.alloc(4096));
     expect(await output('error-stat', '-f', file, '-o', '1k')).toBe(
@@ -442,7 +442,7 @@ describe('log-inspector @nightly', () => {
 
 describe('tools that control a driver', () => {
   // A controllable driver never sleeps, so only this test has one.
-  it('change how it idles', () =>
+  it('change how it idles @nightly', () =>
     onStage(async (stage) => {
       const own = stage.newDirectory();
       await stage.startDriver(own, { 'aeron.threading.mode': 'SHARED', 'aeron.shared.idle.strategy': 'controllable' });

@@ -130,7 +130,7 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
     await (await add(kind, channel)).close();
   });
 
-  it('a port of another endpoint of the same driver is refused', async () => {
+  it('a port of another endpoint of the same driver is refused @nightly', async () => {
     const port = await freePort();
     const subscription = await add('subscription', `aeron:udp?endpoint=127.0.0.1:${port}`);
     const error = await refusal('subscription', `aeron:udp?endpoint=localhost:${port}`);
@@ -171,7 +171,7 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
     expect([error.errorCode, error.message]).toEqual(['GENERIC_ERROR', expect.stringContaining('EACCES')]);
   });
 
-  it('a driver does not start with an MTU above the send buffer, or a window above the receive buffer', async () => {
+  it('a driver does not start with an MTU above the send buffer, or a window above the receive buffer @nightly', async () => {
     for (const [settings, words] of [
       [
         { 'aeron.mtu.length': '8k', 'aeron.socket.so_sndbuf': '4k' },

@@ -59,7 +59,7 @@ function fillWakePipe(path: string): number {
     });
   });
 
-  it('when all wake pipes are in use, and they are free again after their owner was killed', async () => {
+  it('when all wake pipes are in use, and they are free again after their owner was killed @nightly', async () => {
     await onStage(async (stage) => {
       const { start, ping } = await scene(stage);
       await start(['echo']);

@@ -128,7 +128,7 @@ it('resumes a stream at another gateway, also one that has had no message', asyn
   expect((await stream.data(3))[2]).toMatchObject({ code: 'UNKNOWN_TOPIC' });
 });
 
-it('a stream that is not read holds up no other of its caller', async () => {
+it('a stream that is not read holds up no other of its caller @nightly', async () => {
   const topic = await client.topic('long', { schema: v.string() });
   const stalled = await follow('/topics/long/messages?');
   stalled.response.pause();

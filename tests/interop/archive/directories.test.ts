@@ -5,6 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from '../../support/ports.ts';
+import { variants } from '../../support/variants.ts';
 import { JAVA_AERON_VERSIONS } from '../support/java-versions.ts';
 import { Setting } from '../support/setting.ts';
 import { eventually } from '../support/wait.ts';
@@ -45,6 +46,9 @@ const WAYS: readonly Way[] = [
   { from: 'java', to: 'node', end: 'close' },
 ];
 
+/** The test of protected recordings also closes an archive of each kind. */
+const ways = variants(WAYS, ({ end }) => end === 'kill');
+
 interface Recorded {
   readonly archiveDirectory: string;
   /** Its first segment was detached. */
@@ -60,7 +64,7 @@ const folder = mkdtempSync(join(tmpdir(), 'aeron-keys-'));
 const recorded = new Map<Way, Recorded>();
 
 beforeAll(async () => {
-  for (const way of WAYS) {
+  for (const way of ways) {
     recorded.set(way, await record(way));
   }
 }, 60 * SECONDS);
@@ -69,7 +73,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 }, 60 * SECONDS);
 
-it.each([...WAYS].reverse())('an archive of kind $to goes on after the $end of one of kind $from', async (way) => {
+it.each([...ways].reverse())('an archive of kind $to goes on after the $end of one of kind $from', async (way) => {
   const { archiveDirectory, stopped, purgedId, unfinished } = recorded.get(way) as Recorded;
   const { client, archive } = await setting.user('java', localAddress(await takeOver(way.to, archiveDirectory)));
   const replay = async (recordingId: number, run: typeof RUN): Promise<void> => {
@@ -128,7 +132,7 @@ it('protected recordings are read, truncated, extended and purged by Java Aeron,
   await replay(extended, 220);
 });
 
-it('Java Aeron reads and extends a recording that has an owner, and the owner still holds afterwards', async () => {
+it('Java Aeron reads and extends a recording that has an owner, and the owner still holds afterwards @nightly', async () => {
   const keysOf = (name: string) => ({
     'aeron.security.key.file': join(folder, `${name}.key`),
     'aeron.security.peers.file': join(folder, 'peers.txt'),

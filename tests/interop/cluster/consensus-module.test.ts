@@ -7,6 +7,7 @@
 import { join } from 'node:path';
 import { ClusterClient } from '@aeron/cluster';
 import { until } from '../../support/until.ts';
+import { variants } from '../../support/variants.ts';
 import { JavaPeer } from '../support/java-peer.ts';
 import { CountingClient } from './support/counting-client.ts';
 import { CLUSTER_VERSION, type NodeKind, ofKind, startMixedNodes, untilLevel } from './support/java-nodes.ts';
@@ -20,10 +21,12 @@ beforeAll(async () => {
 });
 afterAll(() => java?.kill());
 
-it.each<[string, NodeKind[]]>([
+const CLOCKS: [string, NodeKind[]][] = [
   ['Millisecond', ['java', 'our module, Java service', 'Java module, our service', 'ours']],
   ['Nanosecond', ['ours', 'java']],
-])(
+];
+
+it.each(variants(CLOCKS, ([clock]) => clock === 'Millisecond'))(
   'modules and services of both kinds serve both clients, and share snapshots and log: %s clock',
   async (clock, kinds) => {
     const properties = { 'aeron.cluster.clock': `io.aeron.cluster.${clock}ClusterClock` };

@@ -164,7 +164,8 @@ export function describeTools(driverKind: DriverKind): void {
       rmSync(left, { recursive: true });
     });
 
-    it.each(['publications', 'images'])('log-inspector prints the same %s', async (kind) => {
+    const logKinds = variants(['publications', 'images'], (kind) => kind === 'images');
+    it.each(logKinds)('log-inspector prints the same %s', async (kind) => {
       await leaveUnread(node, kind === 'images' ? `aeron:udp?endpoint=127.0.0.1:${await freePort()}|` : 'aeron:ipc?');
       const folder = join(directory, kind);
       const logs = readdirSync(folder).map((name) => join(folder, name));

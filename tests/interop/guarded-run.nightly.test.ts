@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// In CI, each run of the interop tests uses this guard.
 /**
  * A run of the interop tests leaves nothing behind, also after a failure or a signal. Simple programs take the place of
  * drivers.
