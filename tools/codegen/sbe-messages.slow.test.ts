@@ -26,6 +26,9 @@ interface Writable extends SbeFlyweight {
 const PARAMETERS = { seed: 20, numRuns: 25 };
 const FILLER = 0x5a;
 const CAPACITY = 65536;
+const UNTOUCHED = Buffer.alloc(CAPACITY, FILLER);
+/** All runs share it, because a new buffer for each would cause many full garbage collections. */
+const scratch = AtomicBuffer.allocate(CAPACITY);
 
 const SCHEMAS: readonly SbeSchema[] = [
   archive.ARCHIVE_SCHEMA,
@@ -60,10 +63,9 @@ function newMessage({ schema, name }: Message): Writable {
 }
 
 function encode(row: Message, values: Values, offset: number) {
-  const buffer = AtomicBuffer.allocate(CAPACITY);
-  buffer.setMemory(0, buffer.capacity, FILLER);
-  const message = newMessage(row).wrapAndApplyHeader(buffer, offset).set(values);
-  return { buffer, message, length: message.encodedLength };
+  scratch.bytes.fill(FILLER);
+  const message = newMessage(row).wrapAndApplyHeader(scratch, offset).set(values);
+  return { buffer: scratch, message, length: message.encodedLength };
 }
 
 function check(row: Message, property: (values: Values, offset: number) => void): void {
@@ -79,7 +81,7 @@ describe.each(MESSAGES.map((row) => [`${row.schema.name} ${row.name}`, row] as c
       expect(received.toObject()).toEqual(values);
       expect(received.encodedLength).toBe(length);
       expect(buffer.bytes.subarray(0, offset).every((byte) => byte === FILLER)).toBe(true);
-      expect(buffer.bytes.subarray(offset + length).every((byte) => byte === FILLER)).toBe(true);
+      expect(UNTOUCHED.subarray(offset + length).equals(buffer.bytes.subarray(offset + length))).toBe(true);
     });
   });
 

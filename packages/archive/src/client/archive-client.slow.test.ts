@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { once } from 'node:events';
+import { variants } from '../../../../tests/support/variants.ts';
 import { ArchiveStage } from '../testing/archive-stage.ts';
 import { AeronArchive } from './aeron-archive.ts';
 import { ArchiveClient } from './archive-client.ts';
@@ -140,7 +141,9 @@ describe('an ArchiveClient', () => {
     },
   );
 
-  it.each([15_000, -15_000, 3_600_000])('does not mind that the system clock jumps by %d ms', async (jumpMs) => {
+  const jumpsMs = variants([15_000, -15_000, 3_600_000], (jumpMs) => jumpMs < 0);
+
+  it.each(jumpsMs)('does not mind that the system clock jumps by %d ms', async (jumpMs) => {
     const archive = await connect();
     const { session } = archive;
     const { publication, recording } = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
@@ -162,7 +165,7 @@ describe('an ArchiveClient', () => {
     expect(archive.session).toBe(session);
   });
 
-  it('says that there is no archive, and what to check', async () => {
+  it('says that there is no archive, and what to check @nightly', async () => {
     const options = { aeron: stage.connect(), messageTimeoutNs: '1s', controlRequestStreamId: 11 };
     await expect(stage.settle(ArchiveClient.connect(options))).rejects.toMatchObject({
       code: 'TIMEOUT',
@@ -170,7 +173,7 @@ describe('an ArchiveClient', () => {
     });
   });
 
-  it('says that the archive does not answer, and what to check', async () => {
+  it('says that the archive does not answer, and what to check @nightly', async () => {
     const silent = stage.connect();
     await stage.settle(silent.addSubscription('aeron:ipc', 11));
     const options = { aeron: stage.connect(), messageTimeoutNs: '1s', controlRequestStreamId: 11 };
@@ -180,7 +183,9 @@ describe('an ArchiveClient', () => {
     });
   });
 
-  it.each([1, 30])('has one session after the network was down for %d s', async (seconds) => {
+  const outages = variants([1, 30], (seconds) => seconds === 30);
+
+  it.each(outages)('has one session after the network was down for %d s', async (seconds) => {
     const archive = await stage.settle(
       ArchiveClient.connect({
         aeron: stage.connect(),
@@ -195,7 +200,7 @@ describe('an ArchiveClient', () => {
     await stage.until(() => sessionCount(archive) === 1);
   });
 
-  it('shares a response channel with many others', async () => {
+  it('shares a response channel with many others @nightly', async () => {
     const clients = await stage.settle(
       Promise.all(Array.from({ length: 50 }, () => AeronArchive.connect({ aeron: stage.connect() }))),
     );

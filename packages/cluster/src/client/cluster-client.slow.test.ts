@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import { variants } from '../../../../tests/support/variants.ts';
 import { ScriptedMember } from '../testing/scripted-peers.ts';
 import { ClusterClient } from './cluster-client.ts';
 import type { ClusterConnectOptions } from './cluster-client-options.ts';
@@ -52,19 +53,25 @@ describe('a ClusterClient', () => {
     });
   });
 
-  it.each([
+  const WINDOWS = [
     ['aeron:udp?endpoint=localhost:0', '1048576'],
     ['aeron:udp?endpoint=localhost:0|rcv-wnd=64k', '64k'],
     ['aeron:udp?endpoint=localhost:0|so-rcvbuf=256k', undefined],
     ['aeron:udp?endpoint=localhost:20999', undefined],
-  ])('receives from %s with the window %s, and tells the members no lengths', async (egressChannel, window) => {
-    const client = connecting({ egressChannel });
-    const { correlationId, responseChannel } = await first().awaitConnectRequest();
-    await first().answer(correlationId, 'OK');
-    const { hooks } = await stage.settle(client);
-    expect(/rcv-wnd=(\w+)/.exec(String(hooks.session?.egressSubscription.channel))?.[1]).toBe(window);
-    expect(responseChannel).not.toMatch(/rcv/);
-  });
+  ] as const;
+  const windows = variants(WINDOWS, (_, index) => index === 0);
+
+  it.each(windows)(
+    'receives from %s with the window %s, and tells the members no lengths',
+    async (egressChannel, window) => {
+      const client = connecting({ egressChannel });
+      const { correlationId, responseChannel } = await first().awaitConnectRequest();
+      await first().answer(correlationId, 'OK');
+      const { hooks } = await stage.settle(client);
+      expect(/rcv-wnd=(\w+)/.exec(String(hooks.session?.egressSubscription.channel))?.[1]).toBe(window);
+      expect(responseChannel).not.toMatch(/rcv/);
+    },
+  );
 
   it('answers a challenge', async () => {
     const client = connecting({
@@ -146,18 +153,21 @@ describe('a ClusterClient', () => {
     expect(await stage.settle(restored)).toBe(cause);
   });
 
-  it.each<[string, (correlationId: number | bigint) => unknown]>([
+  const REACTIONS: [string, (correlationId: number | bigint) => unknown][] = [
     ['does not answer', () => undefined],
     ['begins an election', (id) => first().answer(id, 'CLOSED', { detail: 'election' })],
     ['names a dead leader', (id) => first().answer(id, 'REDIRECT', { leaderMemberId: 2, detail: '2=localhost:9' })],
-  ])('asks another member if the first one %s', async (_, react) => {
+  ];
+  const reactions = variants(REACTIONS, ([name]) => name === 'names a dead leader');
+
+  it.each(reactions)('asks another member if the first one %s', async (_, react) => {
     const client = connecting();
     await react((await first().awaitConnectRequest()).correlationId);
     await second().answer((await second().awaitConnectRequest()).correlationId, 'OK');
     expect((await stage.settle(client)).session?.leaderMemberId).toBe(1);
   });
 
-  it('takes the late answer of a member, after it has asked another one', async () => {
+  it('takes the late answer of a member, after it has asked another one @nightly', async () => {
     const client = connecting();
     const { correlationId } = await first().awaitConnectRequest();
     await second().awaitConnectRequest();
@@ -165,7 +175,7 @@ describe('a ClusterClient', () => {
     expect((await stage.settle(client)).session?.leaderMemberId).toBe(0);
   });
 
-  it('counts its timeout from the last progress', async () => {
+  it('counts its timeout from the last progress @nightly', async () => {
     const client = connecting({ messageTimeoutNs: '500ms' });
     const { correlationId } = await first().awaitConnectRequest();
     await stage.advance(300);
@@ -176,7 +186,7 @@ describe('a ClusterClient', () => {
     expect((await stage.settle(client)).session?.leaderMemberId).toBe(1);
   });
 
-  it('keeps its attempt beyond the message timeout while it may keep trying', async () => {
+  it('keeps its attempt beyond the message timeout while it may keep trying @nightly', async () => {
     const client = connecting({ messageTimeoutNs: '300ms', connectTimeoutMs: 2000 });
     const { correlationId } = await first().awaitConnectRequest();
     await stage.advance(1000);
@@ -184,7 +194,7 @@ describe('a ClusterClient', () => {
     expect((await stage.settle(client)).session?.leaderMemberId).toBe(0);
   });
 
-  it('names the members and a loopback egress channel when nobody answers', async () => {
+  it('names the members and a loopback egress channel when nobody answers @nightly', async () => {
     const client = connecting({
       ingressEndpoints: '0=10.0.0.1:9002',
       egressChannel: 'aeron:udp?endpoint=localhost:0',
@@ -259,7 +269,7 @@ describe('a ClusterClient', () => {
     expect(await answersTo([request], [...new Array(100).fill('event'), 'answer'])).toEqual(['answer']);
   });
 
-  it('backs off while the service closes its sessions, and gives up the request that causes it', async () => {
+  it('backs off while the service closes its sessions, and gives up the request that causes it @nightly', async () => {
     const client = await connected();
     const { clock } = client.config.platform;
     const fatal = client.request('fatal', () => false, { isRepeatable: true }).catch(String);

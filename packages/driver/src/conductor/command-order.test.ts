@@ -2,6 +2,7 @@
 import { type CommandName, ErrorCode, LIMITS } from '@aeron/codecs/internal';
 import { NS_PER_MS } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/testing';
+import { variants } from '../../../../tests/support/variants.ts';
 import { ConductorHarness } from '../testing/conductor-harness.ts';
 
 const SLOW_MS = 800;
@@ -118,7 +119,8 @@ function randomRun(seed: number, slowMs: number) {
 
 describe('the order of commands with a slow name server', () => {
   it('gives random commands the answers and effects that they have with a quick one', () => {
-    for (let seed = 1; seed <= 80; seed++) {
+    const seeds = Array.from({ length: 80 }, (_, index) => index + 1);
+    for (const seed of variants(seeds, (each) => each <= 15)) {
       expect(randomRun(seed, SLOW_MS)).toEqual(randomRun(seed, 0));
     }
   });

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { allocationPerCall } from '@aeron/core/testing/allocation';
+import { variants } from '../../../../tests/support/variants.ts';
 import { busySender, GROUP_TAG } from '../testing/busy-sender.ts';
 import { TERM_LENGTH } from '../testing/ipc-log.ts';
 import { multiDestinationChannel, udpChannel } from '../testing/sender-harness.ts';
@@ -37,12 +38,15 @@ describe('a duty cycle of the sender allocates nothing', () => {
     expect(allocationPerCall(passes, CALLS, limit)).toBeLessThan(limit);
   });
 
-  // Each pass takes 16 status messages and 16 NAKs, and sends a message again for the first of these.
-  it.each([
+  const STRATEGIES = [
     ['unicast', udpChannel(), undefined],
     ['min', multiDestinationChannel('dynamic'), 'min'],
     ['tagged', multiDestinationChannel('dynamic'), `tagged,g:${GROUP_TAG}`],
-  ] as const)('that reads what receivers send back, with %s flow control', (_name, channel, flowControl) => {
+  ] as const;
+  const strategies = variants(STRATEGIES, ([name]) => name === 'unicast');
+
+  // Each pass takes 16 status messages and 16 NAKs, and sends a message again for the first of these.
+  it.each(strategies)('that reads what receivers send back, with %s flow control', (_name, channel, flowControl) => {
     const { prepare, passes, feedback, retransmits } = busySender(channel, 0, flowControl);
     passes();
     const limit = 2 * allocationPerCall(prepare, CALLS, ONE_NUMBER_LENGTH) + ONE_NUMBER_LENGTH + COARSE_TIME_LENGTH;

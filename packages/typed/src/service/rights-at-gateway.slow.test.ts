@@ -21,6 +21,7 @@ import {
 import * as v from 'valibot';
 import { WebSocket } from 'ws';
 import { http } from '../../../../tests/support/gateway-http.ts';
+import { variants } from '../../../../tests/support/variants.ts';
 import { listen } from '../gateway/listener/listen.ts';
 import { serveInputChecks } from '../gateway/plan/input-checks.ts';
 import { planGateway } from '../gateway/plan/plan.ts';
@@ -94,8 +95,20 @@ const hasRoute = ({ name, subject }: Case): boolean =>
 
 // A token gives neither the role of a member nor that of a replica.
 const CLIENTS = Object.entries(CALLERS).filter(([, { is }]) => is?.key === undefined && is?.name !== 'member');
+/** The service decides, and rights-matrix.test.ts tries all callers there. */
+const IN_CI = [
+  'a key without a right',
+  'a grant of publish',
+  'a grant of read and consume',
+  'all rights on all topics',
+  'anybody in a cluster without keys',
+  'a principal with a grant',
+  "'admin' allows",
+  "'*' forbids all grants",
+];
+const clients = variants(CLIENTS, ([name]) => IN_CI.includes(name));
 
-it.concurrent.each(CLIENTS)('%s', async (_, caller) => {
+it.concurrent.each(clients)('%s', async (_, caller) => {
   const { may, also = ['useMyEvents'], readsEvents = true } = caller;
   const abilities = [...may, ...also, ...(readsEvents ? (['readEvents'] as const) : [])];
   /** The forbidden calls come first, because the others take their subjects away. */

@@ -8,6 +8,7 @@ import type { Cluster } from '@aeron/cluster/service/cluster';
 import { defineService } from '@aeron/services/definition/service-definition';
 import { type Schema, table } from '@aeron/services/definition/shape';
 import { decode, encode } from '@aeron/services/wire/encoding';
+import { variants } from '../../../../tests/support/variants.ts';
 import { packed, storable } from '../machine/budgets.ts';
 import { Executor } from '../service/executor.ts';
 import { memoryFiles } from '../topics/store/fixtures/memory-files.ts';
@@ -84,20 +85,26 @@ const received = (value: unknown): unknown => decode(encode(value).slice());
 const KEPT_SHAPES = ['a number', 'empty objects', 'names that no other row has'];
 const inputOf = (shape: string, index: number): unknown => received(SHAPES[shape]?.(index));
 
-it.each([...Object.keys(SHAPES).map((shape) => [shape, 'row']), ...KEPT_SHAPES.map((shape) => [shape, 'timer'])])(
-  '%s as a %s takes less than twice what is counted',
-  (shape, name) => {
-    const ratio = ratioOf((executor, state, index) => {
-      executor.apply('commands', name, inputOf(shape, index));
-      return state.tableMemoryUsedBytes;
-    });
-    expect(ratio).toBeLessThan(2);
-  },
-);
+const CASES = [
+  ...Object.keys(SHAPES).map((shape) => [shape, 'row'] as const),
+  ...KEPT_SHAPES.map((shape) => [shape, 'timer'] as const),
+];
+const IN_CI = ['names that no other row has,row', 'numbers as names,row', 'empty objects,timer'];
+const cases = variants(CASES, (each) => IN_CI.includes(each.join()));
+
+it.each(cases)('%s as a %s takes less than twice what is counted', (shape, name) => {
+  const ratio = ratioOf((executor, state, index) => {
+    executor.apply('commands', name, inputOf(shape, index));
+    return state.tableMemoryUsedBytes;
+  });
+  expect(ratio).toBeLessThan(2);
+});
 
 describe.each(['keys', 'clients'] as const)('what the %s keep', (part) => {
+  const results = variants(['a number', 'an order', 'long bytes'], (shape) => shape === 'a number');
+
   // They keep bytes, so only the length of a result matters.
-  it.each(['a number', 'an order', 'long bytes'])('of %s takes less than twice what is counted', (shape) => {
+  it.each(results)('of %s takes less than twice what is counted', (shape) => {
     let client: ReturnType<ServiceState['clients']['add']> | undefined;
     const ratio = ratioOf((executor, state, index) => {
       const stored = storable(packed(executor.apply('commands', 'echo', inputOf(shape, index))));

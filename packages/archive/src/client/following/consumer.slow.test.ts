@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { SeededRandom } from '@aeron/core/testing';
+import { variants } from '../../../../../tests/support/variants.ts';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
 import { ArchiveClient } from '../archive-client.ts';
 import type { RecordedPublication } from '../recording/recorded-publication.ts';
@@ -9,7 +10,7 @@ import type { ConsumeOptions } from './consumer.ts';
 const CHANNEL = 'aeron:ipc?term-length=64k';
 const STREAM_ID = 1001;
 const NAME = 'billing';
-const SEEDS = [1, 2, 3, 4];
+const SEEDS = variants([1, 2, 3, 4], (seed) => seed === 1);
 
 describe('a named consumer', () => {
   let stage: ArchiveStage;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ExclusivePublication } from '@aeron/client';
 import { SeededRandom } from '@aeron/core/testing';
+import { variants } from '../../../../../tests/support/variants.ts';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
 import { ArchiveClient } from '../archive-client.ts';
 import { FROM_START } from '../control/replay-params.ts';
@@ -15,7 +16,7 @@ const MESSAGE_COUNT = 1500;
 const MAX_MESSAGE_LENGTH = 4000;
 /** The driver waits 5 s for a subscriber. */
 const MAX_PAUSE_MS = 15_000;
-const SEEDS = [2, 3];
+const SEEDS = variants([2, 3], (seed) => seed === 2);
 
 describe('a recording with its live stream', () => {
   let stage: ArchiveStage;

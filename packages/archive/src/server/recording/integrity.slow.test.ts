@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** An archive with default settings, whose client asks for protection as a cluster member does. */
+
+import { variants } from '../../../../../tests/support/variants.ts';
 import { listDamage, verifyRecording } from '../../client/recording/integrity.ts';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
 import { ProtectedStage } from '../../testing/protected-stage.ts';
@@ -408,7 +410,9 @@ describe('damage', () => {
     expect(await member.run((session) => verifyRecording(session, 0))).toMatchObject({ intactPosition: END });
   });
 
-  it.each(SYNC_LEVELS)('is not taken for a torn tail, whenever the recording stops %s', async (_, options) => {
+  const syncLevels = variants(SYNC_LEVELS, ([name]) => name === 'by default');
+
+  it.each(syncLevels)('is not taken for a torn tail, whenever the recording stops %s', async (_, options) => {
     const syncMs = 5;
     for (let delayMs = 0; delayMs <= 3 * syncMs; delayMs++) {
       await open(options);
