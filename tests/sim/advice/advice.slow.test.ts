@@ -3,6 +3,6 @@ import { variants } from '../../support/variants.ts';
 import { CASES, tryAdvice } from './troubles.ts';
 
 const cases = CASES.filter(({ size }) => size === 1);
-const few = variants(cases, ({ name }) => name === 'NO_LOG' || name === 'RECORD_LOST');
+const few = variants(cases, ({ name }) => name === 'NO_LOG');
 
 it.each(few)('a single server works after $name and $step', tryAdvice);

@@ -19,11 +19,11 @@ it.each([
 
 it.each([
   ['a late answer among five new members is no loss, and a member with a bug blames no peer', 25],
-  ['a correct restore with slow members needs no second one @nightly', 31],
-  ['a copy that fails is no reason to salvage @nightly', 27],
-  ['heavy loss is no proof of a wrong clock or MTU @nightly', 5],
+  ['a correct restore with slow members needs no second one', 31],
+  ['a copy that fails is no reason to salvage', 27],
+  ['heavy loss is no proof of a wrong clock or MTU', 5],
 ])(
-  '%s',
+  '%s @nightly',
   async (_, seed) => {
     await new DiagnosesRun(seed).run();
   },

@@ -9,6 +9,7 @@ import { delay } from '@aeron/client/internal';
 import { type SimulatedPlatform, SimulatedRouter, SimulatedWorld, wokenPlatform } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { KEY_OPTIONS, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
+import { variants } from '../../support/variants.ts';
 
 const ROLES = { vault: 'member', mirror: 'member', shop: 'client' } as const;
 const ORDERS = 'aeron:udp?endpoint=vault:9000|term-length=64k';
@@ -105,7 +106,9 @@ async function open({ hasKeys = false, ...archiveOptions }: ArchiveOptions & { h
   return { world, stage, start, vault, shop, client: await shop.connect(), read, publish, reports, notices };
 }
 
-describe.each([false, true])('with hasKeys=%s', (hasKeys) => {
+const keyModes = variants([false, true], (hasKeys) => hasKeys);
+
+describe.each(keyModes)('with hasKeys=%s', (hasKeys) => {
   it('a publisher records, resumes, and resumes again after it was killed', async () => {
     const { stage, start, shop, client, read, publish } = await open({ hasKeys });
     const first = await stage.settle(client.addRecordedPublication(ORDERS, 1001));
@@ -136,7 +139,9 @@ describe.each([false, true])('with hasKeys=%s', (hasKeys) => {
     expect(await stage.settle(reading)).toEqual(['a', 'b']);
   });
 
-  it.each(['stop', 'kill'] as const)(
+  const endings = variants(['stop', 'kill'] as const, (ending) => ending === 'kill');
+
+  it.each(endings)(
     'after a %s and a start, calls and loops go on within 3 s, and the crash recipe loses nothing',
     async (end) => {
       const { world, stage, start, vault, client, read } = await open({ hasKeys });

@@ -9,6 +9,7 @@ import { type SimulatedCluster, simulate } from '@aeron/cluster/testing';
 import { LIMITS, type LimitName, limitLabel } from '@aeron/codecs/internal';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
 import { planMembers } from '../../../packages/cluster/src/launcher/port-plan.ts';
+import { variants } from '../../support/variants.ts';
 import { fuzzClient } from '../fuzz/client-fuzz.ts';
 import type { Move } from '../hostile/hostile-client.ts';
 import { HostileScene } from '../hostile/hostile-scene.ts';
@@ -148,7 +149,9 @@ it('a gap that is never filled is asked for seldom @nightly', () =>
     true,
   ));
 
-it.each([false, true])('a connect request makes a member send little to another address: hasKeys=%s', (hasKeys) =>
+const keyModes = variants([false, true], (hasKeys) => !hasKeys);
+
+it.each(keyModes)('a connect request makes a member send little to another address: hasKeys=%s', (hasKeys) =>
   onMember(
     {},
     async ({ cluster }) => {

@@ -3,6 +3,7 @@
 import type { ClusterClient } from '@aeron/cluster';
 import { readRecordingLog } from '@aeron/cluster/files/recording-log';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { variants } from '../../support/variants.ts';
 import { count, expectCount, hasReported, createCounter as service } from './counter-service.ts';
 
 const DAY_MS = 86_400_000;
@@ -31,32 +32,37 @@ async function makeLeader(cluster: SimulatedCluster, node: SimulatedNode): Promi
   }
 }
 
-it.each([
+const SKEWS = [
   ['LEADER', DAY_MS],
   ['LEADER', -DAY_MS],
   ['FOLLOWER', DAY_MS],
-])('the wrong clock of a %s is reported and not followed, also after restarts: offsetMs=%i', (role, offsetMs) =>
-  play(3, async (cluster, error) => {
-    const leader = await cluster.awaitLeader();
-    const victim = cluster.nodes.find((node) => node.role === role) as SimulatedNode;
-    victim.stepClock(offsetMs);
-    await cluster.snapshot();
-    await cluster.until(() => hasReported(leader, `the wall clock of member ${victim.id} differs`), 2000);
-    expect(leader.counter('WRONG_CLOCKS')?.get()).toBe(1);
-    expect(Math.abs(await error())).toBeLessThan(CLOSE_MS);
-    for (const node of cluster.nodes) {
-      node.kill();
-    }
-    await cluster.advance(5000);
-    await cluster.recover();
-    await makeLeader(cluster, victim);
-    expect(Math.abs(await error())).toBeLessThan(CLOSE_MS);
-    victim.stepClock(-offsetMs);
-    await cluster.until(() => victim.counter('WRONG_CLOCKS')?.get() === 0, 2000);
-  }),
+] as const;
+const skews = variants(SKEWS, ([role, offsetMs]) => role === 'LEADER' && offsetMs > 0);
+
+it.each(skews)(
+  'the wrong clock of a %s is reported and not followed, also after restarts: offsetMs=%i',
+  (role, offsetMs) =>
+    play(3, async (cluster, error) => {
+      const leader = await cluster.awaitLeader();
+      const victim = cluster.nodes.find((node) => node.role === role) as SimulatedNode;
+      victim.stepClock(offsetMs);
+      await cluster.snapshot();
+      await cluster.until(() => hasReported(leader, `the wall clock of member ${victim.id} differs`), 2000);
+      expect(leader.counter('WRONG_CLOCKS')?.get()).toBe(1);
+      expect(Math.abs(await error())).toBeLessThan(CLOSE_MS);
+      for (const node of cluster.nodes) {
+        node.kill();
+      }
+      await cluster.advance(5000);
+      await cluster.recover();
+      await makeLeader(cluster, victim);
+      expect(Math.abs(await error())).toBeLessThan(CLOSE_MS);
+      victim.stepClock(-offsetMs);
+      await cluster.until(() => victim.counter('WRONG_CLOCKS')?.get() === 0, 2000);
+    }),
 );
 
-it('follows a quorum forward, runs on when all clocks go back, and ends no session and no term', () =>
+it('follows a quorum forward, runs on when all clocks go back, and ends no session and no term @nightly', () =>
   play(3, async (cluster, error) => {
     const leader = await cluster.awaitLeader();
     const termId = leader.leadershipTermId;
@@ -106,7 +112,7 @@ it('three members with the nanosecond clock elect a leader, commit, and fail ove
     expect(await count(client)).toBe(2);
   }));
 
-it('a member that has lost its disk copies a snapshot whose time is in ns', () =>
+it('a member that has lost its disk copies a snapshot whose time is in ns @nightly', () =>
   simulate({ service, nodes: 3, properties: NANOSECOND_CLOCK }, async (cluster) => {
     await count(await cluster.connect());
     await cluster.snapshot();

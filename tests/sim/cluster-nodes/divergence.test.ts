@@ -2,6 +2,7 @@
 /** The check that members run in production. The simulation's own comparison is off where it would fail first. */
 import type { Cluster, ClusterClient, ClusteredService } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { variants } from '../../support/variants.ts';
 import { createTally } from './tally-service.ts';
 
 interface Sum extends ClusteredService {
@@ -44,10 +45,13 @@ async function nodeWith(cluster: SimulatedCluster<Sum>, role: string): Promise<S
   return cluster.nodes.find((node) => node.role === role) as SimulatedNode<Sum>;
 }
 
-it.each([
+const DIFFERENCES = [
   ['LEADER', 'failed callbacks', () => JSON.parse('{')],
   ['FOLLOWER', 'the messages to clients', () => 9],
-])('a %s that differs in %s rebuilds its state, without any snapshot', (role, difference, step) =>
+] as const;
+const differences = variants(DIFFERENCES, ([role]) => role === 'FOLLOWER');
+
+it.each(differences)('a %s that differs in %s rebuilds its state, without any snapshot', (role, difference, step) =>
   simulate(options, async (cluster) => {
     const client = await cluster.connect();
     const odd = await nodeWith(cluster, role);

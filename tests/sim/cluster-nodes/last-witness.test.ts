@@ -3,6 +3,7 @@
  * Hard cases of repair. In the first ones a damaged member and one that lags are a quorum, and must not elect a leader.
  */
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { variants } from '../../support/variants.ts';
 import { count, createCounter, expectCount, hasReported } from './counter-service.ts';
 
 type Counter = ReturnType<typeof createCounter>;
@@ -66,13 +67,16 @@ async function loseLastCommit(
   return answered;
 }
 
-it.each<[string, Damage]>([
+const DAMAGES: [string, Damage][] = [
   ['nothing else', () => undefined],
   ['a flipped bit in its commit file', ({ disk }) => disk.flip(COMMIT_FILE, 64 + 20)],
   ['a block of noise in its commit file', ({ disk }) => disk.overwrite(COMMIT_FILE, 0, new Uint8Array(512).fill(7))],
   ['neither segment nor commit file', ({ disk }) => [SEGMENT, COMMIT_FILE].map((path) => disk.delete(path))],
   ['a commit file that is lost again during the repair', loseCommitFileTwice],
-])('a member notices the loss of its last commit, with a power cut and %s', (_, damage) =>
+];
+const damages = variants(DAMAGES, ([name]) => /flipped|neither|lost again/.test(name));
+
+it.each(damages)('a member notices the loss of its last commit, with a power cut and %s', (_, damage) =>
   run(async (cluster, roles) => {
     const answered = await loseLastCommit(cluster, roles, damage);
     expect(cluster.leader).toBeUndefined();
@@ -108,7 +112,7 @@ it('a commit takes one sync on each member, and the other syncs go by time @nigh
     }
   }));
 
-it('at sync level 0, a member with the only snapshot of a lost log raises an alarm, and follows after a restart', () =>
+it('at sync level 0, a member with the only snapshot of a lost log raises an alarm, and follows after a restart @nightly', () =>
   run(
     async (cluster, [leader, ...others]) => {
       const client = await cluster.connect();

@@ -120,7 +120,7 @@ const FAULTS: [string, (scene: Scene) => void][] = [
   ['a broken log path', ({ cluster, leader }) => cluster.breakLogPath(leader)],
   ['an MTU black hole', ({ cluster, leader }) => cluster.limitMtu(leader, 1200)],
 ];
-const faults = variants(FAULTS, ([name]) => name === 'a stalled disk' || name === 'a broken log path');
+const faults = variants(FAULTS, ([name]) => name === 'a stalled disk');
 
 it.each(faults)('a leader with %s is not ready, and is replaced in one election', (_, fault) =>
   play(async (scene) => {
@@ -180,8 +180,7 @@ describe('a slow disk', () => {
 });
 
 describe('a leader that clients can not reach', () => {
-  const directions = variants(['to', 'from'], (direction) => direction === 'to');
-  it.each(directions)('transfers leadership if the path %s it is cut', (direction) =>
+  it.each(['to', 'from'])('transfers leadership if the path %s it is cut @nightly', (direction) =>
     play(async (scene) => {
       const { cluster, leader } = scene;
       cluster.cut(direction === 'to' ? 'clients' : leader, direction === 'to' ? leader : 'clients');
@@ -385,7 +384,7 @@ describe('while the log waits for the copy of a snapshot', () => {
     }));
 });
 
-it('a follower catches up under steady load, also after an interrupted attempt', () =>
+it('a follower catches up under steady load, also after an interrupted attempt @nightly', () =>
   play(async ({ client, cluster, follower, leader }) => {
     const loadUntil = async (isDone: () => boolean): Promise<void> => {
       for (const endMs = cluster.nowMs + 10_000; !isDone(); await cluster.advance(5)) {
@@ -403,7 +402,7 @@ it('a follower catches up under steady load, also after an interrupted attempt',
     expect(hasReported(leader, 'clashing sessionId')).toBe(false);
   }));
 
-it('a second catch-up does not clash with one that a slow archive has not begun yet', () =>
+it('a second catch-up does not clash with one that a slow archive has not begun yet @nightly', () =>
   play(async ({ client, cluster, follower, leader }) => {
     follower.kill();
     await count(client);
@@ -466,7 +465,7 @@ it.each([
 );
 
 // A follower that waits falls further behind. If the leader then fails, nothing commits until it has caught up.
-it('a follower does not wait for a part of the log that the leader can no longer resend', () =>
+it('a follower does not wait for a part of the log that the leader can no longer resend @nightly', () =>
   play(
     async ({ client, cluster, follower, leader }) => {
       const { logEndpoint } = parseClusterMembers(leader.properties['aeron.cluster.members'] ?? '')[follower.id] ?? {};
@@ -488,7 +487,7 @@ it('a follower does not wait for a part of the log that the leader can no longer
 it.each([
   ['archive', 13_000],
   ['service', 4000],
-] as const)('a follower that is far behind keeps its log while its %s is blocked', (part, blockedMs) =>
+] as const)('a follower that is far behind keeps its log while its %s is blocked @nightly', (part, blockedMs) =>
   play(
     async ({ client, cluster, follower, leader }) => {
       await cluster.settle();

@@ -4,6 +4,7 @@ import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { defineService, table } from '@aeron/typed';
 import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
+import { variants } from '../../support/variants.ts';
 import { hasReported } from './counter-service.ts';
 
 const service = defineService({
@@ -34,7 +35,9 @@ function force(cluster: SimulatedCluster, node: SimulatedNode, isDryRun = false)
 
 const properties = { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' };
 
-it.each(['follower', 'standby'])('a %s that has missed calls begins a new cluster, which refuses the old one', (kind) =>
+const survivors = variants(['follower', 'standby'], (kind) => kind === 'follower');
+
+it.each(survivors)('a %s that has missed calls begins a new cluster, which refuses the old one', (kind) =>
   simulateService({ service, stepMs: 8, properties }, async ({ cluster, connect }) => {
     const client = await connect();
     await client.add();

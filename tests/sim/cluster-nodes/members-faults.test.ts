@@ -4,6 +4,7 @@
 import { type ClusterClient, ClusterTool } from '@aeron/cluster';
 import { MODULE_STATES } from '@aeron/cluster/consensus/states';
 import { type SimulatedCluster, type SimulatedNode, type SimulationOptions, simulate } from '@aeron/cluster/testing';
+import { variants } from '../../support/variants.ts';
 import { count, createCounter, expectCount, hasReported } from './counter-service.ts';
 
 type Counter = ReturnType<typeof createCounter>;
@@ -39,7 +40,7 @@ async function addVoter(cluster: Cluster, client: ClusterClient): Promise<void> 
   await cluster.poll(async () => !(await roles(client)).includes('learner'));
 }
 
-it('a change that has waited for a snapshot is refused if a voter has died meanwhile', () => {
+it('a change that has waited for a snapshot is refused if a voter has died meanwhile @nightly', () => {
   let gate: Promise<void> | undefined;
   const service = (): Counter => ({
     ...createCounter(),
@@ -91,43 +92,48 @@ it('a machine that is set up as a standby gets no vote by the way in which it wa
     expect([await start(), await roles(client)]).toEqual([undefined, 'voter,standby']);
   }));
 
-it.each([
+const PASTS = [
   ['alone', false],
   ['the only voter', true],
-])('a member whose record goes back to the time when it was %s does not remove the others', (_, hasLearner) =>
-  run({ nodes: 1, allowsNodeFailures: true }, async (cluster, client) => {
-    const [initialMember] = cluster.nodes as [Node];
-    if (hasLearner) {
-      await client.addMember('node1:9100');
-    }
-    await count(client);
-    const older = initialMember.disk.copy('/data/cluster/member-state-0.dat');
-    await addVoter(cluster, client);
-    await addVoter(cluster, client);
-    await initialMember.stop();
-    // The initial member will commit new terms alone. It keeps its log until the log of the others is at least as long.
-    for (let i = 0; i < 10; i++) {
-      await count(client);
-    }
-    const answered = await count(client);
+] as const;
+const pasts = variants(PASTS, ([, hasLearner]) => hasLearner);
 
-    initialMember.disk.restore(older);
-    initialMember.disk.delete('/data/cluster/member-state-1.dat');
-    cluster.partition(initialMember);
-    cluster.permitLoss(); // it can't know that it is not alone
-    // Each start raises its term.
-    for (let i = 0; i < 2; i++) {
-      initialMember.kill();
-      initialMember.start();
-      await cluster.until(() => !initialMember.isRunning || initialMember.isReady);
-    }
-    cluster.heal();
-    await cluster.throughout(2000, () =>
-      expect(cluster.nodes.slice(1).map(({ isRunning }) => isRunning)).toEqual([true, true]),
-    );
-    await expectCount(cluster, answered);
-    expect(hasReported(initialMember, 'has gone back')).toBe(true);
-  }),
+it.each(pasts)(
+  'a member whose record goes back to the time when it was %s does not remove the others',
+  (_, hasLearner) =>
+    run({ nodes: 1, allowsNodeFailures: true }, async (cluster, client) => {
+      const [initialMember] = cluster.nodes as [Node];
+      if (hasLearner) {
+        await client.addMember('node1:9100');
+      }
+      await count(client);
+      const older = initialMember.disk.copy('/data/cluster/member-state-0.dat');
+      await addVoter(cluster, client);
+      await addVoter(cluster, client);
+      await initialMember.stop();
+      // The initial member will commit new terms alone. It keeps its log until that of the others is at least as long.
+      for (let i = 0; i < 10; i++) {
+        await count(client);
+      }
+      const answered = await count(client);
+
+      initialMember.disk.restore(older);
+      initialMember.disk.delete('/data/cluster/member-state-1.dat');
+      cluster.partition(initialMember);
+      cluster.permitLoss(); // it can't know that it is not alone
+      // Each start raises its term.
+      for (let i = 0; i < 2; i++) {
+        initialMember.kill();
+        initialMember.start();
+        await cluster.until(() => !initialMember.isRunning || initialMember.isReady);
+      }
+      cluster.heal();
+      await cluster.throughout(2000, () =>
+        expect(cluster.nodes.slice(1).map(({ isRunning }) => isRunning)).toEqual([true, true]),
+      );
+      await expectCount(cluster, answered);
+      expect(hasReported(initialMember, 'has gone back')).toBe(true);
+    }),
 );
 
 it('a removed member that is started again does not repair a member with its old state', () =>

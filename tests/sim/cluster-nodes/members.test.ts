@@ -306,7 +306,7 @@ it('with keys, nobody joins through an ingress that is open to clients without k
   });
 });
 
-it('initial members that may have different member lists refuse a change, which would give all of them one list', () => {
+it('initial members that may have different member lists refuse a change, which would give all of them one list @nightly', () => {
   const prepare = ({ nodes }: SimulatedCluster): void => {
     for (const { id, properties } of nodes) {
       const port = 9003 + 100 * id;
@@ -359,7 +359,7 @@ describe('an initial member that has lost its disk, and whose settings name no p
     ['at once, with keys', 0, { properties: KEY_PROPERTIES, prepare: withKeys }],
     ['after a while, with keys', 20_000, { properties: KEY_PROPERTIES, prepare: withKeys }],
   ] as const;
-  const starts = variants(STARTS, ([name]) => name === 'at once' || name === 'after a while, with keys');
+  const starts = variants(STARTS, ([name]) => name === 'at once');
 
   it.each(starts)('bootstraps no second cluster when it starts %s', (_, downMs, options) =>
     run({ nodes: 1, allowsNodeFailures: true, ...options }, async (cluster, client) => {

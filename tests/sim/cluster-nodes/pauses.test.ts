@@ -197,7 +197,7 @@ it('a follower stores its snapshot before it ends, although the leader has finis
   });
 });
 
-it('a member counts its pauses, and names a slow disk and a slow snapshot', () => {
+it('a member counts its pauses, and names a slow disk and a slow snapshot @nightly', () => {
   const lines: string[] = [];
   let gate: Promise<void> | undefined;
   const service = () => ({

@@ -5,6 +5,7 @@ import type { ClientSession, ClusterClient, ClusterClientOptions, ClusteredServi
 import { ReadBarrier } from '@aeron/cluster/consensus/read-barrier';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import type { AtomicBuffer } from '@aeron/core';
+import { variants } from '../../support/variants.ts';
 import { createCounter, hasReported } from './counter-service.ts';
 
 /** Messages are `write id` or `read id`. Answers are `id count way`. */
@@ -61,7 +62,9 @@ const commitPosition = (node: SimulatedNode): number | undefined => node.counter
 
 afterEach(() => jest.restoreAllMocks());
 
-it.each([1, 3])('%i members answer queries in batches, and the log does not grow', (nodes) =>
+const memberCounts = variants([1, 3], (nodes) => nodes === 3);
+
+it.each(memberCounts)('%i members answer queries in batches, and the log does not grow', (nodes) =>
   simulate({ service, nodes }, async (cluster) => {
     const client = await connect(cluster);
     const leader = await cluster.awaitLeader();

@@ -104,7 +104,7 @@ const DAMAGES: Record<string, (disk: Node['disk'], path: string, offset: number,
   older: (disk, path, _, older) => disk.restore({ ...older, path }),
 };
 
-/** In CI, each file gets a flipped bit, and the log is also cut and replaced by an older copy. */
+/** In CI, a file gets a flipped bit, and the log is also cut and replaced by an older copy. */
 function damagesOf(file: string) {
   return variants(
     Object.entries(DAMAGES),
@@ -112,7 +112,11 @@ function damagesOf(file: string) {
   );
 }
 
-it.each(Object.entries(FILES))('a stopped follower recovers from each kind of damage to %s', (file, locate) =>
+const damagedFiles = variants(Object.entries(FILES), ([file]) =>
+  ['recording.log', 'the log', 'the snapshot of the service'].includes(file),
+);
+
+it.each(damagedFiles)('a stopped follower recovers from each kind of damage to %s', (file, locate) =>
   onSite(3, async (site) => {
     const [node] = site.followers;
     await site.cluster.snapshot();
@@ -127,7 +131,7 @@ it.each(Object.entries(FILES))('a stopped follower recovers from each kind of da
   }),
 );
 
-const damages = variants(Object.entries(DAMAGES), ([name]) => name === 'flipped' || name === 'older');
+const damages = variants(Object.entries(DAMAGES), ([name]) => name === 'flipped');
 it.each(damages)('a running follower gets an intact log back after it was %s', (_, damage) =>
   onSite(3, async (site) => {
     const [node] = site.followers;

@@ -135,7 +135,7 @@ it('damage that a backup reports restarts no member, until one reads it and writ
     await site.expectWhole();
   }));
 
-it('a member alone writes again what its log has, also from before its newest snapshot', () =>
+it('a member alone writes again what its log has, also from before its newest snapshot @nightly', () =>
   onFileSite({ nodes: 1, stepMs: 8 }, async (site) => {
     const { cluster, leader } = site;
     await site.append('a', 70_000);
@@ -148,7 +148,7 @@ it('a member alone writes again what its log has, also from before its newest sn
     expect(hasReported(leader, 'stays damaged')).toBe(false);
   }));
 
-it('a member alone starts and goes on without its files, and the advised repair brings them back', () =>
+it('a member alone starts and goes on without its files, and the advised repair brings them back @nightly', () =>
   onFileSite({ ...PURGING, nodes: 1, allowsNodeFailures: true }, async (site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);

@@ -140,7 +140,7 @@ it('members that each lack other files repair each other, in whatever order they
     await site.expectWhole();
   }));
 
-it('a member whose files differ is outvoted at the next snapshot, and writes them again', () =>
+it('a member whose files differ is outvoted at the next snapshot, and writes them again @nightly', () =>
   onFileSite({ ...PURGING, checksDeterminism: false }, async (site) => {
     const { cluster } = site;
     const [node] = site.followers;

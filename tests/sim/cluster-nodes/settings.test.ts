@@ -151,7 +151,7 @@ describe('a changed number of services', () => {
     }
   }
 
-  it('is refused by its name after a purge, and going back works', () =>
+  it('is refused by its name after a purge, and going back works @nightly', () =>
     simulate(options, async (cluster) => {
       const { nodes } = cluster;
       restartWith(nodes, 1);
@@ -209,7 +209,7 @@ describe('a changed number of services', () => {
     }));
 });
 
-it('a client is told that IPC ingress needs a setting', () =>
+it('a client is told that IPC ingress needs a setting @nightly', () =>
   simulate({ service, nodes: 1 }, async (cluster) => {
     const { aeron } = await cluster.awaitLeader();
     const connecting = ClusterClient.connect({
@@ -220,7 +220,7 @@ it('a client is told that IPC ingress needs a setting', () =>
     await expect(connecting).rejects.toThrow('aeron.cluster.ingress.ipc.allowed=true');
   }));
 
-it('a member gives a reason at each moment at which it is not ready', () =>
+it('a member gives a reason at each moment at which it is not ready @nightly', () =>
   simulate({ service, nodes: 1 }, async (cluster) => {
     const node = await cluster.awaitLeader();
     node.kill();
@@ -232,7 +232,7 @@ it('a member gives a reason at each moment at which it is not ready', () =>
     });
   }));
 
-it('a new member with another MTU names the setting, and its advice works', () =>
+it('a new member with another MTU names the setting, and its advice works @nightly', () =>
   simulate({ service, properties: { 'aeron.cluster.appointed.leader.id': '0' } }, async (cluster) => {
     const odd = cluster.nodes[2] as SimulatedNode;
     odd.properties['aeron.mtu.length'] = '8k';

@@ -5,6 +5,7 @@
  */
 import type { ClusteredService } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { variants } from '../../support/variants.ts';
 import { expectService } from './expect-service.ts';
 import { createTally as service } from './tally-service.ts';
 
@@ -55,7 +56,9 @@ it('a session has no gap in either direction, however long its client was cut of
   });
 });
 
-it.each(['unknown', 'stale'])('each member returns at a new address, though its name is %s for a while', (kind) =>
+const nameFaults = variants(['unknown', 'stale'], (kind) => kind === 'stale');
+
+it.each(nameFaults)('each member returns at a new address, though its name is %s for a while', (kind) =>
   simulate({ service, seed }, async (cluster) => {
     const client = await cluster.connect();
     for (const node of cluster.nodes) {

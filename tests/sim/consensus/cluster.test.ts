@@ -1,13 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Some seeds of whole clusters; `npm run sim -- --scenario cluster` runs many. */
+
+import { variants } from '../../support/variants.ts';
 import { runSeed } from '../run-seed.ts';
 
-const SEEDS = 100;
-const ELECTION_SEEDS = 30;
+const SEEDS = variants(
+  Array.from({ length: 100 }, (_, index) => index + 1),
+  (seed) => seed <= 30,
+);
+const ELECTION_SEEDS = variants(
+  Array.from({ length: 30 }, (_, index) => index + 1),
+  (seed) => seed <= 10,
+);
 
 it('agrees on one log and goes on serving clients, whatever crashes or is cut off', async () => {
   const actions = new Map<string, number>();
-  for (let seed = 1; seed <= SEEDS; seed++) {
+  for (const seed of SEEDS) {
     const summary = await runSeed('cluster', seed);
     for (const [name, count] of summary.actions) {
       actions.set(name, (actions.get(name) ?? 0) + count);
@@ -20,7 +28,7 @@ it('agrees on one log and goes on serving clients, whatever crashes or is cut of
 });
 
 it('loses nothing in storms of broken elections', async () => {
-  for (let seed = 1; seed <= ELECTION_SEEDS; seed++) {
+  for (const seed of ELECTION_SEEDS) {
     await runSeed('elections', seed);
   }
 });

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Short rounds of fuzzing. `npm run sim -- --fuzz-minutes N` runs long ones. */
 
+import { variants } from '../../support/variants.ts';
 import { receiverVerdict, senderVerdict } from './expected-counts.ts';
 import { FuzzFailure, fuzzRound } from './fuzz.ts';
 
 const FRAMES_AND_COMMANDS = 50_000;
+const SEEDS = variants([1, 2, 3], (seed) => seed === 1);
 
 describe('mutated and random frames and commands', () => {
-  it.each([1, 2, 3])('crash nothing, use bounded memory, and are counted correctly: seed %i', (seed) => {
+  it.each(SEEDS)('crash nothing, use bounded memory, and are counted correctly: seed %i', (seed) => {
     fuzzRound(seed, FRAMES_AND_COMMANDS);
   });
 

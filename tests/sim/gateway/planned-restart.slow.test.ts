@@ -10,6 +10,7 @@ import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
 import { defineService } from '@aeron/typed';
 import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
+import { variants } from '../../support/variants.ts';
 import { buildNetwork, openReplyPorts } from '../cluster-nodes/client-networks.ts';
 import { giveKeys } from '../cluster-nodes/swarm/keys.ts';
 import { Gateways } from './gateways.ts';
@@ -37,7 +38,9 @@ async function restart(cluster: SimulatedCluster, node: SimulatedNode): Promise<
   await cluster.settle();
 }
 
-it.each([false, true])('no call waits for a timer while the members restart in turn: keys=%s', (hasKeys) => {
+const keyModes = variants([false, true], (hasKeys) => hasKeys);
+
+it.each(keyModes)('no call waits for a timer while the members restart in turn: keys=%s', (hasKeys) => {
   const properties = hasKeys ? KEY_PROPERTIES : {};
   const seed = Number(process.env['SEED'] ?? 1);
   return simulateService({ service, seed, prepare, properties, hasFixedOrder: true }, async ({ cluster, connect }) => {

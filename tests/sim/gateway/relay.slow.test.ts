@@ -87,7 +87,7 @@ it('answers a light caller while a heavy one has more waiting than the leader ke
     ]);
   }));
 
-it('stops reading from a client that reads no answers, and serves the others', () =>
+it('stops reading from a client that reads no answers, and serves the others @nightly', () =>
   run(async ({ cluster, gateways }) => {
     const light = await gateways.connect(shop, 'light');
     const deaf = gateways.open({ onOpen: () => undefined, onFrame: () => undefined, onClose: () => undefined });
@@ -159,7 +159,7 @@ it('reads once for all callers that may follow a topic, and gives a revoked one 
     expect(seen).toEqual(['a,b,c', ...others.map(() => 'a,b,c,secret')]);
   }));
 
-it('copies a long message at most twice where code decides who reads, and still asks that code for each caller', () => {
+it('copies a long message at most twice where code decides who reads, and still asks that code for each caller @nightly', () => {
   const banned = new Set<string>();
   const service = shop.allow('*', ({ caller }) => !banned.has(caller));
   const script = async ({ cluster, gateways, operator }: Stage): Promise<void> => {

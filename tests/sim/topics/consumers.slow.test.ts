@@ -3,7 +3,7 @@
 import { as, authenticator, follow, range, run, texts } from './stage.ts';
 
 describe('a single consumer', () => {
-  it('has one active instance, and the next goes on behind the last message that was done', () =>
+  it('has one active instance, and the next goes on behind the last message that was done @nightly', () =>
     run(async ({ client, cluster, connect }) => {
       const topic = await client.topic('t');
       const instances = await Promise.all(range(2).map(async () => (await connect()).topic('t')));
@@ -71,7 +71,7 @@ describe('a single consumer', () => {
       { nodes: 1 },
     ));
 
-  it('belongs to its topic, keeps its kind, and can be reset and dropped', () =>
+  it('belongs to its topic, keeps its kind, and can be reset and dropped @nightly', () =>
     run(async ({ client, cluster }) => {
       const [orders, refunds] = await Promise.all([client.topic('orders'), client.topic('refunds')]);
       await Promise.all([orders.publish('o0'), orders.publish('o1'), refunds.publish('r0')]);
@@ -191,7 +191,7 @@ describe('shared work', () => {
       expect(reports).toEqual([expect.stringMatching(/offset=0 delivery=1\/5.*Raise deadline/)]);
     }));
 
-  it('resolves an extend that is on its way when its handler ends', () =>
+  it('resolves an extend that is on its way when its handler ends @nightly', () =>
     run(async ({ client, cluster }) => {
       const topic = await client.topic('t');
       await Promise.all(range(4).map((n) => topic.publish(`${n}`)));

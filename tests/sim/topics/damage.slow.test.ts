@@ -68,7 +68,7 @@ async function workOff({ cluster }: Stage, topic: Topic, handle: (offset: number
   return { offsets: offsets.sort((a, b) => a - b), error };
 }
 
-it('a single server names the damaged message, serves all others, and passes over it once the loss is accepted', () =>
+it('a single server names the damaged message, serves all others, and passes over it once the loss is accepted @nightly', () =>
   run(async (stage) => {
     const { client, cluster } = stage;
     const [node] = cluster.nodes as [Node];

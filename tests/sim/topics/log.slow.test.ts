@@ -251,7 +251,7 @@ it('serves reads at a standby, into the live tail, and nothing that writes @nigh
     { properties: { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' } },
   ));
 
-it('at a full disk refuses to publish, but reads, consumes and deletes', () =>
+it('at a full disk refuses to publish, but reads, consumes and deletes @nightly', () =>
   run(
     async ({ client, cluster }) => {
       const [kept, large] = await Promise.all([client.topic('kept'), client.topic('large')]);

@@ -132,7 +132,7 @@ it('a sink goes on after a restore, which takes back its position with its effec
     expect(reports).toContainEqual(expect.stringContaining('the cluster was restored'));
   }));
 
-it('a refused message is done, and one that the command cannot take stops the sink until the advised reset', () =>
+it('a refused message is done, and one that the command cannot take stops the sink until the advised reset @nightly', () =>
   run(1, async (simulation) => {
     const { client, orders, publish, effects, isDone } = await program(simulation);
     const loose = await client.topic('orders', { schema: v.any() });

@@ -4,6 +4,7 @@
  * docs/internals/typed-services.md#consumers.
  */
 import * as v from 'valibot';
+import { variants } from '../../support/variants.ts';
 import { follow, run } from './stage.ts';
 
 const HOUR_MS = 3_600_000;
@@ -155,11 +156,14 @@ it('evicts the instance of a single consumer, and skips its next message @nightl
     await second.stop();
   }));
 
-it.each([
+const CHECKPOINTS = [
   ['the cluster stores', [1, 4]],
   ['its program stores', [1, 4]],
   ['its program has not stored yet', [1, 1, 1, 4]],
-])('shows what has ended a consumer whose checkpoint %s, and skip gets it going', (kind, expected) =>
+] as const;
+const checkpoints = variants(CHECKPOINTS, ([kind]) => kind === 'its program stores');
+
+it.each(checkpoints)('shows what has ended a consumer whose checkpoint %s, and skip gets it going', (kind, expected) =>
   run(async ({ client, cluster }) => {
     const unchecked = await client.topic('orders', { schema: v.unknown() });
     const orders = await client.topic('orders', { schema: v.number() });

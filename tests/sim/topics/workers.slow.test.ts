@@ -6,6 +6,7 @@
 import type { SimulatedPlatform } from '@aeron/core/testing';
 import type { Topic, TopicClient, WorkMessage } from '@aeron/topics';
 import * as v from 'valibot';
+import { variants } from '../../support/variants.ts';
 import { follow, range, run, type Stage, texts } from './stage.ts';
 
 const ONE = { nodes: 1, stepMs: 8 };
@@ -56,7 +57,7 @@ describe('finished work counts', () => {
     }, ONE),
   );
 
-  it('after its deadline, also while another worker repeats it, and each repeat has its reason', () =>
+  it('after its deadline, also while another worker repeats it, and each repeat has its reason @nightly', () =>
     run(async (stage) => {
       const { client, cluster, reports } = stage;
       const [topic, output] = [await client.topic('t'), await client.topic('out')];
@@ -129,34 +130,39 @@ describe('finished work counts', () => {
     ),
   );
 
-  it.each([
+  const CLOSINGS = [
     ['consume', 2000, undefined, 'ordered,paid,shipped'],
     ['work', 2000, undefined, 'ordered,paid,shipped'],
     ['consume', 7000, '8s', 'ordered,paid,shipped'],
     ['consume', 2000, 500, 'ordered,paid,shipped,ordered'],
-  ])('when a client closes during %s, with a handler of %d ms and the grace %s', (kind, durationMs, grace, expected) =>
-    run(async ({ client, cluster, connect, reports }) => {
-      const effects: string[] = [];
-      let hasBegun = false;
-      const begin = async (own: TopicClient, handlerMs: number): Promise<unknown> => {
-        const topic = await own.topic('t');
-        const handle = async ({ value }: { value: Buffer }): Promise<void> => {
-          hasBegun = true;
-          await cluster.advance(handlerMs);
-          effects.push(`${value}`);
+  ] as const;
+  const closings = variants(CLOSINGS, ([, , grace]) => grace === undefined);
+
+  it.each(closings)(
+    'when a client closes during %s, with a handler of %d ms and the grace %s',
+    (kind, durationMs, grace, expected) =>
+      run(async ({ client, cluster, connect, reports }) => {
+        const effects: string[] = [];
+        let hasBegun = false;
+        const begin = async (own: TopicClient, handlerMs: number): Promise<unknown> => {
+          const topic = await own.topic('t');
+          const handle = async ({ value }: { value: Buffer }): Promise<void> => {
+            hasBegun = true;
+            await cluster.advance(handlerMs);
+            effects.push(`${value}`);
+          };
+          return kind === 'work' ? topic.work('w', handle) : follow(() => topic.consume('w'), handle).ended;
         };
-        return kind === 'work' ? topic.work('w', handle) : follow(() => topic.consume('w'), handle).ended;
-      };
-      const [old, topic] = [await connect(), await client.topic('t')];
-      await Promise.all(['ordered', 'paid', 'shipped'].map((text) => topic.publish(text, { key: 'k' })));
-      const ended = begin(old, durationMs);
-      await cluster.until(() => hasBegun);
-      void begin(client, 10);
-      await old.close({ grace });
-      await ended;
-      await cluster.until(() => effects.includes('shipped'));
-      expect([effects.join(), reports.length]).toEqual([expected, grace === 500 ? 1 : 0]);
-    }, ONE),
+        const [old, topic] = [await connect(), await client.topic('t')];
+        await Promise.all(['ordered', 'paid', 'shipped'].map((text) => topic.publish(text, { key: 'k' })));
+        const ended = begin(old, durationMs);
+        await cluster.until(() => hasBegun);
+        void begin(client, 10);
+        await old.close({ grace });
+        await ended;
+        await cluster.until(() => effects.includes('shipped'));
+        expect([effects.join(), reports.length]).toEqual([expected, grace === 500 ? 1 : 0]);
+      }, ONE),
   );
 });
 
@@ -354,7 +360,7 @@ describe('a job', () => {
       expect(seconds).toEqual({ backoff: [0], chosen: [0, 3], date: [0, 5] });
     }, ONE));
 
-  it('is refused with options that contradict each other', () =>
+  it('is refused with options that contradict each other @nightly', () =>
     run(async ({ client, connect }) => {
       const [topic, foreign] = [await client.topic('t'), await (await connect()).topic('t')];
       const calls = [

@@ -9,6 +9,7 @@ import { type Definition, defineService, type ServiceClient, table } from '@aero
 import { type ServiceSimulation, simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
 import { encode } from '../../../packages/services/src/wire/encoding.ts';
+import { variants } from '../../support/variants.ts';
 import {
   Batch,
   commitPositionOf,
@@ -114,13 +115,16 @@ it('serves others within 5 s of a restart during an overload @nightly', () =>
     expect(cluster.nowMs - startMs).toBeLessThan(5000);
   }));
 
-it.each<[string, (index: number) => unknown]>([
+const FLOODS: [string, (index: number) => unknown][] = [
   ['reads of events', (id) => [3, id, 0, 0, null]],
   ['registrations', (id) => [0, id, 1, id]],
   ['queries that are sent as commands', (id) => [2, id, 'size']],
   ['commands of an unknown caller', (id) => Array(50).fill([1, id, 99, 0, 0, null, 'ping'])],
   ['messages without the envelope', () => 'x'.repeat(6000)],
-])('keeps the %s of a key without permissions out of the log', (_, request) =>
+];
+const floods = variants(FLOODS, ([name]) => /registrations|unknown caller/.test(name));
+
+it.each(floods)('keeps the %s of a key without permissions out of the log', (_, request) =>
   run(closed, async ({ cluster, light, plain }) => {
     const guest = await plain();
     const { entryCount } = cluster;

@@ -111,7 +111,7 @@ describe('a command', () => {
     });
   });
 
-  it('shares an entry of the log with those that are called with it, and keeps its order, answer and timeout', async () => {
+  it('shares an entry of the log with those that are called with it, and keeps its order, answer and timeout @nightly', async () => {
     const service = defineService({ version: 1, state: { rows: table<number>() } })
       .command('next', v.number(), ({ state }, length) => {
         state.rows.set('n', (state.rows.get('n') ?? 0) + 1);
@@ -219,7 +219,7 @@ describe('a query', () => {
     });
   });
 
-  it('is not answered from the old state by a deposed leader that still believes it leads', async () => {
+  it('is not answered from the old state by a deposed leader that still believes it leads @nightly', async () => {
     await simulateService({ service: bankV1 }, async ({ cluster, connect }) => {
       const deposed = cluster.leader as SimulatedNode;
       deposed.properties['aeron.cluster.leader.heartbeat.timeout'] = '9s';

@@ -69,7 +69,7 @@ const NETWORKS = [
   ['published', false],
   ['published', true],
 ] as const;
-const networks = variants(NETWORKS, ([kind, hasKeys]) => kind === (hasKeys ? 'nat' : 'published'));
+const networks = variants(NETWORKS, ([kind]) => kind === 'nat');
 
 it.each(networks)('a session outlasts a failover, silence and new mappings: network=%s keys=%s', (kind, hasKeys) =>
   run(kind, { hasKeys }, async ({ cluster, reach, complaints, connect }) => {
@@ -103,7 +103,9 @@ it.each([false, true])('a new leader answers on a path as soon as where it calls
   }),
 );
 
-it.each([false, true])('a forged source address gets few of the answers, and the client all: keys=%s', (hasKeys) =>
+const keyModes = variants([false, true], (hasKeys) => !hasKeys);
+
+it.each(keyModes)('a forged source address gets few of the answers, and the client all: keys=%s', (hasKeys) =>
   run('open', { hasKeys, nodes: 1 }, async ({ cluster, reach, connect }) => {
     const client = await connect(reach(cluster.nodes));
     const pages = cluster.advance(500).then(() => Promise.all(Array.from({ length: 20 }, () => client.page())));

@@ -136,7 +136,7 @@ it('shows nothing that is not committed, and takes no deposed leader for a proof
     await (await connect()).add();
   }));
 
-it('takes no idle leader without a quorum for a proof of its age', () =>
+it('takes no idle leader without a quorum for a proof of its age @nightly', () =>
   run({}, async ({ cluster, reader, standby }) => {
     await cluster.advance(1000);
     cluster.partition(await cluster.awaitLeader(), standby);

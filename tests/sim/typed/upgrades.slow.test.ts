@@ -5,6 +5,7 @@ import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
 import { encode } from '../../../packages/services/src/wire/encoding.ts';
 import { ANNOUNCE } from '../../../packages/services/src/wire/envelope.ts';
+import { variants } from '../../support/variants.ts';
 import { bankV1, bankV2, bankV2Alone, bankWith, pay } from './bank.ts';
 import { runRandomBank } from './random-bank.ts';
 
@@ -66,7 +67,7 @@ describe('an upgrade', () => {
     });
   });
 
-  it('is refused by a member that has dropped the rules of entries in its log', async () => {
+  it('is refused by a member that has dropped the rules of entries in its log @nightly', async () => {
     await simulateService({ ...upgrade, nodes: 1 }, async ({ cluster, connect, deploy }) => {
       const node = cluster.leader as SimulatedNode;
       await (await connect()).transfer(pay(1));
@@ -199,7 +200,9 @@ describe('changed code under an unchanged version', () => {
   const original = base.command('one', v.void(), () => 1);
   const rewritten = base.command('one', v.void(), () => Number('1')).query('two', v.void(), () => 2);
 
-  it.each(['log', 'snapshot'])('may have other text and new queries, but no new command, by the %s', async (source) => {
+  const sources = variants(['log', 'snapshot'], (source) => source === 'log');
+
+  it.each(sources)('may have other text and new queries, but no new command, by the %s', async (source) => {
     await simulateService(
       { service: original, nodes: 1, allowsNodeFailures: true },
       async ({ cluster, connect, deploy }) => {

@@ -88,7 +88,7 @@ describe('a faulty network', () => {
     expect(b.system(SystemCounterId.NAK_MESSAGES_SENT)).toBe(0);
   });
 
-  it('can separate for a while: streams continue afterwards, or start again', async () => {
+  it('can separate for a while: streams continue afterwards, or start again @nightly', async () => {
     const [world, a, b] = await start(11, 'a', 'b');
     const subscription = world.addSubscription(b, CHANNEL);
     const publication = world.addPublication(a, CHANNEL);

@@ -87,7 +87,7 @@ describe('without the fall-back timer, a dormant cluster', () => {
     expect(world.errors).toEqual([]);
   });
 
-  it('does not take its own sleep for a slow disk', async () => {
+  it('does not take its own sleep for a slow disk @nightly', async () => {
     const { world, request } = await dormantCluster(['a'], 1, { 'aeron.cluster.cycle.threshold': '40ms' });
     world.world.host('a').disk.faults.syncMs = 20;
     // The time between the requests varies, so that the member's regular check falls into some of the syncs.
@@ -141,7 +141,7 @@ describe('without the fall-back timer, a dormant cluster', () => {
     expect(Math.max(...clients.map(({ timers }) => timers.mock.calls.length))).toBeLessThan(8);
   });
 
-  it('wakes a client whose offers are back-pressured, which does not poll meanwhile', async () => {
+  it('wakes a client whose offers are back-pressured, which does not poll meanwhile @nightly', async () => {
     const { world, client } = await dormantCluster(['a'], 0);
     const offer = jest.spyOn(client.hooks.session as AeronCluster, 'offer');
     world.world.network.partition('client', 'a');

@@ -13,7 +13,7 @@ const LIMIT_MS = 600_000;
 const LOG_SEGMENT = `${BACKUP}/archive/0-0.rec`;
 
 describe('cluster-tool', () => {
-  it('deletes the shared memory that a killed backup has left', () =>
+  it('deletes the shared memory that a killed backup has left @nightly', () =>
     onStage({ nodes: 1 }, async (stage) => {
       const { cluster } = stage;
       const { files } = cluster.world.platform(VAULT);

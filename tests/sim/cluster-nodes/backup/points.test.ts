@@ -232,7 +232,7 @@ it('a full disk ends a backup without harm, and a restore checks its room first 
     expect(await vault.run(RESTORE, { platform })).toMatch(/^0 .*Grants and limits/s);
   }));
 
-it('damage without a copy fails a run, and the advice leads to a point with all else', () =>
+it('damage without a copy fails a run, and the advice leads to a point with all else @nightly', () =>
   inVault(PURGING, async (vault, site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);
@@ -295,7 +295,7 @@ it('a run goes on without the log between two points if the member has damage th
     await site.expectWhole();
   }));
 
-it('inspect and compare refuse --archive-dir for restore points, which have no archive', () =>
+it('inspect and compare refuse --archive-dir for restore points, which have no archive @nightly', () =>
   inVault({}, async (vault) => {
     await vault.backUp();
     const call = { platform: { files: vault.files }, directory: BACKUP, settings: { archiveDirectoryName: '/other' } };

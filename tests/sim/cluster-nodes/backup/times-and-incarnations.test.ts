@@ -4,6 +4,7 @@
  * docs/internals/recovery.md#backups.
  */
 import { ClusterClock } from '@aeron/cluster/state/cluster-clock';
+import { variants } from '../../../support/variants.ts';
 import { type FileSite, PURGING, writeAndPurge } from '../file-site.ts';
 import { inVault } from './vault.ts';
 
@@ -175,10 +176,13 @@ it('a restore refuses a time that the log passes twice, as under a Java leader w
 
 const KEEPING_TWO = { ...PURGING, properties: { ...PURGING.properties, 'aeron.cluster.retention.snapshots': '2' } };
 
-it.each([
+const ORIGINS = [
   ['the start of the log', false],
   ['the oldest snapshot', true],
-])('a single point reaches back to %s, past a snapshot after the mistake', (_, purges) =>
+] as const;
+const origins = variants(ORIGINS, ([, purges]) => purges);
+
+it.each(origins)('a single point reaches back to %s, past a snapshot after the mistake', (_, purges) =>
   inVault(purges ? KEEPING_TWO : {}, async (vault, site) => {
     if (purges) {
       await site.fillLog();

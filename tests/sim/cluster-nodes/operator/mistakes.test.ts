@@ -124,7 +124,7 @@ it('members that have all moved at once say that they need peers @nightly', () =
     await operator.recover();
   }));
 
-it('a move that was undone ends no member when its leader comes back', () =>
+it('a move that was undone ends no member when its leader comes back @nightly', () =>
   run(3, async (operator) => {
     const { cluster, members } = operator;
     const leader = operator.leader as Machine;

@@ -2,21 +2,25 @@
 /** Small bounds of the exhaustive search. `npm run nightly` has larger ones. */
 import * as addresses from '@aeron/cluster/consensus/addresses';
 import { Member, Votes } from '@aeron/cluster/consensus/member';
+import { variants } from '../../../support/variants.ts';
 import { forgetEmptyTerms } from '../forget-empty-terms.ts';
 import { search } from './search.ts';
 
 afterEach(() => jest.restoreAllMocks());
 
-it.each([
+const SEARCHES = [
   { concurrency: 'pairs', terms: 3, entries: 1 },
   { concurrency: 'all', terms: 2, entries: 0 },
   { concurrency: 'pairs', terms: 2, entries: 0, roles: 'vvvv' },
   { concurrency: 'pairs', terms: 3, entries: 0, roles: 'vvv', moves: true },
-] as const)('finds every state safe: %j', (bounds) => {
+] as const;
+const searches = variants(SEARCHES, (bounds) => bounds.concurrency === 'pairs' && !('moves' in bounds));
+
+it.each(searches)('finds every state safe: %j', (bounds) => {
   expect(search(bounds)).toBeGreaterThan(10_000);
 });
 
-it('finds the loss if a vote is no promise', () => {
+it('finds the loss if a vote is no promise @nightly', () => {
   jest.spyOn(Votes.prototype, 'promise').mockImplementation();
   expect(() => search({ concurrency: 'all', terms: 2, entries: 1 })).toThrow('without a committed entry');
 });

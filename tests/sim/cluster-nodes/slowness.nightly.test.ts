@@ -19,7 +19,7 @@ it.each<[string, (cluster: SimulatedCluster) => void]>([
     (cluster) => [cluster.delay(75), cluster.nodes.map((node) => node.limitCpu(0.1))],
   ],
   ['a round trip of 1.2 s', (cluster) => cluster.delay(600)],
-])('with %s, a client connects, and members return with and without their disks @nightly', (_, slowDown) =>
+])('with %s, a client connects, and members return with and without their disks', (_, slowDown) =>
   simulate({ service: createCounter, properties: KEY_PROPERTIES, prepare: giveKeys, stepMs: 16 }, async (cluster) => {
     await cluster.settle();
     slowDown(cluster);
@@ -54,7 +54,7 @@ it('a client that asks again while the leader can not answer gets one session', 
     expect([cluster.entryCount - entryCount, leader.counter('CLIENT_TIMEOUTS')?.get()]).toEqual([2, 0]);
   }));
 
-it('a follower that is too late for the live log catches up, without an error or another election @nightly', () =>
+it('a follower that is too late for the live log catches up, without an error or another election', () =>
   simulate({ service: createCounter, stepMs: 4 }, async (cluster) => {
     await cluster.settle();
     const follower = followerOf(cluster);
@@ -70,7 +70,7 @@ it('a follower that is too late for the live log catches up, without an error or
     expect(failuresOf(follower)).toEqual([]);
   }));
 
-it('a leader stays while it writes its snapshot, although the others have ended theirs long ago @nightly', () => {
+it('a leader stays while it writes its snapshot, although the others have ended theirs long ago', () => {
   let wait: (service: ClusteredService) => Promise<void> | undefined;
   const service = (): ClusteredService => ({
     ...createCounter(),
@@ -90,7 +90,7 @@ it('a leader stays while it writes its snapshot, although the others have ended 
   });
 });
 
-it('a snapshot counts although one member is away, and the other one needs 40 s longer for its own @nightly', () => {
+it('a snapshot counts although one member is away, and the other one needs 40 s longer for its own', () => {
   let wait: (service: ClusteredService) => Promise<void> | undefined;
   const service = (): ClusteredService => ({
     ...createCounter(),

@@ -8,7 +8,7 @@ import { count, createCounter } from './counter-service.ts';
 const CLIENT_COUNT = 36;
 const TIMEOUT_MS = 8000;
 
-it('the clients of one thread connect in turns, keep their sessions through a failover, and return after a blackout @nightly', () =>
+it('the clients of one thread connect in turns, keep their sessions through a failover, and return after a blackout', () =>
   simulate({ service: createCounter, stepMs: 8 }, async (cluster) => {
     const first = await cluster.connect();
     const shared = { aeron: first.aeron, platform: first.config.platform };

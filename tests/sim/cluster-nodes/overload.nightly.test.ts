@@ -22,7 +22,7 @@ async function overrunLog(client: ClusterClient): Promise<void> {
   }
 }
 
-it('keeps its leader when all members stall together @nightly', () =>
+it('keeps its leader when all members stall together', () =>
   simulate(OPTIONS, async (cluster) => {
     await cluster.settle();
     const { leadershipTermId } = await cluster.awaitLeader();
@@ -49,7 +49,7 @@ it('replaces a leader whose service does not read the log', () =>
 it.each([
   ['whose service stalls', (_: SimulatedCluster, follower: SimulatedNode) => follower.pause('service')],
   ['that receives nothing', (cluster: SimulatedCluster, follower: SimulatedNode) => cluster.partition(follower)],
-])('goes on without a follower %s, which catches up later @nightly', (_, disturb) =>
+])('goes on without a follower %s, which catches up later', (_, disturb) =>
   simulate(OPTIONS, async (cluster) => {
     const client = await cluster.connect();
     await cluster.settle();
@@ -61,7 +61,7 @@ it.each([
   }),
 );
 
-it('keeps leader and session during a snapshot that takes longer than their timeouts @nightly', () =>
+it('keeps leader and session during a snapshot that takes longer than their timeouts', () =>
   simulate({ ...OPTIONS, properties: { 'aeron.cluster.session.timeout': '2s' } }, async (cluster) => {
     const client = await cluster.connect();
     const leader = await cluster.awaitLeader();
@@ -75,7 +75,7 @@ it('keeps leader and session during a snapshot that takes longer than their time
     expect(client.session).toEqual(session);
   }));
 
-it('starts without a member whose name is unknown, and takes it in later @nightly', () =>
+it('starts without a member whose name is unknown, and takes it in later', () =>
   simulate(OPTIONS, async (cluster) => {
     const late = cluster.nodes[2] as SimulatedNode;
     late.kill();
@@ -91,7 +91,7 @@ it('starts without a member whose name is unknown, and takes it in later @nightl
 it.each([
   ['the log', 40_000, /too long for the log/],
   ['its egress channel', 10_000, /can't be sent to a client/],
-])('closes the session of a client whose message is too long for %s @nightly', (_, length, error) =>
+])('closes the session of a client whose message is too long for %s', (_, length, error) =>
   simulate({ ...OPTIONS, nodes: 1 }, async (cluster) => {
     const client = await cluster.connect({ ingressChannel: 'aeron:udp?term-length=1m' });
     await Promise.all([once(client, 'sessionRestored'), client.offerAsync('x'.repeat(length))]);
