@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Typed services with millions of rows, in real processes with default settings. */
+/** Typed services with millions of rows, in real processes with the default heap and timeouts. */
 
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';

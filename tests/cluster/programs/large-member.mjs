@@ -6,7 +6,10 @@ import * as v from 'valibot';
 const ROWS_PER_CALL = 2000;
 const { fill = 0, ...options } = JSON.parse(process.argv[2]);
 
-const shop = defineService({ version: 1, state: { orders: table().index('customer', ['customer', '-total']) } })
+// A row counts as 964 bytes and takes about 390. So three million exceed the default limit, but fit the default heap.
+const limits = { tableMemoryBytes: '2800m' };
+
+const shop = defineService({ version: 1, limits, state: { orders: table().index('customer', ['customer', '-total']) } })
   .command('fill', v.number(), ({ state }, from) => {
     for (let i = from; i < from + ROWS_PER_CALL; i++) {
       const lines = [
