@@ -6,11 +6,22 @@ import type { SocketBufferLimits } from '../../platform.ts';
 const LENGTH_TRIED = 0x7fffffff;
 const UNKNOWN: SocketBufferLimits = { defaultReceive: 0, maxReceive: 0, defaultSend: 0, maxSend: 0 };
 
+let runningProbe: Promise<SocketBufferLimits> | undefined;
+
 /**
  * Returns the default and maximum buffer lengths, as the operating system reports them. Linux reports twice the
  * requested length.
+ *
+ * Concurrent calls share one socket. The result is not kept, because an operator may raise the limits at any time.
  */
 export function probeBufferLimits(): Promise<SocketBufferLimits> {
+  runningProbe ??= probe().finally(() => {
+    runningProbe = undefined;
+  });
+  return runningProbe;
+}
+
+function probe(): Promise<SocketBufferLimits> {
   return new Promise((resolve) => {
     const socket = createSocket('udp4');
     const finish = (limits: SocketBufferLimits): void => {
