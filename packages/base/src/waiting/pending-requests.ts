@@ -33,6 +33,8 @@ export interface Envelope {
 export interface RequestLimits {
   readonly signal: AbortSignal | undefined;
   readonly timeoutMs: number;
+  /** If `timeoutMs` is the rest of a timeout that the user gave, that option as `name=value`, for the error. */
+  readonly givenTimeout?: string | undefined;
   /** Whether the timeout begins anew whenever an earlier request of this client is answered. */
   readonly isPatient: boolean;
   readonly isRepeatable: boolean;
@@ -109,10 +111,10 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
     this.#dependencies = dependencies;
     this.#calls = new PendingCalls({
       clock: dependencies.clock,
-      timeoutError: ({ timeoutMs }) =>
+      timeoutError: ({ timeoutMs, givenTimeout = `timeoutMs=${Math.ceil(timeoutMs)}` }) =>
         new AeronError(
           'TIMEOUT',
-          `timed out waiting for the answer of the cluster: timeoutMs=${Math.ceil(timeoutMs)}${dependencies.obstacle()}`,
+          `timed out waiting for the answer of the cluster: ${givenTimeout}${dependencies.obstacle()}`,
         ),
       extend: (request) => {
         if (request.isPatient) {
@@ -395,6 +397,7 @@ class PendingRequest implements PendingCall {
   readonly isLongPoll: boolean;
   readonly onSent: (() => void) | undefined;
   readonly timeoutMs: number;
+  readonly givenTimeout: string | undefined;
   readonly resolve: (answer: unknown) => void;
   readonly reject: (reason: unknown) => void;
   /** The number of times that the service closed the session while this was the oldest unanswered request. */
@@ -424,6 +427,7 @@ class PendingRequest implements PendingCall {
     this.isLongPoll = limits.isLongPoll ?? false;
     this.onSent = limits.onSent;
     this.timeoutMs = limits.timeoutMs;
+    this.givenTimeout = limits.givenTimeout;
     this.resolve = resolve as (answer: unknown) => void;
     this.reject = reject;
   }

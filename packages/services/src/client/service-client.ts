@@ -7,7 +7,15 @@ import type { Rules } from '../definition/rules.ts';
 import type { Definition } from '../definition/service-definition.ts';
 import type { DiskLimits, InputOf, MemoryLimits, OutputOf, Shape } from '../definition/shape.ts';
 import type { CallTransport, ClientHost } from '../session/call-transport.ts';
-import { type CallOptions, Calls, type CommandOptions, durationOf, invalid, resultOf } from '../session/calls.ts';
+import {
+  type AskOptions,
+  type CallOptions,
+  Calls,
+  type CommandOptions,
+  durationOf,
+  invalid,
+  resultOf,
+} from '../session/calls.ts';
 import { type AdminCalls, adminCalls } from '../topics/admin.ts';
 import type { Stored } from '../topics/messages.ts';
 import { topicMembers } from '../topics/topic.ts';
@@ -111,7 +119,7 @@ export type EventOf<Service extends Definition> = Stored<ServiceEvent<NonNullabl
 export async function createClient<S extends Shape>(
   rules: Rules,
   transport: CallTransport,
-  options: CallOptions,
+  options: AskOptions,
 ): Promise<ServiceCalls<S>> {
   const { host, isStandby } = transport;
   const calls = new Calls(transport);

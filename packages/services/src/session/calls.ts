@@ -102,7 +102,9 @@ export interface CommandOptions extends CallOptions {
 }
 
 /** The options of a request that does no harm if it is handled twice. */
-export interface AskOptions extends CallOptions, Pick<RequestLimits, 'outlivesIncarnation' | 'isLongPoll'> {}
+export interface AskOptions
+  extends CallOptions,
+    Pick<RequestLimits, 'outlivesIncarnation' | 'isLongPoll' | 'givenTimeout'> {}
 
 /**
  * A client's registration with the service. The service assigns the id, and the secret keeps other clients from using
@@ -147,7 +149,7 @@ export class Calls {
    * Registers with the service, which assigns a client id that outlives sessions. Calls that wait for the registration
    * continue in the order in which they were made.
    */
-  register(wait: () => CallOptions): Promise<Registration> {
+  register(wait: () => AskOptions): Promise<Registration> {
     return new Promise((resolve, reject) => {
       this.#unregistered.add(resolve);
       this.#registerFor(resolve, wait).catch((error) => {
@@ -157,7 +159,7 @@ export class Calls {
     });
   }
 
-  async #registerFor(waiter: (registration: Registration) => void, wait: () => CallOptions): Promise<void> {
+  async #registerFor(waiter: (registration: Registration) => void, wait: () => AskOptions): Promise<void> {
     // Only one call registers at a time, because each client id costs memory in the service. The other calls wait by
     // sending status queries, so that each call's own timeout and signal apply.
     while (this.#isRegistering && this.#unregistered.has(waiter)) {
@@ -184,7 +186,7 @@ export class Calls {
     }
   }
 
-  async #hello(options: CallOptions): Promise<Registration> {
+  async #hello(options: AskOptions): Promise<Registration> {
     const { host } = this.#transport;
     const secret = (host.randomInt32() >>> 11) * 2 ** 32 + (host.randomInt32() >>> 0); // 53 bits
     const hello = (id: number): Request => ({ type: HELLO, id, protocolVersion: PROTOCOL_VERSION, secret });
@@ -223,7 +225,8 @@ export class Calls {
         // Copy the input, because the caller may change its bytes while this call waits.
         plain = command === undefined ? detached(plain) : inputOf(command);
       }
-      const registration = known ?? (await this.#registerUntil(deadlineMs, signal));
+      const givenTimeout = isFirst ? undefined : `timeoutMs=${Math.ceil(timeoutMs)}`;
+      const registration = known ?? (await this.#registerUntil(deadlineMs, { signal, givenTimeout }));
       const id = this.#nextId++;
       this.#advanceOldest(id);
       this.#behindUntilId = id - this.#oldestPendingId > FRESH_COUNT ? id : this.#behindUntilId;
@@ -246,6 +249,7 @@ export class Calls {
         answer = await this.#transport.request<Outcome>(command, id, {
           signal,
           timeoutMs: isFirst ? timeoutMs : (this.#remainingMs(deadlineMs) ?? timeoutMs),
+          givenTimeout,
           isPatient,
           isRepeatable: true,
           isQuery: false,
@@ -305,8 +309,8 @@ export class Calls {
     return writer.message(start, writer.length, commands.length);
   }
 
-  #registerUntil(deadlineMs: number | undefined, signal: AbortSignal | undefined): Promise<Registration> {
-    return this.register(() => ({ signal, timeoutMs: this.#remainingMs(deadlineMs) }));
+  #registerUntil(deadlineMs: number | undefined, options: AskOptions): Promise<Registration> {
+    return this.register(() => ({ ...options, timeoutMs: this.#remainingMs(deadlineMs) }));
   }
 
   #remainingMs(deadlineMs: number | undefined): number | undefined {
@@ -330,6 +334,7 @@ export class Calls {
     const limits = {
       signal,
       timeoutMs,
+      givenTimeout: options.givenTimeout,
       isPatient: options.timeoutMs === undefined,
       isRepeatable: true,
       isQuery,

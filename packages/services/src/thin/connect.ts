@@ -98,7 +98,8 @@ export async function connect(first: Definition | UrlConnectOptions, second?: Ur
   });
   try {
     const leftMs = Math.max(deadlineMs - host.nowMs(), MIN_REGISTRATION_MS);
-    return await createClient(rules ?? NO_RULES, transport, { signal, timeoutMs: leftMs });
+    const givenTimeout = `connectTimeoutMs=${timeoutMs}`;
+    return await createClient(rules ?? NO_RULES, transport, { signal, timeoutMs: leftMs, givenTimeout });
   } catch (error) {
     await transport.close();
     throw error;

@@ -303,3 +303,12 @@ describe('a token', () => {
     await expect(scene.connect('t')).rejects.toMatchObject({ code: 'UNAUTHENTICATED', outcome: 'not-applied' });
   });
 });
+
+it('a command that has registered first reports the timeout that its caller gave', async () => {
+  const { transport } = await scene.connect();
+  const result = new Calls(transport).command('a', undefined, 1, { timeoutMs: 1000 }).catch(String);
+  await scene.pass(300);
+  scene.listener?.onFrame(frameOf(ANSWER_FRAME, encode([0, null, 1])));
+  await scene.pass(2000);
+  expect(await result).toContain('a: timed out waiting for the answer of the cluster: timeoutMs=1000');
+});

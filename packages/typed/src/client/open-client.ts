@@ -54,9 +54,10 @@ export async function openClient<S extends Shape>(rules: Rules, plan: ClientPlan
   try {
     cluster = await plan.open({ signal, connectTimeoutMs: plan.timeoutMs });
     const timeoutMs = Math.max(deadlineMs - nowMs(), cluster.config.settings.messageTimeoutNs / NS_PER_MS);
+    const givenTimeout = `connectTimeoutMs=${plan.timeoutMs}`;
     const transport = transportOf(cluster, plan);
     cluster.hooks.reportOutagesTo(plan.outages && new OutageReport(transport.host, plan.outages));
-    return { ...(await createClient<S>(rules, transport, { signal, timeoutMs })), cluster };
+    return { ...(await createClient<S>(rules, transport, { signal, timeoutMs, givenTimeout })), cluster };
   } catch (error) {
     await cluster?.close();
     await plan.onClose?.();
