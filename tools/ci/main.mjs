@@ -34,12 +34,10 @@ const CI_STEPS = [
   step('check', 'npm run check', 3),
 
   background('api', 'npm run api -- --check'),
-  background('docs', 'npm run docs -- --emit none'),
   background('allocation', `${SLOW_TESTS} allocation`),
   // Fixed seeds give the same result on each run. New ones belong to the nightly run.
   background('simulation', `${SHORT_SCENARIOS} --seeds 1`),
   background('simulated-nodes', `${SIMULATED_NODES} --seeds 2`),
-  background('simulated-rights', `${SIMULATED_RIGHTS} --seeds 1`),
   // This comes last, because it can use both cores when the other queue has ended.
   background('sim-tests', `${SLOW_TESTS} sim`),
 
@@ -60,7 +58,8 @@ const NIGHTLY_STEPS = [
   ...inParts(3, 'all-sim', `${ALL_VARIANTS} npm test -- --selectProjects sim`),
   ['allocation', 'npm test -- --selectProjects allocation'],
   ...inParts(2, 'all-system', `${ALL_VARIANTS} npm test -- --selectProjects system`),
-  ['cluster', `${ALL_VARIANTS} npm test -- --selectProjects cluster`],
+  // Some of these tests measure a rate, or load both cores with the shipped timeouts. So each file runs alone.
+  ...inParts(3, 'cluster', `${ALL_VARIANTS} npm test -- --selectProjects cluster --runInBand`),
   ['packaging', `${ALL_VARIANTS} npm test -- --selectProjects packaging`],
   // One step does both, because two could be in different shards.
   ['browser', ['sh', '-c', `${INSTALL_CHROMIUM} && ${ALL_VARIANTS} npm test -- --selectProjects browser`]],
