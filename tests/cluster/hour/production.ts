@@ -66,7 +66,8 @@ const WAYS = {
   // The first gateway is one that gets restarted.
   thin: { url: peers.map((peer) => `http://${peer}`).reverse(), token },
 };
-nodes.memberIds.forEach(serve);
+// A client that comes before the members warns that they do not answer.
+await Promise.all(nodes.memberIds.map(serve));
 const operator = await connect({
   peers,
   securityKeyFile: keyOf('m0'),
@@ -127,9 +128,10 @@ async function run(program: keyof typeof PROGRAMS, ...args: string[]): Promise<s
   return stdout;
 }
 
-function serve(id: number): Child {
+async function serve(id: number): Promise<void> {
   nodes.serveTopics(id, [`--gateway=${peers[id]}`, ...keyOptionsOf(`m${id}`)]);
-  return longRun.superviseMember(id);
+  const member = longRun.superviseMember(id);
+  await until(() => member.stdout.includes('is running'), `member ${id} runs`);
 }
 
 function startProgram(role: 'shop' | 'worker', way: keyof typeof WAYS): Child {
@@ -154,8 +156,7 @@ async function restart({ id, isLeader, isKill }: (typeof RESTARTS)[number]): Pro
   restarts.push({ name: `member ${id}`, minute: longRun.minute, isKill });
   longRun.log(`the operator restarts member ${id}: isLeader=${isLeader} isKill=${isKill}`);
   await longRun.stopMember(id, isKill ? 'SIGKILL' : 'SIGTERM');
-  const member = serve(id);
-  await until(() => member.stdout.includes('is running'), `member ${id} runs`);
+  await serve(id);
   await delay(minutes * 500);
   await lead(STEADY_ID);
 }
