@@ -43,6 +43,24 @@ it.each<[doc: string, kind: Field, accepted: unknown[], refused: unknown[]]>([
   expect([kind.doc, [...accepted, ...refused].filter(kind.accepts)]).toEqual([doc, accepted]);
 });
 
+const INTEGER = { type: 'integer', minimum: 0, maximum: 2 ** 53 - 1 };
+const OBJECT = { type: 'object', properties: { a: INTEGER, b: { type: 'boolean' } }, additionalProperties: false };
+
+it.each<[string, Field, object]>([
+  ['a range', between(2, 4), { type: 'integer', minimum: 2, maximum: 4 }],
+  ['an open range', between(2), { ...INTEGER, minimum: 2 }],
+  ['a name', NAME, { type: 'string', minLength: 1, maxLength: 255 }],
+  ['a text', textUpTo(2), { type: 'string', maxLength: 2 }],
+  ['a pattern', matching('letters', /^[a-z]+$/), { type: 'string', pattern: '^[a-z]+$' }],
+  ['a choice', either(oneOf('a', 'b'), COUNT), { anyOf: [{ enum: ['a', 'b'] }, INTEGER] }],
+  ['a value or nil', orNull(COUNT), { anyOf: [INTEGER, { type: 'null' }] }],
+  ['a list', listOf(2, COUNT), { type: 'array', maxItems: 2, items: INTEGER }],
+  ['a map', mapOf(FIELDS), { ...OBJECT, required: ['a', 'b'] }],
+  ['a partial map', someOf(FIELDS), { ...OBJECT, required: [] }],
+])('the JSON schema of %s states its rules', (_, kind, schema) => {
+  expect(kind.schema).toEqual(schema);
+});
+
 it.each<[unknown, RegExp]>([
   [null, /must be a map: input=null$/],
   [[1], /must be a map: input=\[object Array]$/],

@@ -5,7 +5,7 @@ import { type Definition, defineService } from '@aeron/services/definition/servi
 import { topicMembers } from '@aeron/services/topics/topic';
 import type { TopicLink } from '@aeron/services/topics/topic-link';
 import type { TopicOptions } from '@aeron/services/topics/topic-types';
-import type { BuiltInName } from '@aeron/services/wire/built-in-calls';
+import type { BuiltInName, CallResult } from '@aeron/services/wire/built-in-calls';
 import { READ_RESULT } from '@aeron/services/wire/results';
 import type { OpenedTopic, TopicRight } from '@aeron/services/wire/topic-values';
 import * as v from 'valibot';
@@ -266,6 +266,30 @@ describe('events', () => {
   });
 });
 
+describe('a gateway may share a read only if no code of the service decides who sees what', () => {
+  const always = () => true;
+  const topics = ['orders', DEAD.topic, EVENTS.topic, '$events/billing/dead'];
+
+  it.each<[string, Definition, string[]]>([
+    ['no permission', plain, ['orders', DEAD.topic, EVENTS.topic]],
+    ['a permission for a command', plain.allow('place', always), ['orders', DEAD.topic, EVENTS.topic]],
+    ['a permission for an event', plain.allow('paid', always), ['orders', DEAD.topic]],
+    ["the permission 'topics'", open, [EVENTS.topic]],
+    ["the permission '*'", plain.allow('*', always), []],
+    [
+      "no events, so that 'admin' guards the old ones",
+      defineService({ version: 1, topics: true }),
+      ['orders', DEAD.topic],
+    ],
+  ])('with %s', (_, definition, shared) => {
+    const { service, member, ann } = start();
+    ann.call(...valid('aeron.join', EVENTS));
+    service.replaceCode(definition);
+    const follow = (topic: string) => member.call<CallResult<'aeron.follow'>>(...valid('aeron.follow', { topic }));
+    expect(topics.filter((topic) => follow(topic).isReadAlike)).toEqual(shared);
+  });
+});
+
 describe('a permission', () => {
   const never = () => false;
   const throwing = () => JSON.parse('{');
@@ -277,6 +301,7 @@ describe('a permission', () => {
     ['throws', plain.allow('place', throwing), 'bob', 'HANDLER_FAILED'],
     ['comes after the schema', plain.allow('place', (_, name) => name === 'bob'), 1, 'INVALID_INPUT'],
     ["is '*', and comes before the schema", plain.allow('*', never), 1, 'FORBIDDEN'],
+    ["is '*', and comes after the limit of values", plain.allow('*', never), Array(10_000).fill(0), 'INVALID_INPUT'],
     ["replaces '*'", plain.allow('*', never).allow('place', () => true), 'bob', 'ok'],
   ])('that %s has the same effect in validation and in the log', (_, definition, input, code) => {
     const { bob } = start(definition);
@@ -348,6 +373,10 @@ describe('a refusal', () => {
     [/action=read .* grant bob read orders$/, { call: 'aeron.read', is: replica }],
     [/action=read .* grant bob read orders$/, { call: 'aeron.locate' }],
     [/action=read .* grant bob read orders$/, { call: 'aeron.consumers' }],
+    [/action=read .* grant bob read orders$/, { call: 'aeron.follow' }],
+    [/action=consume .* grant bob read,consume orders$/, { call: 'aeron.commitLate' }],
+    [/action=consume .* grant bob read,consume orders$/, { call: 'aeron.finish' }],
+    [/action=consume .* grant bob read,consume orders$/, { call: 'aeron.receive' }],
     [/action=consume .* grant bob read,consume orders$/, { call: 'aeron.await' }],
     [/replica can only read\. .* grant bob read orders$/, { call: 'aeron.topic', is: replica }],
     [/replica changes nothing/, { call: 'aeron.take', is: replica }],

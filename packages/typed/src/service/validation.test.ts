@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Validation decides more than rights. These tests are about hellos, copies, lists and a full disk. */
 
+import { DISK_EXHAUSTED } from '@aeron/cluster/consensus/disk-levels';
 import { ENTRY_OVERHEAD_LENGTH } from '@aeron/cluster/protocol/session-header';
 import { type Definition, defineService } from '@aeron/services/definition/service-definition';
+import { table } from '@aeron/services/definition/shape';
 import { MAX_LIST_LENGTH } from '@aeron/services/wire/envelope';
 import * as v from 'valibot';
 import { codeOf, MEMBER, type TestClient, TestService } from './fixtures/test-service.ts';
@@ -162,6 +164,32 @@ describe('at a full disk', () => {
       ann.log(message);
     }
     expect([...messages, withKey()].map((message) => ann.validate(message, FULL).passes)).toEqual([true, true, true]);
+  });
+
+  it('a command of the service passes if it shrinks the tables, and that trial changes nothing', () => {
+    const { ann } = start(
+      defineService({ ...shape, state: { carts: table<string>() } })
+        .command('fill', v.string(), ({ state }, key) => void state.carts.set(key, 'apples'))
+        .command('empty', v.string(), ({ state }, key) => void state.carts.delete(key))
+        .allow('topics', () => true),
+    );
+    const passes = (name: string, key: string) => ann.validate(ann.command(name, key), { isDiskFull: true }).passes;
+    ann.call('fill', 'a');
+    expect([passes('fill', 'b'), passes('empty', 'b')]).toEqual([false, false]);
+    expect(times(2, () => passes('empty', 'a'))).toEqual([true, true]);
+  });
+
+  it.each([
+    ['take', 'DISK_FULL'],
+    ['redeliver', 'DISK_FULL'],
+    ['reset', 'passes'],
+    ['dropConsumer', 'passes'],
+    ['delete', 'passes'],
+  ] as const)('that is exhausted, consumers stop, but space can still be freed: %s %s', (name, expected) => {
+    const { service, ann } = start();
+    service.state.scalars.diskLevel = DISK_EXHAUSTED;
+    const { passes, outcome } = ann.validate(messageFor(ann, `aeron.${name}`), FULL);
+    expect(passes ? 'passes' : codeOf(outcome)).toBe(expected);
   });
 
   it('a caller has one quota of the reserve for its consumers, and one for its other calls, until a snapshot', () => {

@@ -1,128 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { NO_KEY } from '@aeron/services/wire/records';
-import type { Credit, FailedMessage, RetryPolicy, WorkReport } from '@aeron/services/wire/work-values';
+import type { RetryPolicy } from '@aeron/services/wire/work-values';
 import fc from 'fast-check';
 import { Deliveries } from './deliveries.ts';
-import { handOut, hasDue, type Supply } from './hand-out.ts';
-import { IS_POSSIBLE_POISON } from './message-table.ts';
-import type { Instance } from './workers.ts';
+import { A, B, LEASE_MS, RUNS, range, start } from './fixtures/delivery-scene.ts';
+import { hasDue } from './hand-out.ts';
+import { WAS_DELAYED } from './message-table.ts';
 
 const NEVER = Number.POSITIVE_INFINITY;
-const [A, B] = [7, 8];
-const LEASE_MS = 5000;
-const range = (count: number, first = 0): number[] => Array.from({ length: count }, (_, index) => first + index);
-
-type Unseen = number | { key?: number; dueMs?: number; isSentBack?: boolean; length?: number; offset?: number };
-
-/** Each message has its id as its offset, unless it names another. A number stands for a message with that key. */
-function start(messages: readonly Unseen[], options: Partial<RetryPolicy> = {}) {
-  const policy = { maxDeliveries: null, backoffMs: 100, maxBackoffMs: 100, ...options };
-  const unseen = [...messages];
-  const none: WorkReport = { done: [], failed: [], returned: [], extended: [] };
-  const circumstances = () => ({ policy, nowMs: scene.nowMs, isScarce: scene.isScarce });
-  let lastLease = 1e6;
-  const supplyOf = (deliveries: Deliveries): Supply => ({
-    nowMs: scene.nowMs,
-    get unseenCount() {
-      return unseen.length;
-    },
-    takeIn() {
-      const next = unseen.shift() as Unseen;
-      const {
-        key = NO_KEY,
-        dueMs = 0,
-        isSentBack = false,
-        length = 9,
-        offset,
-      } = typeof next === 'number' ? { key: next } : next;
-      const row = deliveries.add(offset ?? deliveries.scalars.nextId, key, length, isSentBack);
-      deliveries.table.columns.mark[row] = dueMs;
-      return row;
-    },
-    keeps: () => true,
-    spanOf: (offset) => Math.floor(offset / 1000),
-    mayGoOn: () => true,
-    nextLease: () => ++lastLease,
-    onLease: () => undefined,
-  });
-  const instanceOf = (id: number): Instance => {
-    const { workers } = scene.deliveries;
-    if (!workers.instances.has(id)) {
-      workers.join({ id, caller: '', host: '', pid: id, sessionId: id });
-    }
-    return workers.instances.get(id) as Instance;
-  };
-  const scene = {
-    deliveries: new Deliveries(1, lastLease),
-    nowMs: 1000,
-    isScarce: false,
-    unseen,
-    instanceOf,
-    circumstances,
-    settle: (report: Partial<WorkReport>) => scene.deliveries.settle({ ...none, ...report }, circumstances()),
-    /** Leaves a credit, without a hand-out. */
-    credit(id: number, credit: Partial<Credit> = {}): void {
-      const instance = instanceOf(id);
-      const given = {
-        concurrency: 10,
-        aheadCount: 0,
-        runLength: 1,
-        maxBytes: 1e6,
-        leaseMs: LEASE_MS,
-        clockMs: 0,
-        ...credit,
-      };
-      const take = { ...given, received: instance.unreceived?.number ?? 0, isStopping: false };
-      scene.deliveries.workers.onTake(instance, take, id, scene.nowMs);
-      scene.deliveries.workers.review(instance);
-    },
-    handOut: () => handOut(scene.deliveries, supplyOf(scene.deliveries)),
-    /** Only this worker gets a lease. */
-    take(id = 1, credit: Partial<Credit> = {}) {
-      scene.deliveries.workers.open.clear();
-      scene.credit(id, credit);
-      scene.handOut();
-      scene.deliveries.workers.open.clear();
-      const { number: lease = 0, ids = [] } = instanceOf(id).unreceived ?? {};
-      const all = [...ids];
-      return {
-        lease,
-        ids: all,
-        done: (...some: number[]) => scene.settle({ done: [{ lease, ids: some.length > 0 ? some : all }] }),
-        giveBack: (...some: number[]) => scene.settle({ returned: [{ lease, ids: some.length > 0 ? some : all }] }),
-        fail: (each: number, info: Partial<FailedMessage> = {}) =>
-          scene.settle({ failed: [{ lease, id: each, reason: 'failed', error: 'bad', next: null, ...info }] }),
-        extend: (each: number, durationMs: number, isTrial = false) =>
-          scene.settle({ extended: [{ lease, id: each, durationMs, isTrial }] }).length === 0,
-      };
-    },
-    /** @returns when the next lease of the worker ends. */
-    pass(durationMs: number, id = 1): number {
-      scene.nowMs += durationMs;
-      return scene.deliveries.expire(instanceOf(id), circumstances());
-    },
-    /** Reason, deliveries and failures, and whether it may be a poison message. */
-    infoOf(id: number): string {
-      const { table } = scene.deliveries;
-      const row = table.find(id);
-      const { deliveryCount, failureCount, flags } = table.columns;
-      const details = `${scene.deliveries.reasonOf(row)} ${deliveryCount[row]} ${failureCount[row]}`;
-      return row < 0 ? 'ended' : `${details}${flags[row] & IS_POSSIBLE_POISON ? ' poison?' : ''}`;
-    },
-    errorOf: (id: number) => scene.deliveries.errorOf(scene.deliveries.table.find(id)),
-    waitOf: (id: number): number => scene.deliveries.table.columns.mark[scene.deliveries.table.find(id)] - scene.nowMs,
-    dying: () => [...scene.deliveries.dying.values()],
-    stored: () => [scene.deliveries.stored(), [...scene.deliveries.table.frozen()]] as const,
-    reload(): void {
-      const [stored, rows] = structuredClone(scene.stored());
-      scene.deliveries = new Deliveries(2, stored);
-      rows.forEach((row) => void scene.deliveries.table.load(row));
-    },
-  };
-  return scene;
-}
-
-const RUNS = { aheadCount: 100, runLength: 3 };
 
 describe('the order of a key', () => {
   it('holds while its first message waits for a retry, and other keys go on', () => {
@@ -157,6 +42,15 @@ describe('the order of a key', () => {
     fail(2);
     done(1);
     expect(range(3).map(infoOf)).toEqual(['undefined 1 0', 'order 1 0', 'order 1 0']);
+  });
+
+  it('makes its next message due when the one before is done, so that it overtakes no other key', () => {
+    const { take, pass } = start([A, A, B]);
+    const { done, giveBack } = take();
+    giveBack(2);
+    pass(1);
+    done(0);
+    expect(take().ids).toEqual([2, 1]);
   });
 
   it('gets a delayed message when that is due, before newer ones', () => {
@@ -222,6 +116,24 @@ describe('a failure', () => {
     }
   });
 
+  it('has a jitter that is the same on all members, but differs between consumers', () => {
+    const waitAt = (seed: number, firstLease: number): number => {
+      const scene = start([A], { backoffMs: 1e6, maxBackoffMs: null });
+      scene.deliveries = new Deliveries(seed, firstLease);
+      scene.take().fail(0);
+      return scene.waitOf(0);
+    };
+    expect(waitAt(2, 10)).toBe(waitAt(1, 10));
+    expect(waitAt(1, 20)).not.toBe(waitAt(1, 10));
+  });
+
+  it('that is the last one takes memory for its error, and outlasts a snapshot', () => {
+    const scene = start([A]);
+    scene.take().fail(0, { next: 'never' });
+    scene.reload();
+    expect([scene.dying(), scene.deliveries.memoryLength]).toMatchObject([[{ id: 0, error: 'bad' }], 768 + 68 + 70]);
+  });
+
   it('makes a dead letter the fifth time, or at once if the handler says so', () => {
     const { take, pass, dying, infoOf, deliveries } = start([A, { key: B, isSentBack: true, offset: 50, length: 11 }]);
     const first = take();
@@ -279,6 +191,15 @@ describe('a failure', () => {
     const { take, waitOf, infoOf, errorOf } = start([A], { maxDeliveries: 1 });
     take().fail(0, { reason: 'refused' });
     expect([infoOf(0), errorOf(0), waitOf(0) >= 1000 && waitOf(0) <= 1250]).toEqual(['refused 1 0', 'bad', true]);
+  });
+
+  it('waits at most 30 s, however often the cluster has refused', () => {
+    const { take, pass, infoOf } = start([A]);
+    for (const _ of range(8)) {
+      take().fail(0, { reason: 'refused' });
+      pass(30_000);
+    }
+    expect(infoOf(0)).toBe('refused 8 0');
   });
 
   it.each([
@@ -405,6 +326,17 @@ describe('a worker that is lost', () => {
     expect(infoOf(0)).toBe('lost 1 0 poison?');
   });
 
+  it('during a trial makes that message wait like any other that has failed', () => {
+    const { take, pass, unseen } = start([A]);
+    take().fail(0, { reason: 'lost' });
+    take().extend(0, 1, true);
+    pass(LEASE_MS);
+    unseen.push(B);
+    expect(take().ids).toEqual([1]);
+    pass(100);
+    expect(take().ids).toEqual([0]);
+  });
+
   it('may say so itself, and a possible poison message that fails in the usual way is cleared', () => {
     const { take, infoOf } = start([A]);
     take().fail(0, { reason: 'lost' });
@@ -435,6 +367,18 @@ describe('finished work', () => {
     expect([scene.dying(), scene.take(3).ids, scene.deliveries.table.count]).toEqual([[], [3], 1]);
   });
 
+  it('leaves its lease at once, although another worker holds an earlier message of its key', () => {
+    const { take, pass, instanceOf } = start([A, A, A]);
+    const late = take(1, RUNS);
+    late.extend(1, 2 * LEASE_MS);
+    pass(LEASE_MS);
+    const other = take(2);
+    late.done(0, 1);
+    expect([instanceOf(1).heldCount, take(3).ids]).toEqual([0, []]);
+    other.done();
+    expect(take(3).ids).toEqual([2]);
+  });
+
   it('of an earlier consumer with the same name is ignored', () => {
     const { take, settle, deliveries, infoOf } = start([A]);
     take().giveBack();
@@ -446,6 +390,51 @@ describe('finished work', () => {
     ]);
     settle({ done: [{ lease: 1e6, ids: [0, 9] }] });
     expect(infoOf(0)).toBe('ended');
+  });
+});
+
+describe('a report changes nothing', () => {
+  it.each([
+    ['out of order, about a message that another lease holds', 3e6, 1],
+    ['with the lease 0, about a message that no worker has had', 0, 3],
+    ['with a lease whose number is the due time of the message', 2e6, 4],
+  ])('%s', (_, lease, id) => {
+    const { take, settle, stored, infoOf } = start([A, A, A, A, { dueMs: 2e6 }]);
+    take(1, RUNS);
+    const before = stored();
+    const lost = settle({
+      done: [{ lease, ids: [id] }],
+      failed: [{ lease, id, reason: 'failed', error: 'bad', next: null }],
+      returned: [{ lease, ids: [id] }],
+      extended: [{ lease, id, durationMs: 1, isTrial: false }],
+    });
+    expect([lost, stored(), infoOf(3)]).toEqual([[id], before, 'undefined 0 0']);
+  });
+});
+
+describe('an operator', () => {
+  it('skips the next message of a key or a delayed one, but the key stays with the worker that holds it', () => {
+    const { take, deliveries, infoOf, nowMs } = start([A, A, B, B, { key: A, dueMs: 1e9 }]);
+    const { table } = deliveries;
+    const nextAmong = (ids: number[]) => ids.filter((id) => deliveries.isNext(table.find(id)));
+    const { fail } = take();
+    fail(2);
+    expect(nextAmong(range(5))).toEqual([0, 2, 4]);
+    [0, 2, 4].forEach((id) => void deliveries.skip(table.find(id), nowMs));
+    expect([nextAmong([0, 1, 3]), infoOf(4), take(2).ids]).toEqual([[1, 3], 'ended', [3]]);
+    fail(0);
+    expect(take(2).ids).toEqual([1]);
+  });
+
+  it('ends the wait for a retry or a delay, and the delayed message still queues behind its key', () => {
+    const { take, deliveries, nowMs } = start([A, { key: A, dueMs: 1e9 }]);
+    const { table } = deliveries;
+    take().fail(0);
+    range(2).forEach((id) => void deliveries.hasten(table.find(id), nowMs));
+    const retry = take();
+    expect(range(2).filter((id) => table.columns.flags[table.find(id)] & WAS_DELAYED)).toEqual([1]);
+    retry.done();
+    expect([retry.ids, take().ids]).toEqual([[0], [1]]);
   });
 });
 
@@ -473,6 +462,17 @@ describe('a hand-out', () => {
     expect(turns).toEqual([5, 20, 6, 21]);
   });
 
+  it('counts only the retries and possible poison messages of a worker against their limits', () => {
+    const { take, instanceOf } = start([A, B, 9]);
+    const { fail } = take();
+    fail(0, { next: 0 });
+    fail(1, { reason: 'lost' });
+    const { done } = take();
+    expect(instanceOf(1)).toMatchObject({ heldCount: 3, retryCount: 2, possiblePoisonCount: 1 });
+    done();
+    expect(instanceOf(1)).toMatchObject({ heldCount: 1, retryCount: 0, possiblePoisonCount: 0 });
+  });
+
   it('bounds the bytes and the spans of a lease, but gives any message alone', () => {
     const scattered = range(60).map((index) => ({ offset: 1000 * index + 1000 }));
     const { take } = start([{ length: 5000 }, { length: 468 }, { length: 468 }, {}, ...scattered]);
@@ -497,6 +497,31 @@ it('retention ends the messages that wait, in steps, and frees their keys', () =
   expect([deliveries.lowestOffset, take().ids]).toEqual([4, [6]]);
 });
 
+it('retention takes one step for each message that has not ended, and none if it has deleted nothing', () => {
+  const { take, deliveries, nowMs } = start([{ isSentBack: true }, A, B]);
+  take().done(1);
+  const steps = [0, 3, 3, 3].map((firstOffset) => deliveries.sweep(firstOffset, nowMs, () => false));
+  expect([steps, deliveries.scalars.expiredCount]).toEqual([[true, false, false, true], 0]);
+});
+
+it('retention ignores the copy of a row that a compaction has left after the end of the table', () => {
+  const { take, deliveries, unseen, nowMs } = start(Array(16).fill(NO_KEY));
+  const { ids, fail, done } = take(1, { concurrency: 16 });
+  fail(2);
+  done(...ids.filter((id) => id !== 2));
+  unseen.push(A);
+  take();
+  deliveries.sweep(17, nowMs, () => true);
+  expect([deliveries.table.end, deliveries.table.count, deliveries.scalars.expiredCount]).toEqual([2, 1, 1]);
+});
+
+it('a reset still finds a dying message that is older than the held ones', () => {
+  const { take, deliveries, infoOf } = start([A, B, 9]);
+  take().fail(0, { next: 'never' });
+  deliveries.reset();
+  expect(range(3).map(infoOf)).not.toContain('ended');
+});
+
 it('a reset keeps only what is held or dying, which then does not come again', () => {
   const scene = start([A, A, { key: B, isSentBack: true }, 9, 10, { isSentBack: true }]);
   const { deliveries, take, infoOf, unseen } = scene;
@@ -513,6 +538,15 @@ it('a reset keeps only what is held or dying, which then does not come again', (
   deliveries.scalars.isReset = false;
   unseen.push({ offset: 4 }, { offset: 5 }, { isSentBack: true });
   expect(take().ids.map(infoOf)).toEqual(['reset 1 0', 'undefined 1 0', 'sentBack 1 0']);
+});
+
+it('a worker cannot overflow the stack with a long queue of messages that are done', () => {
+  const { take, settle, deliveries } = start([A]);
+  const { lease, done } = take();
+  range(20_000, 1).forEach((offset) => void deliveries.lineUp(deliveries.add(offset, A, 9, false)));
+  settle({ done: [{ lease: lease + 1, ids: range(20_000) }] });
+  done();
+  expect(take().ids).toEqual([20_000]);
 });
 
 it('whatever workers report, a key has one holder, each message ends in its order, and a snapshot changes nothing', () => {
