@@ -11,6 +11,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
 import { connect } from '@aeron/topics';
 import { findBasePort } from './cluster-demo/free-ports.ts';
 import { bill, drive, keepJournal, openDatabase, openTrips } from './fleet/fleet.ts';
@@ -23,8 +24,18 @@ const TRIPS_EACH = 200;
 const TOTAL = VEHICLES.length * TRIPS_EACH;
 const PAUSE_MS = 20;
 const GATEWAY_PORT_OFFSET = 80;
+const HELP = `Usage: topics-demo [options]
+
+Publishes trips to a topic server of three members on this machine, bills them, and kills the leader.
+
+Options:
+  -h, --help  Prints this help.`;
 
 await runProgram('topics-demo', async (interruption) => {
+  if (parseArgs({ options: { help: { type: 'boolean', short: 'h' } } }).values.help) {
+    console.log(HELP);
+    return;
+  }
   const folder = await mkdtemp(join(tmpdir(), 'aeron-topics-demo-'));
   const basePort = await findBasePort(3);
   const peers = [0, 1, 2].map((id) => `localhost:${basePort + 100 * id}`);
