@@ -113,6 +113,6 @@ it('notices a repeat without a reason', () => {
 });
 
 it('notices the name of a consumer that is not freed after a crash', () => {
-  replace(Topics.prototype, 'onSessionClose', () => undefined);
+  replace(Topics.prototype, 'onSessionClose', () => []);
   return expectFinding(/^stalled: /m);
 });
