@@ -160,7 +160,10 @@ export class Site {
     writes.set(write.serial, write);
     try {
       const { offset } = await topic.publish(contentOf(write.serial), { timeoutMs: LIVENESS_LIMIT_MS / 2 });
-      await this.cluster.until(() => this.commitPosition !== undefined);
+      await this.within(
+        'electing a leader',
+        this.cluster.until(() => this.commitPosition !== undefined),
+      );
       write.stored = { offset, position: this.commitPosition ?? Number.MAX_SAFE_INTEGER };
       return undefined;
     } catch (error) {
