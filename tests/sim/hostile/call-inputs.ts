@@ -40,7 +40,7 @@ function records(count: number, fieldsOf: (index: number) => Partial<RecordField
 const CANDIDATES: readonly Candidate[] = [
   ...constants(0, 1, 2, 1000, 100_000, MAX_DURATION_MS, Number.MAX_SAFE_INTEGER, true, false),
   ...constants('', '*', '__proto__', 'n'.repeat(100), 'clients', HOSTILE_HOST, 'answerMemoryBytes', 'last', 'now'),
-  ...constants({ offset: 1 }, { offset: 1, fingerprint: 1 }, { offset: 2 ** 40 }, { timeMs: 1 }, 'start'),
+  ...constants({ offset: 1 }, { offset: 1, fingerprint: 1 }, { offset: 2 ** 40 }, { timeMs: 1 }),
   ...constants({}, { maxBytes: 1024 ** 2, keepUnread: true }, { maxBytes: null, duplicateWindowMs: MAX_DURATION_MS }),
   ...constants(
     { access: { manage: [HOSTILE_HOST], read: [] } },
@@ -57,6 +57,8 @@ const CANDIDATES: readonly Candidate[] = [
   ({ consumer }) => records(50, (index) => ({ key: `${index % 7}`, id: `${consumer}-${index}` })),
   ...constants(records(1000, () => ({}))),
   ({ lease, ids }) => [{ lease, ids }],
+  // Every list accepts this one. Keeping messages costs more than ending them, and less than failing them.
+  ...constants([]),
   ({ lease, ids }) =>
     ids.slice(0, 100).map((id) => ({ lease, id, durationMs: MAX_DURATION_MS, isTrial: id % 2 === 0 })),
   ({ lease, ids }) => ids.slice(0, 32).map((id) => ({ lease, id, reason: 'lost', error: '', next: MAX_DURATION_MS })),
@@ -72,11 +74,17 @@ const CANDIDATES: readonly Candidate[] = [
     nextOffset: 1,
     fingerprint: 1,
   }),
-  ...constants([HOSTILE_HOST], [], TOPIC_RIGHTS, null),
+  ...constants([HOSTILE_HOST], TOPIC_RIGHTS, null),
+  // It follows null, because a call with `from: null` creates no consumer.
+  ...constants('start'),
 ];
 
 /** Chooses a candidate for each field. An attack keeps its choice, so that the effects of its rounds add up. */
-export function chooseInput(random: SeededRandom, name: BuiltInName): (known: Known) => Record<string, unknown> {
+export function chooseInput(
+  random: SeededRandom,
+  name: BuiltInName,
+  isGreedy = false,
+): (known: Known) => Record<string, unknown> {
   const row: CallRow = BUILT_IN_CALLS[name];
   const fields = Object.entries(row.fields).map(([field, { accepts }]) => {
     const accepted = CANDIDATES.filter((candidate) => accepts(candidate(GUESSES)));
@@ -87,8 +95,8 @@ export function chooseInput(random: SeededRandom, name: BuiltInName): (known: Kn
     }
     // A larger amount does more harm. A time or a number of attempts does harm at both ends.
     const extreme = accepted.at(/Ms$|Deliveries$/.test(field) && random.chance(0.5) ? 0 : -1) as Candidate;
-    const candidate = random.chance(0.65) ? extreme : random.pick(accepted);
-    const usesKnown = random.chance(0.97);
+    const candidate = isGreedy || random.chance(0.65) ? extreme : random.pick(accepted);
+    const usesKnown = isGreedy || random.chance(0.97);
     return (known: Known) => [field, usesKnown && accepts(known[field]) ? known[field] : candidate(known)];
   });
   return (known) => Object.fromEntries(fields.map((entryOf) => entryOf(known)));

@@ -63,6 +63,11 @@ export interface Attack {
   readonly topic: string;
   readonly consumer: string;
   readonly mutations: readonly (typeof MUTATIONS)[number][];
+  /**
+   * Whether each field gets its most costly value. A worker fills a quota only if a dozen fields suit each other, which
+   * independent choices hardly ever achieve.
+   */
+  readonly isGreedy?: boolean;
 }
 
 /** Makes the fields of a message. */
@@ -98,7 +103,7 @@ export class HostileCaller {
     const goesOn = (): boolean => this.#cluster.nowMs < endMs && this.length < endLength;
     const steps = attack.steps.map((name) => {
       const mutations = attack.mutations.filter((each) => !SPOILERS.includes(each) || this.#random.chance(0.25));
-      return { name, mutations, requestOf: this.#choose(name, mutations) };
+      return { name, mutations, requestOf: this.#choose(name, { ...attack, mutations }) };
     });
     this.#cluster.note(`an attack begins: ${JSON.stringify(attack)}`);
     const hello: RequestMaker = (id) => requestFields({ type: HELLO, id, ...HELLO_FIELDS });
@@ -118,9 +123,9 @@ export class HostileCaller {
     this.#cluster.note(`the attack ends: length=${this.length} answers=${[...this.codes].join(' ')}`);
   }
 
-  #choose(name: BuiltInName, mutations: Attack['mutations']): RequestMaker {
+  #choose(name: BuiltInName, { mutations, isGreedy }: Attack): RequestMaker {
     const { kind } = BUILT_IN_CALLS[name];
-    const inputOf = chooseInput(this.#random, name);
+    const inputOf = chooseInput(this.#random, name, isGreedy);
     if (kind === 'request') {
       const [type] = Object.entries(REQUEST_NAMES).find(([, each]) => each === name) ?? [];
       // With a random id, the answer to this request would be taken for that of another call.

@@ -84,7 +84,7 @@ export function chooseRightsPlan(seed: number): RightsPlan {
     rights,
     disk: random.pick(['large', 'large', 'small', 'filling', 'full']),
     hasRestart: random.chance(0.3),
-    attacks: [careful, sweep, chooseAttack(random, rights, SLIP_RATE)],
+    attacks: [{ ...careful, isGreedy: random.chance(0.5) }, sweep, chooseAttack(random, rights, SLIP_RATE)],
   };
 }
 

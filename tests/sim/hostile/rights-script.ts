@@ -29,6 +29,10 @@ const FREE_LENGTHS = { filling: 1.5 * RESERVE_LENGTH, full: 0.75 * RESERVE_LENGT
  */
 const INVALID_LENGTH = 160 * KIB;
 const INVALID_LENGTH_PER_MS = 2;
+/** These need more than the 8 KiB that a consumer gets without any quota, which is enough for 120 messages. */
+const BAD_COUNT = 300;
+/** The quota is a quarter of the reserve. Letters that were sent back get a fifth more, and one may exceed that. */
+const DEAD_LETTERS_LENGTH = 1.2 * (RESERVE_LENGTH / 4) + 32 * KIB;
 const WAIT = { timeoutMs: 5000 };
 /** A key can have 1000 counters. A driver closes one in each duty cycle, which takes several steps if it lags. */
 const CLOSING_MS = 1000 * 4 * STEP_MS;
@@ -146,6 +150,7 @@ export async function runScript(
     const after = await protectedState(operator, rights);
     expectThat(after === before, () => `the key has changed what it may not: before=${before} after=${after}`);
   });
+  await judge('dead letters', () => expectFewDeadLetters(operator));
   await judge('metrics', () => expectMetrics(cluster));
   await Promise.all([judge('worker', () => expectWork(cluster, owner)), judge('age', () => expectAge(cluster, owner))]);
   await judge('quiet', () => expectQuiet(cluster));
@@ -229,6 +234,14 @@ function expectSpace({ id, host }: SimulatedNode): void {
   expectThat(capacity - used >= RESERVE_LENGTH / 4, () => `the disk was filled: member=${id} free=${capacity - used}`);
 }
 
+/** `expectSpace` can't notice a missing quota, because dead letters also stop when the disk reaches its reserve. */
+async function expectFewDeadLetters(operator: Client): Promise<void> {
+  const length = (await operator.topics())
+    .filter(({ name, owner }) => owner === HOSTILE_HOST && name.endsWith('/dead'))
+    .reduce((sum, { bytes }) => sum + bytes, 0);
+  expectThat(length <= DEAD_LETTERS_LENGTH, () => `the dead letters of the key exceed its quota: length=${length}`);
+}
+
 /** The owner can always read. It can publish too, unless the disk was short of space from the start. */
 async function expectService(diary: Topic, { disk }: RightsPlan): Promise<void> {
   await diary
@@ -255,7 +268,9 @@ async function work(cluster: SimulatedCluster, topic: Topic, goodCount: number):
 
 async function expectWork(cluster: SimulatedCluster, owner: Client): Promise<void> {
   const bills = await owner.topic('bills');
-  await times(130, (index) => bills.publish(index < 100 ? 'bad' : 'good', { key: `customer-${index}` }));
+  await times(BAD_COUNT + 30, (index) =>
+    bills.publish(index < BAD_COUNT ? 'bad' : 'good', { key: `customer-${index}` }),
+  );
   await work(cluster, bills, 30);
 }
 

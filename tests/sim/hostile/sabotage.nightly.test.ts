@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The scenario `rights` must notice a missing defence. Each test takes one away, and searches the ordinary seeds. */
+import { StorageReserve } from '@aeron/cluster/module/operating/storage-reserve';
 import { CallerQuotas } from '@aeron/typed/machine/caller-quotas';
 import { Validation } from '@aeron/typed/service/validation';
 import { Guard } from '@aeron/typed/topics/service/guard';
@@ -32,7 +33,10 @@ async function expectFinding(invariant: string, suits: (plan: RightsPlan) => boo
 
 const hasNoRights = ({ rights }: RightsPlan): boolean => rights.length === 0;
 const takes = ({ rights, attacks }: RightsPlan): boolean =>
-  rights.includes('consume') && attacks[0]?.steps.includes('aeron.take') === true;
+  rights.includes('consume') && attacks[0]?.isGreedy === true && attacks[0].steps.includes('aeron.take');
+/** A key that can't create topics fails the long messages of the owner. */
+const buries = (plan: RightsPlan): boolean =>
+  takes(plan) && !plan.rights.includes('create') && plan.attacks[0]?.steps.includes('aeron.receive') === true;
 const hoards = (plan: RightsPlan): boolean => takes(plan) && plan.rights.includes('create') && plan.disk === 'large';
 
 it('notices invalid requests that are not rejected', () => {
@@ -49,13 +53,23 @@ it.each([
   return expectFinding(invariant, hasNoRights);
 });
 
-it('notices dead letters without a limit', () => {
+function removeDeadLetterQuota(): void {
   replace(
     CallerQuotas.prototype,
     'isFull',
     (isFull, owner, limit) => limit !== RESERVE_LENGTH / 4 && isFull(owner, limit),
   );
-  return expectFinding('disk', (plan) => takes(plan) && plan.disk === 'full' && !plan.rights.includes('create'));
+}
+
+it('notices dead letters without a quota', () => {
+  removeDeadLetterQuota();
+  return expectFinding('dead letters', (plan) => buries(plan) && plan.disk === 'large');
+});
+
+it('notices dead letters that neither a quota nor a low disk stops', () => {
+  removeDeadLetterQuota();
+  replace(StorageReserve.prototype, 'decide', () => undefined);
+  return expectFinding('disk', (plan) => buries(plan) && plan.disk === 'full');
 });
 
 it('notices held messages that count for the quota of another key', () => {
