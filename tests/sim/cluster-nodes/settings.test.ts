@@ -4,7 +4,7 @@
 import type { Aeron } from '@aeron/client';
 import { ClusterClient, type ClusteredService, ConsensusModule } from '@aeron/cluster';
 import { healthOf } from '@aeron/cluster/launcher/node-health';
-import { type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { count, hasReported, createCounter as service } from './counter-service.ts';
 
 const MEMBERS = 'aeron.cluster.members';
@@ -105,6 +105,18 @@ it('a member says that its log keeps the old term length @nightly', async () => 
   });
   expect(trace.filter((line) => line.includes('the log keeps term-length=262144'))).toHaveLength(1);
 });
+
+it('an empty member takes the format of the log from the cluster, whatever its own setting', () =>
+  simulate({ service }, async (cluster) => {
+    const leader = await cluster.awaitLeader();
+    const odd = cluster.nodes.find((node) => node !== leader) as SimulatedNode;
+    await count(await cluster.connect());
+    odd.wipeDisk();
+    odd.properties['aeron.cluster.log.channel'] = 'aeron:udp?term-length=1m|mtu=2k';
+    await cluster.recover();
+    expect(odd.service).toMatchObject({ count: 1 });
+    expect(hasReported(odd, "the leader's log has")).toBe(false);
+  }));
 
 it('without the divergence check, a service that offers only on the leader is reported and repaired at the next snapshot @nightly', () => {
   const careless = () => {
@@ -232,21 +244,37 @@ it('a member gives a reason at each moment at which it is not ready @nightly', (
     });
   }));
 
-it('a new member with another MTU names the setting, and its advice works @nightly', () =>
-  simulate({ service, properties: { 'aeron.cluster.appointed.leader.id': '0' } }, async (cluster) => {
+describe('a member that begins a new cluster with another MTU', () => {
+  const options = { service, properties: { 'aeron.cluster.appointed.leader.id': '0' } };
+
+  async function startOddMember(cluster: SimulatedCluster): Promise<SimulatedNode> {
     const odd = cluster.nodes[2] as SimulatedNode;
     odd.properties['aeron.mtu.length'] = '8k';
     for (const node of cluster.nodes) {
-      node.kill();
       node.wipeDisk();
       node.start();
     }
     await cluster.until(() =>
       hasReported(odd, 'mtu=8192. All members need the same values in aeron.cluster.log.channel'),
     );
-    odd.kill();
-    odd.properties['aeron.cluster.log.channel'] += '|mtu=1408';
-    odd.wipeDisk();
-    odd.start();
-    await cluster.until(() => odd.isReady);
-  }));
+    return odd;
+  }
+
+  it('names the setting, and its advice works @nightly', () =>
+    simulate(options, async (cluster) => {
+      const odd = await startOddMember(cluster);
+      odd.properties['aeron.cluster.log.channel'] += '|mtu=1408';
+      odd.wipeDisk();
+      odd.start();
+      await cluster.until(() => odd.isReady);
+    }));
+
+  it('takes the format of the log when it copies an earlier term @nightly', () =>
+    simulate(options, async (cluster) => {
+      const odd = await startOddMember(cluster);
+      await count(await cluster.connect());
+      cluster.leader?.kill();
+      await cluster.recover();
+      expect(odd.service).toMatchObject({ count: 1 });
+    }));
+});

@@ -2,6 +2,7 @@
 /** The kinds of fault, as a table. */
 import { ClusterTool } from '@aeron/cluster';
 import type { FaultName, SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
+import { ChannelUri } from '@aeron/codecs/internal';
 import type { SeededRandom } from '@aeron/core/testing';
 import type { Vandal } from './vandal.ts';
 
@@ -103,7 +104,7 @@ export const FAULTS = {
     isMasked: true,
     mayEndNode: true,
   },
-  wipe: { begin: ({ node }) => node.wipeDisk(), isDamage: true },
+  wipe: { begin: wipe, isDamage: true },
   'flip-while-running': { begin: ({ vandal, node }) => vandal.flip(node), isDamage: true, mayEndNode: true },
   flip: whileDown('flip'),
   cut: whileDown('cut'),
@@ -122,6 +123,16 @@ export const FAULT_KINDS = Object.keys(FAULTS) as readonly FaultKind[];
 /** A whole number below the bound. Each order of magnitude is as likely as any other. */
 export function skewed(random: SeededRandom, bound: number): number {
   return Math.floor((bound + 1) ** random.nextFloat()) - 1;
+}
+
+/** The default term length depends on the machine, so some members come back with one that no plan has. */
+function wipe({ node }: Target): void {
+  node.wipeDisk();
+  if (node.id % 2 === 0) {
+    const uri = ChannelUri.parse(node.properties['aeron.cluster.log.channel'] ?? 'aeron:udp');
+    uri.put('term-length', '128k');
+    node.properties['aeron.cluster.log.channel'] = uri.toString();
+  }
 }
 
 function whileDown(damage: Exclude<keyof Vandal, 'remember'>): Fault {

@@ -32,6 +32,11 @@ export interface LogFormat {
   readonly mtuLength: number;
 }
 
+/** Copies only the format out of a larger object, such as a recording descriptor. */
+export function formatOf({ initialTermId, termBufferLength, mtuLength }: LogFormat): LogFormat {
+  return { initialTermId, termBufferLength, mtuLength };
+}
+
 /** The initial term of a new cluster's log. */
 const FIRST_TERM = { 'init-term-id': '0', 'term-id': '0', 'term-offset': '0' } as const;
 

@@ -51,6 +51,7 @@ function* replicateLog(dependencies: LogDependencies, effect: ReplicateLog): Tas
   const ids = { srcRecordingId: leaderRecordingId, dstRecordingId: recording.recordingId };
   const copy = { ...ids, position: recording.position, hasSynced: false };
   const onProgress = (position: number): void => submit({ type: 'replicationProgress', position });
+  recording.expectReplication();
   yield* replicate(archive, source, copy, { stopPosition, onProgress });
   const position = yield* recording.refresh();
   const hasSynced = position >= stopPosition;
@@ -118,7 +119,10 @@ function* joinLogAsFollower(dependencies: LogDependencies, effect: JoinLogAsFoll
   return { type: 'logJoined' };
 }
 
-/** Each member creates its log with its own settings, and can record only a stream that has the same ones. */
+/**
+ * A member can record only a stream with the format of its log. The formats can differ in the first leadership term,
+ * because a member creates its log from its own settings if no other member reports one.
+ */
 function checkFormat(image: Image, { format, position }: LogDependencies['recording']): void {
   const [leaders, own] = [image, format].map((each) => `term-length=${each.termBufferLength}|mtu=${each.mtuLength}`);
   if (leaders !== own) {

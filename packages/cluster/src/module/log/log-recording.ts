@@ -5,25 +5,31 @@
  */
 
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import type { Task } from '@aeron/core/internal';
-import { stoppedPosition, truncateRecording } from '../../recordings/archive-calls.ts';
+import { assert, type Task } from '@aeron/core/internal';
+import { describeRecording, stoppedPosition, truncateRecording } from '../../recordings/archive-calls.ts';
 import { Recording, type RecordingSource } from '../../recordings/recording.ts';
-import type { LogFormat } from './log-channels.ts';
+import { formatOf, type LogFormat } from './log-channels.ts';
 
 export class LogRecording {
   readonly recordingId: number;
-  readonly format: LogFormat;
   readonly #archive: ArchiveSession;
   /** The active extension of the recording. Undefined while nothing is being recorded. */
   #extension: Recording | undefined;
   #position: number;
+  #format: LogFormat;
+  #mayHaveNewFormat = false;
 
   /** @param position where the recording ends now. */
   constructor(archive: ArchiveSession, recordingId: number, format: LogFormat, position: number) {
     this.recordingId = recordingId;
-    this.format = format;
+    this.#format = format;
     this.#archive = archive;
     this.#position = position;
+  }
+
+  /** The format can change only while the log is empty. */
+  get format(): LogFormat {
+    return this.#format;
   }
 
   /** The position up to which the archive has recorded the log. */
@@ -64,9 +70,24 @@ export class LogRecording {
     this.#position = position;
   }
 
-  /** Updates the position after another request, such as a replication, has extended the recording. */
+  /**
+   * Call it before a replication. The archive gives an empty recording the format of the source, even if the copy then
+   * fails. An empty log that begins at a later position has got the cluster's format with its snapshots.
+   */
+  expectReplication(): void {
+    this.#mayHaveNewFormat ||= this.#position === 0;
+  }
+
+  /** Updates position and format after another request, such as a replication, has extended the recording. */
   *refresh(): Task<number> {
-    this.#position = yield* stoppedPosition(this.#archive, this.recordingId);
-    return this.#position;
+    const position = yield* stoppedPosition(this.#archive, this.recordingId);
+    if (this.#mayHaveNewFormat) {
+      const descriptor = yield* describeRecording(this.#archive, this.recordingId);
+      assert(descriptor !== undefined, `the archive does not have the log: recordingId=${this.recordingId}`);
+      this.#format = formatOf(descriptor);
+      this.#mayHaveNewFormat = false;
+    }
+    this.#position = position;
+    return position;
   }
 }

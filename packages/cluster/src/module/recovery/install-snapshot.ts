@@ -141,7 +141,7 @@ function* fetchSnapshots(disk: Disk, { disks, plan, files, room }: Installation)
  *
  * @returns the id of the recording.
  */
-export function* createLog(disk: Disk, position = 0, format?: LogFormat): Task<number> {
+export function* createLog(disk: Disk, position: number, format: LogFormat | undefined): Task<number> {
   const { aeron, archive, config, platform } = disk;
   const tags = [aeron.nextCorrelationId(), aeron.nextCorrelationId()] as const;
   const pending = addPublication(aeron, publicationChannel(disk, tags, position, format), config.logStreamId);

@@ -50,7 +50,7 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { ServiceAcks } from '../base/service-acks.ts';
 import type { ServiceLink } from '../base/service-link.ts';
 import { awaitServices } from '../log/join-services.ts';
-import type { LogFormat } from '../log/log-channels.ts';
+import { formatOf, type LogFormat } from '../log/log-channels.ts';
 import { LogRecording } from '../log/log-recording.ts';
 import { loadModuleSnapshot } from '../log/module-snapshot.ts';
 import { HangWatch, ServiceProgress, ServiceWatch } from '../log/service-watch.ts';
@@ -133,7 +133,10 @@ export function* startMember(
   const member = new StartingMember(disk, peers);
   yield* recoverDisk(disk, member);
   member.close();
-  const { recording, startPosition } = yield* polling(archive, openLog(disk, syncLevel !== undefined));
+  const { recording, startPosition } = yield* polling(
+    archive,
+    openLog(disk, member.logFormat, syncLevel !== undefined),
+  );
   invalidateLostSnapshots(dependencies, recording.position);
   yield* polling(archive, fetchStandbySnapshots(dependencies, archive, true));
   yield* polling(archive, sweepCopies(archive, memberFiles));
@@ -340,23 +343,25 @@ function acceptDisk(disk: Disk, { unusable }: DiskInfo, { isUnproven, unstoredTe
  * Finds the recording of the log. If there is none it creates an empty one, because a term can only be stored with a
  * recording.
  *
+ * @param clusterFormat the format for a new recording. If it is undefined, the member's settings decide.
  * @param keepsOrigin whether to store the origin of the recording. False for a Java archive, whose replication replaces
  * the catalog entry of an empty recording.
  */
 function* openLog(
   disk: Disk,
+  clusterFormat: LogFormat | undefined,
   keepsOrigin: boolean,
 ): Task<{ readonly recording: LogRecording; readonly startPosition: number }> {
   const { archive, memberFiles, recordingLog } = disk;
-  const recordingId = recordingLog.terms.at(-1)?.recordingId ?? (yield* createLog(disk));
+  const recordingId = recordingLog.terms.at(-1)?.recordingId ?? (yield* createLog(disk, 0, clusterFormat));
   const descriptor = yield* describeRecording(archive, recordingId);
   assert(descriptor !== undefined, `the archive does not have the log: recordingId=${recordingId}`);
   const logOrigin = keepsOrigin ? { recordingId, origin: originOf(descriptor) } : undefined;
   if (JSON.stringify(logOrigin) !== JSON.stringify(memberFiles.record.logOrigin)) {
     memberFiles.change({ logOrigin });
   }
-  const { initialTermId, termBufferLength, mtuLength, startPosition } = descriptor;
-  const format = { initialTermId, termBufferLength, mtuLength };
+  const { startPosition } = descriptor;
+  const format = formatOf(descriptor);
   explainOtherFormat(disk, format);
   const position = yield* stopRecording(archive, recordingId);
   return { recording: new LogRecording(archive, recordingId, format, position), startPosition };

@@ -18,10 +18,13 @@ import {
   type StartPlan,
   type StartRow,
 } from '../../consensus/plan-start.ts';
+import { compareLogs } from '../../consensus/quorum.ts';
 import { refusalError } from '../../consensus/refusals.ts';
+import type { LogFormat } from '../log/log-channels.ts';
 import { ConfigurationExchange } from '../peers/configuration-exchange.ts';
 import type { InboxHandlers } from '../peers/member-inbox.ts';
 import { ClusterBootstrap } from './bootstrap-cluster.ts';
+import { ofIncarnation } from './recovery-probe.ts';
 import type { Disk, Peers } from './start-dependencies.ts';
 import { WaitReporter } from './wait-reporter.ts';
 
@@ -45,6 +48,8 @@ export class StartingMember {
   readonly #bootstrap: ClusterBootstrap;
   readonly #waitReporter: WaitReporter;
   #ownReport: OwnReport = {};
+  /** The answers to the last recovery probe. */
+  #reports: readonly DiskReport[] = [];
   /** The latest term in which a leader was heard. */
   #leadershipTermId = NULL_VALUE;
   #leaderHeardNs = Number.NEGATIVE_INFINITY;
@@ -62,6 +67,17 @@ export class StartingMember {
     });
     this.#bootstrap = new ClusterBootstrap(disk);
     this.#waitReporter = new WaitReporter(disk);
+  }
+
+  /**
+   * The format of the newest log that another member has reported. An empty log does not count, because it may only
+   * reflect the settings of its member. Java members report no format.
+   */
+  get logFormat(): LogFormat | undefined {
+    return ofIncarnation(this.#reports, this.#disk.memberFiles.record.incarnationId)
+      .filter(({ logPosition, termBufferLength }) => logPosition > 0 && termBufferLength > 0)
+      .sort(compareLogs)
+      .at(-1);
   }
 
   /** Call it between the steps of each task that waits for other members. */
@@ -127,6 +143,7 @@ export class StartingMember {
       yield* until('ASK_MEMBERS', () => platform.clock.nanoTime() >= askedNs + config.electionTimeoutNs || undefined);
       askedNs = platform.clock.nanoTime();
       disks = yield* recoveryProbe.ask();
+      this.#reports = disks;
       if (
         memberFiles.record.incarnationId === undefined &&
         disks.every(({ incarnationId }) => incarnationId === NO_INCARNATION)
