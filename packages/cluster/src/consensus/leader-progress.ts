@@ -153,9 +153,11 @@ export function problemOf(member: Member): Problem | undefined {
   return { code: 'LOG_STALLED', text };
 }
 
-function missingVoters({ isPaused, nowMs, peers, timeInStateMs, voters }: Member): Problem | undefined {
+function missingVoters({ backoff, nowMs, peers, timeInStateMs, voters }: Member): Problem | undefined {
   const silent = peers.voters.filter(({ lastHeardMs }) => nowMs - lastHeardMs >= SILENT_VOTERS_MS);
-  if (isPaused || timeInStateMs < SILENT_VOTERS_MS || voters.ids.length - silent.length >= voters.quorum) {
+  // A paused member ignores its leader, so silence counts only from the end of the pause.
+  const wasPaused = backoff.isPaused(nowMs - SILENT_VOTERS_MS);
+  if (wasPaused || timeInStateMs < SILENT_VOTERS_MS || voters.ids.length - silent.length >= voters.quorum) {
     return undefined;
   }
   const details = `voterIds=${voters.ids} silentIds=${silent.map(({ memberId }) => memberId)}`;
