@@ -119,6 +119,16 @@ it('the dry run shows which survivor has an answered call that neither knows to 
     behind.disk.flip('/data/archive/0-0.rec', 40);
     expect(await force(cluster, behind, true)).toEqual([1, expect.stringMatching(/lacks committed entries.*salvage/)]);
 
+    // One wrong bit hides the answered call from the ranking, though salvage can correct it.
+    const flipBit = () => ahead.disk.flip('/data/archive/0-0.rec', committed + 40);
+    flipBit();
+    expect(await force(cluster, ahead, true)).toEqual([0, expect.stringMatching(/may lie beyond.*salvage/)]);
+    expect(await run(cluster, ahead, 'salvage', { isDryRun: true })).toEqual([
+      0,
+      expect.stringContaining(`logPosition=${figures('logEndPosition')[1]} `),
+    ]);
+    flipBit();
+
     await force(cluster, ahead);
     ahead.start();
     expect(await (await connect()).add()).toBe(3);

@@ -112,7 +112,7 @@ function describeLogEnd(call: ClusterToolCall, record: MemberRecord): number {
 }
 
 /** Reads the log after the snapshots, because the catalog does not have the end of a recording after a crash. */
-function intactEndOf({ print }: ClusterToolCall, log: ArchivedRecording, snapshotPosition: number): number {
+function intactEndOf({ directory, print }: ClusterToolCall, log: ArchivedRecording, snapshotPosition: number): number {
   const to = log.stopPosition < 0 ? Number.POSITIVE_INFINITY : log.stopPosition;
   let position = Math.min(Math.max(log.startPosition, snapshotPosition), to);
   try {
@@ -121,6 +121,8 @@ function intactEndOf({ print }: ClusterToolCall, log: ArchivedRecording, snapsho
     }
   } catch (error) {
     print(`The log counts only up to an unfinished write or damage: ${damageOf(error)}`);
+    const advice = 'Before you choose another member, check how much of this log can be saved';
+    print(`Answered calls may lie beyond that point. ${advice}. ${remedyText('SALVAGE', directory)}`);
   }
   return position;
 }
