@@ -38,7 +38,13 @@ const WAIT = { timeoutMs: 5000 };
 const CLOSING_MS = 1000 * 4 * STEP_MS;
 /** Both lists are written by hand, so that a wrong right in the table does not excuse itself. */
 const FREE_CALLS: readonly BuiltInName[] = ['hello', 'status', 'aeron.topics', 'aeron.precheck', 'aeron.stop'];
-const READING_CALLS: readonly BuiltInName[] = ['aeron.topic', 'aeron.consumers', 'aeron.locate', 'aeron.read'];
+const READING_CALLS: readonly BuiltInName[] = [
+  'aeron.topic',
+  'aeron.consumers',
+  'aeron.locate',
+  'aeron.follow',
+  'aeron.read',
+];
 
 export interface RightsPlan {
   readonly nodes: number;
