@@ -82,7 +82,7 @@ function tableOf(peerName: string, rows: readonly Comparison[]): string {
 function withPart(page: string, [name, text]: [string, string]): string {
   const part = new RegExp(`(<!-- generated:${name} -->).*?(<!-- end -->)`, 's');
   if (!part.test(page)) {
-    throw new Error(`the page lacks the comments that enclose a generated part: page=${PAGE} part=${name}`);
+    throw new Error(`the page must contain <!-- generated:${name} --> and then <!-- end -->: page=${PAGE}`);
   }
   return page.replace(part, (_, start, end) => `${start}\n\n${text}\n\n${end}`);
 }

@@ -155,7 +155,7 @@ export function problemOf(member: Member): Problem | undefined {
 
 function missingVoters({ backoff, nowMs, peers, timeInStateMs, voters }: Member): Problem | undefined {
   const silent = peers.voters.filter(({ lastHeardMs }) => nowMs - lastHeardMs >= SILENT_VOTERS_MS);
-  // A paused member ignores its leader, so silence counts only from the end of the pause.
+  // A member ignores its leader while it backs off after a failure, so silence counts only from the end of that pause.
   const wasPaused = backoff.isPaused(nowMs - SILENT_VOTERS_MS);
   if (wasPaused || timeInStateMs < SILENT_VOTERS_MS || voters.ids.length - silent.length >= voters.quorum) {
     return undefined;

@@ -80,8 +80,8 @@ function force(call: ClusterToolCall, record: MemberRecord, store: (incarnation:
 }
 
 /**
- * Prints what an election would compare. The commit position can't rank the survivors, because a follower learns and
- * stores it only after the leader has answered.
+ * Prints the last term and the end of the log, by which an operator chooses among the surviving members. The commit
+ * position can't rank them, because a follower learns and stores it only after the leader has answered the client.
  * @returns the exit status.
  */
 function describeLogEnd(call: ClusterToolCall, record: MemberRecord): number {
@@ -99,7 +99,7 @@ function describeLogEnd(call: ClusterToolCall, record: MemberRecord): number {
     const advice = `Choose another member. ${remedyText('SALVAGE', directory)}`;
     return fail(call, `the log of this member lacks committed entries: ${details}. ${advice}`);
   }
-  // The record's `latestTermId` would not do, because it may name a term that was truncated.
+  // The term comes from the entries, because `record.latestTermId` may name a term that was truncated.
   const lastTermId = entries
     .filter(
       ({ type, isValid, termBaseLogPosition }) => type === 'TERM' && isValid && termBaseLogPosition <= logEndPosition,

@@ -71,8 +71,9 @@ export class LogRecording {
   }
 
   /**
-   * Call it before a replication. The archive gives an empty recording the format of the source, even if the copy then
-   * fails. An empty log that begins at a later position has got the cluster's format with its snapshots.
+   * Makes the next `refresh` read the format again if the log is at position 0. Call it before a replication, because
+   * the archive gives an empty recording the format of the source, even if the copy then fails. An empty log at a later
+   * position already has the cluster's format, which came with its snapshots.
    */
   expectReplication(): void {
     this.#mayHaveNewFormat ||= this.#position === 0;
