@@ -28,6 +28,7 @@ const pages = [
  * syntax and their types.
  */
 const NIGHTLY_PAGES = [
+  'docs/guides/aeron/archive',
   'docs/guides/aeron/cluster',
   'docs/guides/aeron/coming-from-',
   'docs/guides/aeron/fan-out',

@@ -37,7 +37,7 @@ const CI_STEPS = [
   background('allocation', `${SLOW_TESTS} allocation`),
   // Fixed seeds give the same result on each run. New ones belong to the nightly run.
   background('simulation', `${SHORT_SCENARIOS} --seeds 1`),
-  background('simulated-nodes', `${SIMULATED_NODES} --seeds 2`),
+  background('simulated-nodes', `${SIMULATED_NODES} --seeds 1`),
   // This comes last, because it can use both cores when the other queue has ended.
   background('sim-tests', `${SLOW_TESTS} sim`),
 

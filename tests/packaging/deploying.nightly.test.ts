@@ -40,7 +40,7 @@ describe('a deployed program', () => {
   it('runs with only the files that nft finds', () => Scene.run((scene) => scene.checkEverything(shipped)), LIMIT_MS);
 
   it(
-    'loses nothing at SIGTERM @nightly',
+    'loses nothing at SIGTERM',
     () =>
       Scene.run(async (scene) => {
         await scene.checkSender(shipped);
@@ -50,7 +50,7 @@ describe('a deployed program', () => {
   );
 
   it(
-    'gets its native modules and threads also from an older nft, with require, and in a bundle @nightly',
+    'gets its native modules and threads also from an older nft, with require, and in a bundle',
     () => {
       writeFile(project.path, 'client.cjs', "require('@aeron/client');");
       writeFile(project.path, 'client.mjs', "import { Aeron } from '@aeron/client';\nawait Aeron.connect();");
@@ -75,7 +75,7 @@ describe('a deployed program', () => {
   );
 
   it(
-    'opens nothing more when its modules are evaluated again, and leaves nothing open @nightly',
+    'opens nothing more when its modules are evaluated again, and leaves nothing open',
     () =>
       Scene.run(async (scene) => {
         const { code, stdout, stderr } = await scene.start({ folder: project.path }, 'reloads.mjs').ended;
