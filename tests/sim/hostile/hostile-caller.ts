@@ -38,7 +38,7 @@ const STOWAWAY = [new Uint8Array(3000)];
 const MAX_SENT_LENGTH = 32_000;
 /** An attack ends at these limits, which keep a seed short. The bytes are those of both directions. */
 const MAX_ATTACK_MS = 8000;
-const MAX_ATTACK_LENGTH = 12 * 1024 ** 2;
+export const MAX_ATTACK_LENGTH = 12 * 1024 ** 2;
 
 const HELLO_FIELDS = { protocolVersion: PROTOCOL_VERSION, secret: SECRET };
 

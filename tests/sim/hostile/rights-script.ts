@@ -11,7 +11,7 @@ import type { ServiceSimulation } from '@aeron/typed/testing';
 import { commitPositionOf } from '../cluster-nodes/admission-stage.ts';
 import { listKeys, startMachine } from '../cluster-nodes/caller-machines.ts';
 import { expectThat } from '../model/expect.ts';
-import { type Attack, HostileCaller } from './hostile-caller.ts';
+import { type Attack, HostileCaller, MAX_ATTACK_LENGTH } from './hostile-caller.ts';
 import { HOSTILE_HOST } from './hostile-scene.ts';
 
 const OWNER = 'clients';
@@ -19,8 +19,16 @@ const OPERATOR = 'operator';
 export const STEP_MS = 8;
 const KIB = 1024;
 export const RESERVE_LENGTH = 8 * KIB * KIB;
-/** The shares follow from the size of a small disk, so the hostile key alone must not bring it to its reserve. */
-const SMALL_DISK_LENGTH = 3 * RESERVE_LENGTH;
+export const SNAPSHOT_LOG_LENGTH = 2 * KIB * KIB;
+/**
+ * A small disk has this size while the service derives its quotas, so that a short attack can fill them. It then grows
+ * to `neededDiskLength`.
+ */
+const FIRST_DISK_LENGTH = 3 * RESERVE_LENGTH;
+/** The quota on a small disk is a third of what the reserve leaves. The last command may exceed it. */
+const MESSAGES_LENGTH = (FIRST_DISK_LENGTH - RESERVE_LENGTH) / 3 + 32 * KIB;
+/** The mark files and the catalog take about 5 MiB. The rest is for the owner's topics and for partly used segments. */
+const FIXED_LENGTH = 7 * KIB * KIB;
 /** Something else has filled these large disks. */
 const FREE_LENGTHS = { filling: 1.5 * RESERVE_LENGTH, full: 0.75 * RESERVE_LENGTH };
 /**
@@ -77,8 +85,19 @@ async function comesTrue(
 export function prepare(cluster: SimulatedCluster, { role, disk }: RightsPlan): void {
   listKeys(cluster, { [OWNER]: 'client', [OPERATOR]: 'member', [HOSTILE_HOST]: role });
   for (const node of disk === 'small' ? cluster.nodes : []) {
-    node.fillDisk(SMALL_DISK_LENGTH);
+    node.fillDisk(FIRST_DISK_LENGTH);
   }
+}
+
+/** The sum of docs/reference/TOPICS.md#quotas-and-the-size-of-the-disk, for the settings of this scenario. */
+function neededDiskLength({ attacks }: RightsPlan): number {
+  const consumerCount = attacks.reduce((sum, { roundCount }) => sum + roundCount, 0);
+  // Ids, answers and held messages get 1/32 of the disk each, and leases a quarter of that.
+  const snapshotLength = 3.25 * (FIRST_DISK_LENGTH / 32) + consumerCount * 8 * KIB;
+  // With the long steps of this scenario, a snapshot takes seconds. A whole attack can enter the log meanwhile.
+  const logLength = SNAPSHOT_LOG_LENGTH + MAX_ATTACK_LENGTH;
+  const quotasLength = Math.ceil(MESSAGES_LENGTH + DEAD_LETTERS_LENGTH);
+  return RESERVE_LENGTH + quotasLength + logLength + 2 * snapshotLength + FIXED_LENGTH;
 }
 
 /** @throws InvariantViolation with all broken invariants, each under its name, so that no fault hides another. */
@@ -113,6 +132,8 @@ export async function runScript(
   for (const node of cluster.nodes) {
     if (plan.disk === 'filling' || plan.disk === 'full') {
       node.fillDisk(FREE_LENGTHS[plan.disk]);
+    } else if (plan.disk === 'small') {
+      node.host.disk.volumeOf('/data').capacity = neededDiskLength(plan);
     }
   }
 
@@ -131,6 +152,9 @@ export async function runScript(
     await hostile.run(attack);
   }
   await session.close();
+  if (plan.disk === 'small') {
+    await judge('messages', () => expectFewMessages(operator));
+  }
   if (rights.every((right) => right === 'read')) {
     await judge('invalid requests', () =>
       expectFewInvalidRequests(commitPositionOf(cluster) - startPosition, cluster.nowMs - startMs),
@@ -238,6 +262,14 @@ async function expectSnapshots(cluster: SimulatedCluster): Promise<void> {
 function expectSpace({ id, host }: SimulatedNode): void {
   const { capacity, used } = host.disk.volumeOf('/data');
   expectThat(capacity - used >= RESERVE_LENGTH / 4, () => `the disk was filled: member=${id} free=${capacity - used}`);
+}
+
+/** The owner would seldom notice a missing quota, because few attacks also use the room of the log and snapshots. */
+async function expectFewMessages(operator: Client): Promise<void> {
+  const length = (await operator.topics())
+    .filter(({ name, owner }) => owner === HOSTILE_HOST && !name.endsWith('/dead'))
+    .reduce((sum, { bytes }) => sum + bytes, 0);
+  expectThat(length <= MESSAGES_LENGTH, () => `the messages of the key exceed its quota: length=${length}`);
 }
 
 /** `expectSpace` can't notice a missing quota, because dead letters also stop when the disk reaches its reserve. */

@@ -53,6 +53,22 @@ it.each([
   return expectFinding(invariant, hasNoRights);
 });
 
+// Few ordinary seeds publish this much, so the plan is written by hand.
+it('notices messages without a quota', async () => {
+  const steps = ['aeron.create', 'aeron.acquire', ...Array<'aeron.publish'>(60).fill('aeron.publish')] as const;
+  const plan: RightsPlan = {
+    nodes: 1,
+    role: 'client',
+    rights: ['create', 'publish', 'read', 'consume'],
+    disk: 'small',
+    hasRestart: false,
+    attacks: [{ steps, roundCount: 40, topic: 'open-own', consumer: 'c#', mutations: [], isGreedy: true }],
+  };
+  expect((await new RightsRun(1, plan).run()).actions.has('LIMIT_REACHED')).toBe(true);
+  replace(OwnerUsage.prototype, 'diskUsageOf', (usageOf, _publisher, rules) => usageOf(null, rules));
+  await expect(new RightsRun(1, plan).run()).rejects.toThrow('[messages]');
+});
+
 function removeDeadLetterQuota(): void {
   replace(
     CallerQuotas.prototype,
