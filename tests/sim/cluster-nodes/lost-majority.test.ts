@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import { CATALOG_HEADER_LENGTH, ENTRY_HEADER_LENGTH } from '@aeron/archive/storage/catalog-layout';
 import { ClusterTool, type ClusterToolOptions } from '@aeron/cluster';
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
+import { RECORDING_DESCRIPTOR_STOP_POSITION_OFFSET } from '@aeron/codecs/archive';
 import { defineService, table } from '@aeron/typed';
 import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
@@ -31,6 +33,18 @@ async function run(
 
 function force(cluster: SimulatedCluster, node: SimulatedNode, isDryRun = false): Promise<[number, string]> {
   return run(cluster, node, 'force-new-cluster', { isDryRun });
+}
+
+async function expectRefusal(
+  cluster: SimulatedCluster,
+  node: SimulatedNode,
+  text: RegExp,
+  options: ClusterToolOptions = {},
+): Promise<void> {
+  for (const isDryRun of [false, true]) {
+    const result = await run(cluster, node, 'force-new-cluster', { ...options, isDryRun });
+    expect(result).toEqual([1, expect.stringMatching(text)]);
+  }
 }
 
 const properties = { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' };
@@ -111,13 +125,9 @@ it('the dry run shows which survivor has an answered call that neither knows to 
     expect(figures('logEndPosition').map((end) => Math.sign(end - committed))).toEqual([0, 1]);
     expect(figures('lastTermId')).toEqual([leadershipTermId, leadershipTermId]);
 
-    const elsewhere = { isDryRun: true, archiveDirectoryName: '/elsewhere' };
-    expect(await run(cluster, behind, 'force-new-cluster', elsewhere)).toEqual([
-      1,
-      expect.stringMatching(/--archive-dir/),
-    ]);
+    await expectRefusal(cluster, behind, /--archive-dir/, { archiveDirectoryName: '/elsewhere' });
     behind.disk.flip('/data/archive/0-0.rec', 40);
-    expect(await force(cluster, behind, true)).toEqual([1, expect.stringMatching(/lacks committed entries.*salvage/)]);
+    await expectRefusal(cluster, behind, /lacks committed entries.*salvage/);
 
     // One wrong bit hides the answered call from the ranking, though salvage can correct it.
     const flipBit = () => ahead.disk.flip('/data/archive/0-0.rec', committed + 40);
@@ -133,6 +143,66 @@ it('the dry run shows which survivor has an answered call that neither knows to 
     ahead.start();
     expect(await (await connect()).add()).toBe(3);
   }));
+
+it.each(variants(['purged', 'damaged', 'intact'], (log) => log === 'damaged'))(
+  'a survivor with a damaged snapshot needs salvage unless the log before it is intact: %s',
+  (log) =>
+    simulateService({ service, stepMs: 8 }, async ({ cluster, connect }) => {
+      const client = await connect();
+      await client.add();
+      await cluster.snapshot();
+      await client.add();
+      const survivor = cluster.nodes.find((node) => node !== cluster.leader) as SimulatedNode;
+      if (log === 'purged') {
+        survivor.wipeDisk(); // the log of a repaired member begins at the snapshots
+        await cluster.recover();
+      }
+      await cluster.settle();
+      cluster.nodes.map((node) => node.kill());
+      cluster.permitLoss();
+      survivor.disk.flip('/data/archive/1-0.rec', 40);
+      if (log === 'damaged') {
+        survivor.disk.flip('/data/archive/0-0.rec', 40);
+      }
+
+      if (log === 'intact') {
+        expect(await force(cluster, survivor)).toEqual([0, expect.stringMatching(/snapshots .* are damaged/)]);
+      } else {
+        await expectRefusal(cluster, survivor, /snapshots .* are damaged.*nothing was changed.*salvage/s);
+        expect(await run(cluster, survivor, 'salvage', {})).toEqual([0, expect.stringContaining('given up: nothing')]);
+      }
+      survivor.start();
+      expect(await (await connect()).add()).toBe(3);
+    }),
+);
+
+it.each(['a start', 'salvage'])('%s helps if the catalog ends the log before the snapshots @nightly', (remedy) => {
+  const trace: string[] = [];
+  return simulateService({ service, stepMs: 8, log: (line) => trace.push(line) }, async ({ cluster, connect }) => {
+    await (await connect()).add();
+    await cluster.snapshot();
+    const survivor = cluster.nodes.find((node) => node !== cluster.leader) as SimulatedNode;
+    await survivor.stop();
+    cluster.nodes.map((node) => node.kill());
+    cluster.permitLoss();
+    const { files } = cluster.world.platform(survivor.host.name);
+    const path = '/data/archive/archive.catalog';
+    const offset = CATALOG_HEADER_LENGTH + ENTRY_HEADER_LENGTH + RECORDING_DESCRIPTOR_STOP_POSITION_OFFSET;
+    files.write(path, files.read(path).fill(0, offset, offset + 8));
+
+    await expectRefusal(cluster, survivor, /lacks committed entries.*start the member once.*salvage/);
+    if (remedy === 'salvage') {
+      expect(await run(cluster, survivor, 'salvage', {})).toEqual([0, expect.stringContaining('given up: nothing')]);
+    } else {
+      survivor.start();
+      await cluster.until(() => trace.some((line) => line.includes('restored a catalog entry')));
+      await survivor.stop();
+      expect(await force(cluster, survivor)).toEqual([0, expect.stringContaining('new cluster')]);
+    }
+    survivor.start();
+    expect(await (await connect()).add()).toBe(2);
+  });
+});
 
 it('salvage says that an intact member needs none', () =>
   simulateService({ service, stepMs: 8 }, async ({ cluster, connect }) => {

@@ -4,18 +4,21 @@
  * See docs/internals/recovery.md#incarnations.
  */
 import type { ArchivedRecording } from '@aeron/archive/internal';
-import { EXIT_SUCCESS } from '@aeron/core/internal';
+import { AeronError, EXIT_SUCCESS } from '@aeron/core/internal';
 import { votersOf } from '../consensus/configuration.ts';
+import { type RecoveryBase, recoveryBases, snapshotServiceCount } from '../consensus/plan-recovery.ts';
 import { incarnationText, NO_INCARNATION } from '../consensus/plan-rejoin.ts';
 import { REMEDIES, remedyText } from '../consensus/refusals.ts';
 import { MemberFiles } from '../files/member-files.ts';
 import { type MemberRecord, plausibleEntries, readNewestCopy } from '../files/member-record.ts';
-import { latestSnapshots } from '../files/recording-log-entry.ts';
 import { forgetRemoval } from '../files/removal-marker.ts';
 import { whileStopped } from './mark-files.ts';
 import { describeIncarnation, incarnationOfOne, type NewIncarnation, prepareIncarnation } from './new-incarnation.ts';
-import { damageOf, ownLogOf, recordingsOf } from './stored-log.ts';
+import { damageOf, endOf, ownLogOf, recordingsOf } from './stored-log.ts';
 import { type ClusterToolCall, fail } from './tool-call.ts';
+
+/** This tool reads the catalog as it is, whereas a starting archive restores it from the commit files. */
+const START_ONCE = 'In case only the catalog of the archive is damaged, start the member once, stop it, and try again';
 
 export function forceNewCluster(call: ClusterToolCall): Promise<number> {
   return whileStopped(call, () => {
@@ -59,7 +62,7 @@ function force(call: ClusterToolCall, record: MemberRecord, store: (incarnation:
     call.print(`nothing was changed, because member ${own.id} is the only voter already, and needs no other to start`);
     return EXIT_SUCCESS;
   }
-  const status = call.settings.isDryRun ? describeLogEnd(call, record) : EXIT_SUCCESS;
+  const status = checkRecordings(call, record);
   if (status !== EXIT_SUCCESS) {
     return status;
   }
@@ -80,24 +83,34 @@ function force(call: ClusterToolCall, record: MemberRecord, store: (incarnation:
 }
 
 /**
- * Prints the last term and the end of the log, by which an operator chooses among the surviving members. The commit
+ * Checks that the member has an intact point to start from, and all committed entries after it.
+ *
+ * It prints the last term and the end of the log, by which an operator chooses among the surviving members. The commit
  * position can't rank them, because a follower learns and stores it only after the leader has answered the client.
  * @returns the exit status.
  */
-function describeLogEnd(call: ClusterToolCall, record: MemberRecord): number {
+function checkRecordings(call: ClusterToolCall, record: MemberRecord): number {
   const { directory, platform, print, settings } = call;
   const { commitPosition, logOrigin, memberId } = record;
+  const refuse = (reason: string, advice: string) => fail(call, `nothing was changed, because ${reason}. ${advice}`);
   const entries = plausibleEntries(record.recordingLog) ?? [];
-  const log = ownLogOf(recordingsOf(platform.files, directory, settings.archiveDirectoryName), entries, logOrigin);
-  if (log === undefined) {
-    const advice = 'If its archive is elsewhere, name it with --archive-dir';
-    return fail(call, `the log of this member was not found: path=${directory}. ${advice}`);
+  const recordings = recordingsOf(platform.files, directory, settings.archiveDirectoryName);
+  const log = ownLogOf(recordings, entries, logOrigin);
+  if (recordings === undefined || log === undefined) {
+    const advice = `If its archive is elsewhere, name it with --archive-dir. ${START_ONCE}`;
+    return refuse(`the log of this member was not found: path=${directory}`, advice);
   }
-  const logEndPosition = intactEndOf(call, log, latestSnapshots(entries)?.[0]?.logPosition ?? 0);
+  const advice = `${START_ONCE}. Otherwise choose another member, unless salvage keeps more. ${remedyText('SALVAGE', directory)}`;
+  const extent = { startPosition: log.startPosition, stopPosition: endOf(log) };
+  const bases = recoveryBases(entries, extent, snapshotServiceCount(entries) ?? 0);
+  const base = bases.find((each) => verifySnapshots(call, recordings, each));
+  if (base === undefined) {
+    return refuse(`the log of this member has no intact snapshots to begin with: path=${directory}`, advice);
+  }
+  const logEndPosition = intactEndOf(call, log, base.logPosition);
   if (logEndPosition < commitPosition) {
     const details = `intactPosition=${logEndPosition} expected=${commitPosition}`;
-    const advice = `Choose another member. ${remedyText('SALVAGE', directory)}`;
-    return fail(call, `the log of this member lacks committed entries: ${details}. ${advice}`);
+    return refuse(`the log of this member lacks committed entries: ${details}`, advice);
   }
   // The term comes from the entries, because `record.latestTermId` may name a term that was truncated.
   const lastTermId = entries
@@ -107,16 +120,40 @@ function describeLogEnd(call: ClusterToolCall, record: MemberRecord): number {
     .reduce((last, { leadershipTermId }) => Math.max(last, leadershipTermId), -1);
   const end = { lastTermId, logEndPosition };
   print(`The log of member ${memberId} ends at: lastTermId=${lastTermId} logEndPosition=${logEndPosition}`, end);
-  print('Choose the survivor with the highest lastTermId, and among those the one with the highest logEndPosition.');
+  if (settings.isDryRun) {
+    print('Choose the survivor with the highest lastTermId, and among those the one with the highest logEndPosition.');
+  }
   return EXIT_SUCCESS;
+}
+
+/** @returns whether the snapshots are intact. If they are not, it prints why. */
+function verifySnapshots(
+  { print }: ClusterToolCall,
+  recordings: ReadonlyMap<number, ArchivedRecording>,
+  { logPosition, recordingIds }: RecoveryBase,
+): boolean {
+  try {
+    for (const recordingId of recordingIds) {
+      const snapshot = recordings.get(recordingId);
+      if (snapshot === undefined) {
+        throw new AeronError('SNAPSHOT_UNUSABLE', `the archive lacks one of them: recordingId=${recordingId}`);
+      }
+      for (const _ of snapshot.frames(0, endOf(snapshot))) {
+        // Reading a frame verifies it.
+      }
+    }
+    return true;
+  } catch (error) {
+    print(`The snapshots at logPosition=${logPosition} are damaged: ${damageOf(error)}`);
+    return false;
+  }
 }
 
 /** Reads the log after the snapshots, because the catalog does not have the end of a recording after a crash. */
 function intactEndOf({ directory, print }: ClusterToolCall, log: ArchivedRecording, snapshotPosition: number): number {
-  const to = log.stopPosition < 0 ? Number.POSITIVE_INFINITY : log.stopPosition;
-  let position = Math.min(Math.max(log.startPosition, snapshotPosition), to);
+  let position = snapshotPosition;
   try {
-    for (const { endPosition } of log.frames(position, to)) {
+    for (const { endPosition } of log.frames(position, endOf(log))) {
       position = endPosition;
     }
   } catch (error) {

@@ -31,7 +31,7 @@ import {
   prepareIncarnation,
   replaceEntries,
 } from './new-incarnation.ts';
-import { archiveDirectoryOf, damageOf, ownLogOf } from './stored-log.ts';
+import { archiveDirectoryOf, damageOf, endOf, ownLogOf } from './stored-log.ts';
 import { type ClusterToolCall, fail, runDiskTask } from './tool-call.ts';
 
 /** Extra disk space for the catalog and the commit files, in bytes. */
@@ -128,12 +128,15 @@ export function salvage(call: ClusterToolCall): Promise<number> {
     const wreck = new Wreck(call, record);
     const remains = await runDiskTask(call, findRemains(wreck));
     const hasOthers = votersOf(configuration, memberId).otherIds.length > 0;
-    const isWhole = wreck.findings.size === 0 && remains.reader.logPosition >= record.commitPosition;
+    const { logPosition } = remains.reader;
+    // Snapshots outside the log are no point to start from, so `force-new-cluster` may refuse such a member.
+    const isInLog = logPosition >= wreck.log.startPosition && logPosition <= endOf(wreck.log);
+    const isWhole = wreck.findings.size === 0 && isInLog && logPosition >= record.commitPosition;
     if (hasOthers && isWhole && record.repairCause === undefined) {
       const advice = `Start it as it is, unless a majority of the voters is lost for good. ${REMEDIES.FORCE}`;
       return fail(call, `nothing was changed, because this member is intact: path=${directory}. ${advice}`);
     }
-    const incarnation = incarnationOfOne(call, { ...record, configuration }, remains.reader.logPosition);
+    const incarnation = incarnationOfOne(call, { ...record, configuration }, logPosition);
     describeRemains(call, wreck, remains, record.commitPosition);
     describeIncarnation(call, incarnation);
     if (settings.isDryRun) {
@@ -153,7 +156,7 @@ function* findRemains(wreck: Wreck): Task<Remains> {
   const { log } = wreck;
   const remains = newestIntactStart(wreck);
   const from = remains.reader.logPosition;
-  const to = log.stopPosition < 0 ? Number.POSITIVE_INFINITY : log.stopPosition;
+  const to = endOf(log);
   try {
     yield* remains.reader.readEntries(from < log.startPosition ? [] : messagesOf(wreck.framesOf(log, from, to)));
   } catch (error) {

@@ -76,7 +76,7 @@ export class StoredLog {
       const advice = 'If its archive is elsewhere, name it with --archive-dir';
       throw new AeronError('INVALID_ARGUMENT', `no log was found: directory=${directory}. ${advice}`);
     }
-    const stopPosition = log.stopPosition < 0 ? Number.POSITIVE_INFINITY : log.stopPosition;
+    const stopPosition = endOf(log);
     const snapshots = snapshotSets(entries, 1).flatMap(([{ logPosition, timestamp }, service]) => {
       const recording = recordings.get(service?.recordingId ?? -1);
       const isUsable = recording !== undefined && logPosition >= log.startPosition && logPosition <= stopPosition;
@@ -128,6 +128,11 @@ export function recordingsOf(
 ): ReadonlyMap<number, ArchivedRecording> | undefined {
   const place = archiveDirectoryOf(files, directory, archiveDirectory);
   return place === undefined ? undefined : storedRecordings(files, place);
+}
+
+/** The position up to which to read a recording. It is Infinity if the catalog does not have the end. */
+export function endOf({ stopPosition }: StoredRecording): number {
+  return stopPosition < 0 ? Number.POSITIVE_INFINITY : stopPosition;
 }
 
 /** The recording of a member's log. Undefined if the archive lacks it, or has another log under its id. */
