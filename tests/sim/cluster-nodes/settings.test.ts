@@ -118,6 +118,27 @@ it('an empty member takes the format of the log from the cluster, whatever its o
     expect(hasReported(odd, "the leader's log has")).toBe(false);
   }));
 
+it("an empty member says that the cluster's log does not fit its /dev/shm, and joins when it does @nightly", () =>
+  simulate(
+    { service, allowsNodeFailures: true, properties: { 'aeron.cluster.log.channel': 'aeron:udp?term-length=16m' } },
+    async (cluster) => {
+      const leader = await cluster.awaitLeader();
+      const small = cluster.nodes.find((node) => node !== leader) as SimulatedNode;
+      await count(await cluster.connect());
+      small.wipeDisk();
+      small.properties['aeron.cluster.log.channel'] = 'aeron:udp?term-length=256k';
+      const memory = small.host.disk.volumeOf('/dev/shm');
+      const { capacity } = memory;
+      memory.capacity = 40 * 1024 * 1024;
+      small.start();
+      await cluster.until(() => small.failure !== undefined && !small.isRunning);
+      expect(small.failure?.message).toMatch(/term-length=16777216.*own setting.*usable=\d+ in \/dev\/shm/);
+      memory.capacity = capacity;
+      await cluster.recover();
+      expect(small.service).toMatchObject({ count: 1 });
+    },
+  ));
+
 it('without the divergence check, a service that offers only on the leader is reported and repaired at the next snapshot @nightly', () => {
   const careless = () => {
     const base = service();

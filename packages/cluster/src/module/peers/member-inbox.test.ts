@@ -33,6 +33,35 @@ const VOTE_REQUEST = {
   protocolVersion: 1 << 16,
 };
 const READ = { leadershipTermId: 1, round: 1, memberId: 1 };
+const REPORT = {
+  correlationId: 1,
+  memberId: 1,
+  diskId: 1,
+  incarnationId: 0,
+  candidateTermId: 0,
+  logStartPosition: 0,
+  logLeadershipTermId: 0,
+  logPosition: 640,
+  initialTermId: 0,
+  termBufferLength: 65_536,
+  mtuLength: 8192,
+  isRejoining: false,
+  hasLostData: false,
+  isBootstrapping: false,
+  hasJavaPeer: false,
+  sourceId: 0,
+  initialMembers: [],
+  snapshots: [],
+};
+const NO_FORMAT = { termBufferLength: 0, mtuLength: 0 };
+const SNAPSHOT = {
+  recordingId: 1,
+  leadershipTermId: 0,
+  termBaseLogPosition: 0,
+  logPosition: 640,
+  timestamp: 0,
+  serviceId: 0,
+};
 const UNFRAGMENTED = 0xc0;
 
 /** @param sender its settings; left out for a Java member, which sends no trailer. */
@@ -74,7 +103,7 @@ function receive(...received: AtomicBuffer[]): { errors: string[]; types: string
   );
   const keep = (prefix: string) => (message: { type: string }) => types.push(prefix + message.type);
   inbox.poll({
-    owners: { rules: keep(''), reads: keep('reads: '), backups: keep('backups: ') },
+    owners: { rules: keep(''), recoveryProbe: keep(''), reads: keep('reads: '), backups: keep('backups: ') },
     onOtherConfiguration: (memberId) => types.push(`another configuration: ${memberId}`),
     knownTermId: () => Number.POSITIVE_INFINITY,
   });
@@ -91,7 +120,7 @@ describe('the inbox', () => {
     expect(
       receive(
         encode('ReadHeartbeat', READ, {}),
-        encode('DiskQuery', { correlationId: 1, memberId: 1, isStorageLow: false }, {}),
+        encode('NoServiceDigest', { memberId: 1, serviceId: 0, logPosition: 0 }, {}),
         query.slice(0, query.capacity - 4), // as programs written for Java Aeron send it
         encode('CommitPosition', COMMIT, {}),
       ),
@@ -113,6 +142,21 @@ describe('the inbox', () => {
     expect(receive(damaged, encode('CommitPosition', COMMIT))).toEqual({
       errors: [expect.stringContaining('schemaId')],
       types: ['CommitPosition'],
+    });
+  });
+
+  it.each<[string, Partial<ClusterMessageFields<'DiskReport'>>]>([
+    ['termBufferLength=100000', { termBufferLength: 100_000 }],
+    ['termBufferLength=0', { ...NO_FORMAT, snapshots: [SNAPSHOT] }],
+    ['mtuLength=32', { mtuLength: 32 }],
+    ['mtuLength=1400', { mtuLength: 1400 }],
+    ['mtuLength=8224', { mtuLength: 8224 }],
+    ['mtuLength=65536', { termBufferLength: 2 ** 24, mtuLength: 65_536 }],
+  ])('skips a disk report with %s, and goes on', (item, invalid) => {
+    const reports = [invalid, {}, NO_FORMAT].map((fields) => encode('DiskReport', { ...REPORT, ...fields }, {}));
+    expect(receive(...reports)).toEqual({
+      errors: [expect.stringContaining(`memberId=1 ${item}`)],
+      types: ['DiskReport', 'DiskReport'],
     });
   });
 

@@ -9,6 +9,7 @@ import { PeerReader } from '@aeron/client/internal';
 import { ControlledAction, type ControlledFragmentHandler } from '@aeron/client/low-level';
 import {
   CLUSTER_SCHEMA,
+  type DiskReportFields,
   type DiskReportFlyweight,
   type MemberBuildFields,
   type MemberConfigurationFields,
@@ -16,9 +17,17 @@ import {
   type MemberResponseFields,
   type NewLeadershipTermFlyweight,
 } from '@aeron/codecs/cluster';
-import { ChannelUri, type Identity, type PeerQuotas } from '@aeron/codecs/internal';
+import {
+  ChannelUri,
+  computeMaxMessageLength,
+  FRAME_ALIGNMENT,
+  type Identity,
+  isTermLength,
+  MAX_UDP_PAYLOAD_LENGTH,
+  type PeerQuotas,
+} from '@aeron/codecs/internal';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
-import { isAeronError, type Job } from '@aeron/core/internal';
+import { AeronError, isAeronError, type Job } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type {
   DiskReport,
@@ -162,7 +171,27 @@ function decodeNewLeadershipTerm(flyweight: NewLeadershipTermFlyweight): NewLead
 /** Converts the times of the snapshots, for the same reason as `decodeNewLeadershipTerm`. */
 function decodeDiskReport(flyweight: DiskReportFlyweight): DiskReport {
   const report = decode('DiskReport', flyweight);
+  checkLogFormat(report);
   return { ...report, snapshots: report.snapshots.map((each) => ({ ...each, timestamp: Number(each.timestamp) })) };
+}
+
+/**
+ * An empty member creates its log with the reported format, and would end if its driver refused that format.
+ *
+ * @throws AeronError INVALID_MESSAGE.
+ */
+function checkLogFormat({ memberId, mtuLength, snapshots, termBufferLength }: DiskReportFields): void {
+  if (termBufferLength === 0 && snapshots.length === 0) {
+    return; // the sender is still starting, and offers no data
+  }
+  const problem = `the disk report of a member is ignored, because its log format is invalid: memberId=${memberId}`;
+  if (!isTermLength(termBufferLength)) {
+    throw new AeronError('INVALID_MESSAGE', `${problem} termBufferLength=${termBufferLength}`);
+  }
+  const maxMtuLength = Math.min(MAX_UDP_PAYLOAD_LENGTH, computeMaxMessageLength(termBufferLength));
+  if (mtuLength < 2 * FRAME_ALIGNMENT || mtuLength > maxMtuLength || mtuLength % FRAME_ALIGNMENT !== 0) {
+    throw new AeronError('INVALID_MESSAGE', `${problem} mtuLength=${mtuLength}`);
+  }
 }
 
 export class MemberInbox {

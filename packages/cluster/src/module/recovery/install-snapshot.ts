@@ -10,6 +10,7 @@
  * up, if there is room for them.
  */
 
+import { RegistrationError } from '@aeron/client';
 import { addPublication } from '@aeron/client/internal';
 import { AeronError, isAeronError, type Task, toError, until } from '@aeron/core/internal';
 import { type DiskReport, NULL_VALUE, type ReportedSnapshot } from '../../consensus/messages.ts';
@@ -149,6 +150,14 @@ export function* createLog(disk: Disk, position: number, format: LogFormat | und
     const { sessionId, streamId } = yield* until('CREATE_LOG', () => pending.poll(platform.clock.nanoTime()));
     const channel = localLogChannel(config, tags[0], sessionId);
     return yield* new Recording(archive, { channel, streamId, sourceLocation: 'LOCAL' }).started();
+  } catch (cause) {
+    // The driver advises a smaller term length, which this member can't choose.
+    if (format !== undefined && cause instanceof RegistrationError && cause.errorCode === 'STORAGE_SPACE') {
+      const problem = `the driver has no room for the cluster's log: term-length=${format.termBufferLength}`;
+      const advice = "This member's own setting can't change that length, so enlarge the file system of aeron.dir";
+      throw new AeronError('STORAGE_SPACE', `${problem}. ${advice}. The driver says: ${cause.message}`, { cause });
+    }
+    throw cause;
   } finally {
     pending.cancel();
   }
