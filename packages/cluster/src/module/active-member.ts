@@ -115,7 +115,7 @@ export class ActiveMember {
 
     // The consensus rules, the log, and the jobs that drive them.
     const random = (): number => (platform.host.randomInt32() >>> 0) / 2 ** 32;
-    const settings = consensusSettings(shared, started.recording.format, random);
+    const settings = consensusSettings(shared, started.recording, random);
     const view = createConsensusRules(settings, recovered);
     this.view = view;
     this.schedule = new MemberSchedule(slowJob, () => this.#advance());

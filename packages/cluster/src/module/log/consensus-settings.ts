@@ -16,7 +16,7 @@ const MIN_LOG_COPY_TIMEOUT_MS = 10_000;
 /** Selects the settings that the consensus rules need. */
 export function consensusSettings(
   { config, membership }: Pick<ModuleDependencies, 'config' | 'membership'>,
-  { termBufferLength }: LogFormat,
+  log: { readonly format: LogFormat },
   random: () => number,
 ): ConsensusSettings {
   return {
@@ -33,7 +33,10 @@ export function consensusSettings(
     terminationTimeoutMs: config.terminationTimeoutNs / NS_PER_MS,
     logCopyTimeoutMs: Math.max(config.leaderHeartbeatTimeoutNs / NS_PER_MS, MIN_LOG_COPY_TIMEOUT_MS),
     serviceJoinTimeoutMs: config.serviceJoinTimeoutNs / NS_PER_MS,
-    liveLogWindow: Math.min(termBufferLength / 4, MAX_LIVE_LOG_WINDOW),
+    // This is a getter, because a replication can give an empty log another format.
+    get liveLogWindow() {
+      return Math.min(log.format.termBufferLength / 4, MAX_LIVE_LOG_WINDOW);
+    },
     random,
   };
 }

@@ -88,7 +88,7 @@ export function* repairMember(
     ) {
       return true;
     }
-    const settings = consensusSettings(disk, ANY_FORMAT, () => 0);
+    const settings = consensusSettings(disk, { format: ANY_FORMAT }, () => 0);
     const { incarnationId } = member.decide(probeResult, repairCause.kind) ?? {};
     const disks = ofIncarnation(probeResult.disks, incarnationId);
     // Another member that is still bootstrapping the cluster has data, but does not offer it yet. So the repair waits
