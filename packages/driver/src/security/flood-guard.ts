@@ -18,6 +18,7 @@ import {
   OPEN_RATE,
   RESERVED_RATE,
   SOURCE_CHECK_RATE,
+  SOURCE_COOKIE_REPLY_RATE,
 } from './limits.ts';
 import { KEY_LENGTH } from './noise.ts';
 import {
@@ -39,6 +40,7 @@ import {
 const BURST_MS = 20;
 const TURN_MS = 100;
 const CHECKS_PER_TURN = (SOURCE_CHECK_RATE * TURN_MS) / 1000;
+const COOKIES_PER_TURN = (SOURCE_COOKIE_REPLY_RATE * TURN_MS) / 1000;
 const KNOWN_ADDRESSES_MAX = 65_536;
 
 export class TokenBucket {
@@ -85,6 +87,14 @@ class Lane {
   }
 }
 
+/** What one address and UDP port has used in the current `TURN_MS` period. */
+interface Source {
+  checkCount: number;
+  cookieReplyCount: number;
+  /** Its cookie, once that has been computed. */
+  cookie: Uint8Array | undefined;
+}
+
 export class FloodGuard {
   readonly #lanes = {
     stranger: new Lane(),
@@ -101,10 +111,10 @@ export class FloodGuard {
    */
   readonly #countsByHost = new Map<string, number>();
   /**
-   * The number of initiations that were checked in the current `TURN_MS` period, by source address and UDP port. The
-   * map's size is bounded, because each new entry costs a token from a token bucket.
+   * The sources whose initiations were checked in the current `TURN_MS` period, by address and UDP port. The map's
+   * size is bounded, because each new entry costs a token from a token bucket.
    */
-  readonly #checksBySource = new Map<string, number>();
+  readonly #sources = new Map<string, Source>();
   #turn = 0;
   #second = 0;
   #secret: Uint8Array | undefined;
@@ -135,14 +145,25 @@ export class FloodGuard {
   mayCheck(lane: Lane, address: string, port: number, nowMs: number): boolean {
     if (this.#turn !== Math.floor(nowMs / TURN_MS)) {
       this.#turn = Math.floor(nowMs / TURN_MS);
-      this.#checksBySource.clear();
+      this.#sources.clear();
     }
-    const source = `${address} ${port}`;
-    const count = this.#checksBySource.get(source) ?? 0;
-    if (count >= CHECKS_PER_TURN || !lane.checks.take(nowMs)) {
+    const name = sourceName(address, port);
+    const source = this.#sources.get(name) ?? { checkCount: 0, cookieReplyCount: 0, cookie: undefined };
+    if (source.checkCount >= CHECKS_PER_TURN || !lane.checks.take(nowMs)) {
       return false;
     }
-    this.#checksBySource.set(source, count + 1);
+    source.checkCount++;
+    this.#sources.set(name, source);
+    return true;
+  }
+
+  /** Whether an initiation that was just checked may be answered with a cookie. */
+  maySendCookie(lane: Lane, address: string, port: number, nowMs: number): boolean {
+    const source = this.#sources.get(sourceName(address, port));
+    if (source === undefined || source.cookieReplyCount >= COOKIES_PER_TURN || !lane.cookieReplies.take(nowMs)) {
+      return false;
+    }
+    source.cookieReplyCount++;
     return true;
   }
 
@@ -200,6 +221,16 @@ export class FloodGuard {
       this.#secret = this.#crypto.randomBytes(KEY_LENGTH);
       this.#secretMs = nowMs;
     }
-    return macOf(this.#crypto, this.#secret, bytesOf(`${address} ${port}`));
+    const name = sourceName(address, port);
+    const source = this.#sources.get(name);
+    const cookie = source?.cookie ?? macOf(this.#crypto, this.#secret, bytesOf(name));
+    if (source !== undefined) {
+      source.cookie = cookie;
+    }
+    return cookie;
   }
+}
+
+function sourceName(address: string, port: number): string {
+  return `${address} ${port}`;
 }

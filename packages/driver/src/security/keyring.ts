@@ -53,6 +53,7 @@ export class Peer {
   noticeCount = 0;
   readonly #crypto: Cryptography;
   #macKey: Uint8Array | undefined;
+  #cookieKey: Uint8Array | undefined;
 
   constructor(crypto: Cryptography, key: string) {
     this.#crypto = crypto;
@@ -68,7 +69,8 @@ export class Peer {
 
   /** The key from which the encryption keys of this peer's cookie replies are derived. */
   get cookieKey(): Uint8Array {
-    return this.#crypto.sha256(joined(bytesOf('cookie--'), this.publicKey));
+    this.#cookieKey ??= this.#crypto.sha256(joined(bytesOf('cookie--'), this.publicKey));
+    return this.#cookieKey;
   }
 
   toString(): string {

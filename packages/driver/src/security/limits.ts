@@ -96,6 +96,11 @@ export const COOKIE_REPLY_RATE = 2000;
 /** The part of `CHECK_RATE` that one address and UDP port may use. It is enough for the key guesses of one socket. */
 export const SOURCE_CHECK_RATE = GUESS_RATE;
 /**
+ * The part of `COOKIE_REPLY_RATE` that one address and UDP port may use. More cookies would not help that source,
+ * because it can present only `ADDRESS_RATE` of them.
+ */
+export const SOURCE_COOKIE_REPLY_RATE = 2 * ADDRESS_RATE;
+/**
  * A failed handshake is charged as this many handshakes without a cookie, so that a flood soon has to present cookies.
  */
 export const FAILED_HANDSHAKE_COST = 10;

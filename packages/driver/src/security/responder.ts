@@ -129,7 +129,7 @@ export class Responder {
       return false;
     }
     const verdict = guard.admit(datagram, lane, address, port, nowMs);
-    if (verdict === 'send-cookie' && lane.cookieReplies.take(nowMs)) {
+    if (verdict === 'send-cookie' && guard.maySendCookie(lane, address, port, nowMs)) {
       const reply = guard.cookieReply(own.peer, datagram, address, port, nowMs);
       this.#table.send(reply, reply.length, socketAddress(address, port));
     }

@@ -331,10 +331,23 @@ describe('bad datagrams', () => {
     };
     scene.elapse(200, flood);
     expect(b.counts.forged).toBeLessThan(10);
-    expect(tap.seen.filter(({ target }) => target.port === 999).length).toBeLessThanOrEqual(150);
+    expect(tap.seen.filter(({ target }) => target.port === 999).length).toBeLessThanOrEqual(30);
     late.send('new', b.address);
     scene.elapse(20, flood);
     expect(b.received).toContain('new');
+  });
+
+  it('in a flood do not delay the data of a receiver whose passes are rare', () => {
+    const { scene, tap, a, b } = connected();
+    const content = b.withMac(joined(header(Kind.INITIATION, 1), new Uint8Array(INITIATION_LENGTH - 8).fill(9)));
+    const flood = (): void => {
+      for (let i = 0; i < 200; i++) {
+        tap.inject({ content, source: ELSEWHERE, target: b.address });
+      }
+      a.send('x', b.address);
+    };
+    scene.elapse(100, flood, 10);
+    expect(b.received).toHaveLength(10);
   });
 
   it('with cookies for many addresses do not keep a session from being renewed', () => {

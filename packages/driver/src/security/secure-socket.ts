@@ -31,9 +31,10 @@ import {
 
 /**
  * How many undelivered datagrams, such as handshakes or forgeries, one poll may skip. They do not count against the
- * poll's limit, since each of them would otherwise displace a real datagram.
+ * poll's limit, since each of them would otherwise displace a real datagram. Skipping one costs far less than the
+ * rest of a pass. So with a low limit, a busy thread would fall behind a flood, and its receive buffer would overflow.
  */
-const SKIPPED_MAX = 64;
+const SKIPPED_MAX = 2048;
 
 export class SecureSocket implements DatagramSocket {
   /** Who has sent the datagram that is being delivered. */
