@@ -74,7 +74,7 @@ export const LIMITS = {
     each: 1024,
     all: 8192,
     periodMs: 1000,
-    doc: 'Frames of further streams are ignored. Their senders repeat them.',
+    doc: 'Frames of further streams are ignored. Their senders repeat them. A refused stream counts eight times.',
   },
   FEEDBACK: {
     owner: 'driver',

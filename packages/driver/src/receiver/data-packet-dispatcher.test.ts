@@ -216,6 +216,37 @@ describe('a SETUP', () => {
     expect(harness.take('create-image')).toHaveLength(1);
   });
 
+  it('of another peer creates an image while one peer is at that bound, up to a bound for all', () => {
+    const harness = idle({ config: { receiverIoVectorCapacity: 2000 } });
+    const { peer, world } = harness;
+    const route = { sourcePort: SENDER_PORT, targetAddress: peer.target.address, targetPort: peer.target.port };
+    const counts = [1, 2, 3].map((host) => {
+      peer.send = (content) => world.network.inject({ ...route, content, sourceAddress: `10.9.9.${host}` });
+      for (let i = 0; i <= MAX_CREATIONS_IN_PROGRESS; i++) {
+        peer.setup({ sessionId: 1000 * host + i });
+      }
+      harness.run(1 * MS);
+      return harness.take('create-image').length;
+    });
+    expect(counts).toEqual([MAX_CREATIONS_IN_PROGRESS, MAX_CREATIONS_IN_PROGRESS, 0]);
+  });
+
+  it('that is refused again and again reaches the conductor less often than new streams do', () => {
+    const harness = idle();
+    const repeat = (count: number): number => {
+      for (let i = 0; i < count; i++) {
+        harness.peer.setup();
+        harness.run(1 * MS);
+        harness.command({ kind: 'image-refused', endpointId: ENDPOINT_ID, streamId: STREAM_ID, sessionId: SESSION_ID });
+        harness.run(1 * MS);
+      }
+      return harness.take('create-image').length;
+    };
+    expect(repeat(200)).toBe(LIMITS.NEW_STREAMS.each / 8);
+    harness.run(SECOND);
+    expect(repeat(1)).toBe(1);
+  });
+
   it('beyond the session limit is an error, also for a session with an image', () => {
     const harness = ReceiverHarness.connected({ config: { streamSessionLimit: 1 } });
     harness.peer.setup({ sessionId: 2 });

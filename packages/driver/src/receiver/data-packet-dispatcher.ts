@@ -25,8 +25,13 @@ import { StreamInterest } from './stream-interest.ts';
 
 /** Time after which a SETUP that did not arrive is requested again. */
 const PENDING_SETUP_TIMEOUT_NS = 1_000_000_000;
-/** Maximum number of images per stream that are being created. Further SETUPs are ignored; senders repeat them. */
+/**
+ * Maximum number of images per stream that are being created for one peer. Further SETUPs are ignored; senders repeat
+ * them.
+ */
 export const MAX_CREATIONS_IN_PROGRESS = 128;
+/** The same for all peers together. It is higher, so that one peer can't keep the others from getting an image. */
+const MAX_CREATIONS_OF_ALL_PEERS = 2 * MAX_CREATIONS_IN_PROGRESS;
 
 /** Minimum interval between two session limit errors of a stream, because SETUPs may arrive in a flood. */
 const SESSION_LIMIT_ERROR_INTERVAL_NS = 10_000_000;
@@ -165,6 +170,12 @@ export class DataPacketDispatcher {
     image.deactivate();
   }
 
+  /** @returns who has sent the SETUP of an image that is being created. */
+  requesterOf(streamId: number, sessionId: number): string | undefined {
+    const session = this.#interests.get(streamId)?.sessions.get(sessionId);
+    return session?.state === 'INIT_IN_PROGRESS' ? session.identity : undefined;
+  }
+
   /** Called when the conductor ends a cool-down or could not create a requested image. */
   forgetSession(streamId: number, sessionId: number, state: 'ON_COOL_DOWN' | 'INIT_IN_PROGRESS'): void {
     const interest = this.#interests.get(streamId);
@@ -301,12 +312,15 @@ export class DataPacketDispatcher {
     }
     const { activeCount, creatingCount } = interest;
     const isFull = activeCount + creatingCount >= this.#streamSessionLimit;
-    if (isFull || creatingCount >= MAX_CREATIONS_IN_PROGRESS) {
+    const { identity } = datagram;
+    const mustWait =
+      creatingCount >= MAX_CREATIONS_OF_ALL_PEERS || interest.creatingCountOf(identity) >= MAX_CREATIONS_IN_PROGRESS;
+    if (isFull || mustWait) {
       return;
     }
     const isAdmitted = interest.sessions.has(sessionId) || this.#dependencies.admitSession(datagram);
     if (isAdmitted && this.#dependencies.createImage(datagram, setup)) {
-      interest.enter(sessionId, 'INIT_IN_PROGRESS');
+      interest.enter(sessionId, 'INIT_IN_PROGRESS', identity);
     }
   }
 }

@@ -12,6 +12,7 @@ import {
   FrameType,
   isFrameValid,
   isSetupValid,
+  isTrusted,
   type NakFlyweight,
   RTT_MEASUREMENT_RECEIVER_ID_OFFSET,
   RttMeasurementFlyweight,
@@ -43,6 +44,11 @@ import { type ReceiverDependencies, ReceiverStage } from './receiver-dependencie
  * deliver as many bytes as that buffer holds.
  */
 const MIN_LENGTH_PER_POLL = 128 * 1024;
+/**
+ * A refused stream counts as this many new streams. Its sender repeats the SETUP, and each repetition costs a round
+ * trip to the conductor.
+ */
+const REFUSED_STREAM_COST = 8;
 
 /** One of the frames of `ControlFrames`. */
 export interface Frame {
@@ -219,6 +225,11 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
 
   /** Called if the conductor has made no image for a SETUP. @cold */
   onImageRefused(streamId: number, sessionId: number, refusal: ImageRefusal | undefined): void {
+    const { newStreams } = this.#dependencies;
+    const identity = this.dispatcher.requesterOf(streamId, sessionId);
+    if (identity !== undefined && !isTrusted(identity)) {
+      newStreams.take(identity, Math.min(REFUSED_STREAM_COST - 1, newStreams.each - newStreams.heldBy(identity)));
+    }
     this.dispatcher.forgetSession(streamId, sessionId, 'INIT_IN_PROGRESS');
     const transport = refusal && this.transports.at(refusal.transportIndex);
     if (refusal !== undefined && transport !== undefined) {

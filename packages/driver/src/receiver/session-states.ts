@@ -77,6 +77,8 @@ export class Session<Image> {
   image: Image | undefined = undefined;
   /** When a pending SETUP times out. */
   deadlineNs = 0;
+  /** Who has sent the SETUP, in state INIT_IN_PROGRESS. */
+  identity = '';
 
   constructor(sessionId: number) {
     this.sessionId = sessionId;

@@ -26,6 +26,7 @@ export class StreamInterest<Image> {
   readonly sessions = new Map<number, Session<Image>>();
   readonly #subscribedSessionIds = new Set<number>();
   readonly #counts: Record<CountedState, number> = { INIT_IN_PROGRESS: 0, ACTIVE: 0, ON_COOL_DOWN: 0, NO_INTEREST: 0 };
+  readonly #creatingCounts = new Map<string, number>();
 
   get isEmpty(): boolean {
     return !this.isAllSessions && this.#subscribedSessionIds.size === 0;
@@ -37,6 +38,10 @@ export class StreamInterest<Image> {
 
   get creatingCount(): number {
     return this.#counts.INIT_IN_PROGRESS;
+  }
+
+  creatingCountOf(identity: string): number {
+    return this.#creatingCounts.get(identity) ?? 0;
   }
 
   isWanted(sessionId: number): boolean {
@@ -66,9 +71,10 @@ export class StreamInterest<Image> {
 
   /**
    * Moves a session to a state.
+   * @param identity who has sent the SETUP, for the state INIT_IN_PROGRESS.
    * @returns the session, or undefined if that state already has its maximum number of sessions.
    */
-  enter(sessionId: number, state: SessionState): Session<Image> | undefined {
+  enter(sessionId: number, state: SessionState, identity = ''): Session<Image> | undefined {
     const limit = state === 'NO_INTEREST' ? MAX_UNWANTED_SESSIONS : MAX_COOL_DOWN_SESSIONS;
     if ((state === 'NO_INTEREST' || state === 'ON_COOL_DOWN') && this.#counts[state] >= limit) {
       this.forget(sessionId);
@@ -82,6 +88,7 @@ export class StreamInterest<Image> {
     this.#count(session, -1);
     session.enter(state);
     session.image = undefined;
+    session.identity = identity;
     this.#count(session, 1);
     return session;
   }
@@ -105,9 +112,17 @@ export class StreamInterest<Image> {
     return images;
   }
 
-  #count({ state }: Session<Image>, delta: number): void {
+  #count({ state, identity }: Session<Image>, delta: number): void {
     if (state !== 'UNKNOWN' && state !== 'PENDING_SETUP_FRAME') {
       this.#counts[state] += delta;
+    }
+    if (state === 'INIT_IN_PROGRESS') {
+      const count = this.creatingCountOf(identity) + delta;
+      if (count === 0) {
+        this.#creatingCounts.delete(identity);
+      } else {
+        this.#creatingCounts.set(identity, count);
+      }
     }
   }
 }
