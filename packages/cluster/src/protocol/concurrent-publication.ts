@@ -18,6 +18,7 @@ export function addConcurrentPublication(
 
 /**
  * A new leader asks for this many publications to clients at a time. The media driver runs commands in order, so
- * without a limit the commands of the election could wait behind a thousand such requests.
+ * without a limit the commands of the election could wait behind a thousand such requests. The same limit applies to
+ * the connecting clients of one identity.
  */
 export const EGRESS_ADDS_AT_ONCE = 16;

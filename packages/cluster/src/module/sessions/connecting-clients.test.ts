@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/versions.ts';
+import { EGRESS_ADDS_AT_ONCE } from '../../protocol/concurrent-publication.ts';
 import type { ClientDependencies } from '../base/session-dependencies.ts';
 import { ConnectingClients } from './connecting-clients.ts';
 
@@ -67,4 +68,43 @@ it.each([
   connect('client:other', 0);
   connect('client:shop', 4000);
   expect(servedCount).toBe(count + 2);
+});
+
+it("the publication for a client waits behind only a few of another peer's, which follow in order", () => {
+  const streamIds: number[] = [];
+  let answeredCount = 0;
+  const sessions = [{ responseChannel: 'aeron:udp?owner=client:shop' }];
+  const dependencies = {
+    aeron: {
+      countersReader: { nextAllocated: () => -1 },
+      asyncAddPublication: (_channel: string, streamId: number) => streamIds.push(streamId),
+      getPublication: (registrationId: number) => (registrationId <= answeredCount ? {} : null),
+    },
+    config: { sessionTimeoutNs: 1e9, maxConcurrentSessions: 100 },
+    counters: { limits: {} },
+    warn: () => undefined,
+    state: { sessions: Object.assign(sessions, { takeId: () => 1, get: () => undefined, hasRoom: () => true }) },
+    platform: { clock: { epochMs: () => 0 } },
+    memberFiles: { record: {} },
+    view: { role: 'LEADER' },
+    authenticator: { onConnectRequest: () => undefined },
+  };
+  const clients = new ConnectingClients(dependencies as unknown as ClientDependencies, () => undefined);
+  const connect = (identity: 'client:shop' | 'client:other', responseStreamId: number): void => {
+    const responseChannel = 'aeron:udp?endpoint=host:1';
+    const request = { correlationId: 1, responseStreamId, responseChannel, imageId: 5, identity, clientInfo: '' };
+    clients.onConnectRequest({ ...request, version: CLUSTER_PROTOCOL_VERSION }, new Uint8Array(0), 0);
+    clients.poll(0);
+  };
+  for (let i = 0; i < 50; i++) {
+    connect('client:other', i);
+  }
+  connect('client:shop', 1000);
+  expect(streamIds.slice(EGRESS_ADDS_AT_ONCE)).toEqual([1000]);
+  answeredCount = 2;
+  clients.poll(0);
+  expect(streamIds.slice(EGRESS_ADDS_AT_ONCE)).toEqual([1000, EGRESS_ADDS_AT_ONCE, EGRESS_ADDS_AT_ONCE + 1]);
+  answeredCount = 51;
+  clients.poll(0);
+  expect(streamIds).toHaveLength(51);
 });

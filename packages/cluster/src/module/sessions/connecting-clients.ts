@@ -22,6 +22,7 @@ import {
 } from '@aeron/codecs/internal';
 import { AeronError, NS_PER_MS, toError } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/versions.ts';
+import { EGRESS_ADDS_AT_ONCE } from '../../protocol/concurrent-publication.ts';
 import { incarnationIdOf, isReaderInfo, replacedSession, sessionOwner } from '../../state/session-owner.ts';
 import { logEvent, logSessionState, type SessionState } from '../base/member-events.ts';
 import {
@@ -55,6 +56,8 @@ export class ConnectingClients {
   readonly #onOpened: (client: ConnectingClient) => void;
   readonly #sessions: PeerQuotas;
   readonly #requests: PeerQuotas;
+  /** During `poll`: for each identity, how many of the clients visited so far wait for the media driver. */
+  readonly #addingCounts = new Map<Identity, number>();
   #clients: ConnectingClient[] = [];
 
   constructor(dependencies: HostDependencies, onOpened: (client: ConnectingClient) => void) {
@@ -108,7 +111,7 @@ export class ConnectingClients {
       this.#requests.take(request.identity, weightOf(request.responseChannel) - 1);
     }
     const clusterSessionId = view.role === 'LEADER' ? state.sessions.takeId() : NO_SESSION;
-    const stream = this.#newStream(request, request.responseChannel);
+    const stream = this.#newStream(request, request.responseChannel, isLimited && this.#mustDefer(request.identity));
     const client = new ConnectingClient(this.#dependencies, { ...request, clusterSessionId }, stream, deadlineMs);
     client.refusal = refusal;
     this.#clients.push(client);
@@ -132,6 +135,7 @@ export class ConnectingClients {
       return 0;
     }
     const { length } = this.#clients;
+    this.#addingCounts.clear();
     this.#clients = this.#clients.filter((client) => !this.#advance(client, nowNs));
     return length - this.#clients.length;
   }
@@ -148,7 +152,7 @@ export class ConnectingClients {
     const { counters } = this.#dependencies;
     const { stream } = client;
     const nowMs = nowNs / NS_PER_MS;
-    stream.poll(nowNs);
+    this.#pollStream(client, nowNs);
     if (stream.failure !== undefined && this.#explainFailure(client, stream.failure, nowMs)) {
       return false;
     }
@@ -181,6 +185,27 @@ export class ConnectingClients {
     }
   }
 
+  /**
+   * Whether the next publication for this identity must wait for its earlier ones. The media driver runs commands in
+   * order, so the clients of other identities would otherwise wait behind all of them.
+   */
+  #mustDefer(identity: Identity): boolean {
+    const earlier = this.#clients.filter(
+      ({ request, stream }) => request.identity === identity && (stream.isAdding || stream.isDeferred),
+    );
+    return earlier.length >= EGRESS_ADDS_AT_ONCE;
+  }
+
+  #pollStream({ request: { identity }, stream }: ConnectingClient, nowNs: number): void {
+    const addingCount = this.#addingCounts.get(identity) ?? 0;
+    if (!stream.isDeferred || addingCount < EGRESS_ADDS_AT_ONCE) {
+      stream.poll(nowNs);
+    }
+    if (stream.isAdding) {
+      this.#addingCounts.set(identity, addingCount + 1);
+    }
+  }
+
   /** Whether one more client of this identity may wait for its answer. */
   #mayWait(identity: Identity): boolean {
     const ownCount = this.#clients.filter(({ request }) => request.identity === identity).length;
@@ -195,9 +220,13 @@ export class ConnectingClients {
     return [...this.#dependencies.state.sessions].some((session) => sessionOwner(session) !== identity);
   }
 
-  #newStream(request: Pick<ConnectRequest, 'identity' | 'responseStreamId'>, channel: string): ResponseStream {
-    const onError = (error: Error): void => this.#dependencies.warn(request.identity, () => error);
-    return new ResponseStream(this.#dependencies, channel, request.responseStreamId, request, onError);
+  #newStream(
+    { identity, responseStreamId }: Pick<ConnectRequest, 'identity' | 'responseStreamId'>,
+    channel: string,
+    isDeferred = false,
+  ): ResponseStream {
+    const onError = (error: Error): void => this.#dependencies.warn(identity, () => error);
+    return new ResponseStream(this.#dependencies, channel, responseStreamId, { identity, isDeferred }, onError);
   }
 
   /**

@@ -29,9 +29,13 @@ const JOIN_DELAY_NS = 250_000_000;
  * The party that named the response channel. `client` is a client with a session, and `member` is a member on the
  * consensus channel. `inherited` is a client of an earlier leader, and its publication is added only at the first poll.
  * An object stands for a client that asks for a session, or for a backup with the key of a replica, which is restricted
- * like a client.
+ * like a client. With `isDeferred`, its publication is also added only at the first poll.
  */
-type Requester = 'client' | 'inherited' | { readonly identity: Identity; readonly isBackup?: boolean } | 'member';
+type Requester =
+  | 'client'
+  | 'inherited'
+  | { readonly identity: Identity; readonly isBackup?: boolean; readonly isDeferred?: boolean }
+  | 'member';
 
 /**
  * The channel parameters that a client may choose if the driver has security keys. With `control`, `interface` or
@@ -92,7 +96,7 @@ export class ResponseStream {
       const isForBackup = requester === 'member' || (typeof requester === 'object' && requester.isBackup === true);
       const secured = isForBackup ? this.channel : withSecurity(aeron, this.channel, 'clients');
       const add = () => addConcurrentPublication(aeron, secured, streamId);
-      if (requester === 'inherited') {
+      if (requester === 'inherited' || (typeof requester === 'object' && requester.isDeferred === true)) {
         this.#add = add;
       } else {
         this.#pending = add();
@@ -100,6 +104,16 @@ export class ResponseStream {
     } catch (error) {
       this.#fail(error); // the channel is not a valid URI
     }
+  }
+
+  /** Whether the next poll will ask the media driver for the publication. */
+  get isDeferred(): boolean {
+    return this.#add !== undefined;
+  }
+
+  /** Whether the media driver was asked for the publication, and has not answered yet. */
+  get isAdding(): boolean {
+    return this.#pending !== undefined;
   }
 
   /** Whether the publication has a connected subscriber. */
