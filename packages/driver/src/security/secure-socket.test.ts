@@ -350,6 +350,35 @@ describe('bad datagrams', () => {
     expect(b.received).toHaveLength(10);
   });
 
+  it.each(['forged', 'empty', 'long'])('that are %s end a poll early, because they are costly', (sort) => {
+    const { scene, tap, a, b } = connected();
+    tap.onDatagram = () => 'drop';
+    for (let i = 0; i < 66; i++) {
+      a.send('', b.address);
+      const { content } = tap.seen.at(-1) as SeenDatagram;
+      const bad = sort === 'long' ? new Uint8Array(2049) : joined(content, bytesOf(sort === 'forged' ? 'x' : ''));
+      tap.inject({ content: bad, source: a.address, target: b.address });
+    }
+    scene.world.step(1);
+    b.socket.poll(() => undefined, 0, 1);
+    expect(b.socket.hasBacklog).toBe(true);
+  });
+
+  it('between good ones do not keep a caller reading, who polls again after each full poll', () => {
+    const { scene, tap, a, b } = connected();
+    let pollCount = 0;
+    do {
+      for (let i = 0; i < 100; i++) {
+        tap.inject({ content: new Uint8Array(0), source: ELSEWHERE, target: b.address });
+      }
+      a.send('x', b.address);
+      scene.world.step(1e6);
+    } while (b.socket.poll(() => undefined, 0, 1) > 0 && ++pollCount < 30);
+    expect([pollCount, b.socket.hasBacklog]).toEqual([20, true]);
+    scene.elapse(1);
+    expect(b.received).toEqual(['x']);
+  });
+
   it('with cookies for many addresses do not keep a session from being renewed', () => {
     const { scene, tap, keys, a, b } = connected();
     const { crypto, guard, nowMs } = b.security.socketDependencies;

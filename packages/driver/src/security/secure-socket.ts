@@ -35,6 +35,12 @@ import {
  * rest of a pass. So with a low limit, a busy thread would fall behind a flood, and its receive buffer would overflow.
  */
 const SKIPPED_MAX = 2048;
+/**
+ * How many of them may be costly, because they were decrypted or are longer than `CHEAP_LENGTH_MAX`. Many of those
+ * would keep the thread from its other sockets.
+ */
+const COSTLY_SKIPPED_MAX = 64;
+const CHEAP_LENGTH_MAX = 2048;
 
 export class SecureSocket implements DatagramSocket {
   /** Who has sent the datagram that is being delivered. */
@@ -52,6 +58,10 @@ export class SecureSocket implements DatagramSocket {
   #arrivedCount = 0;
   #deliveredCount = 0;
   #openedCount = 0;
+  /** The costly datagrams of this poll. All that were delivered are among them. */
+  #costlyCount = 0;
+  /** The datagrams that the preceding full polls have skipped. They count, because callers poll again at once. */
+  #skippedBefore = 0;
 
   constructor(table: LinkTable) {
     this.#socket = table.socket;
@@ -107,13 +117,18 @@ export class SecureSocket implements DatagramSocket {
     this.#arrivedCount = 0;
     this.#deliveredCount = 0;
     this.#openedCount = 0;
+    this.#costlyCount = 0;
     let bytesReceived = 0;
     for (;;) {
       const wanted = limit - this.#deliveredCount;
       const arrivedBefore = this.#arrivedCount;
       bytesReceived += this.#socket.poll(this.#onDatagram, context, wanted);
       const isEmpty = this.#arrivedCount - arrivedBefore < wanted;
-      if (isEmpty || this.#deliveredCount >= limit || this.#arrivedCount - this.#deliveredCount >= SKIPPED_MAX) {
+      const isFull = this.#deliveredCount >= limit;
+      const skippedCount = this.#skippedBefore + this.#arrivedCount - this.#deliveredCount;
+      const mustYield = skippedCount >= SKIPPED_MAX || this.#costlyCount - this.#deliveredCount >= COSTLY_SKIPPED_MAX;
+      if (isEmpty || isFull || mustYield) {
+        this.#skippedBefore = isFull ? skippedCount : 0;
         this.hasBacklog = !isEmpty;
         return bytesReceived - this.#openedCount * SECURITY_OVERHEAD;
       }
@@ -276,6 +291,9 @@ export class SecureSocket implements DatagramSocket {
 
   readonly #onDatagram: DatagramHandler = (bytes, offset, length, address, port, context) => {
     this.#arrivedCount++;
+    if (length > CHEAP_LENGTH_MAX) {
+      this.#costlyCount++;
+    }
     if (length < SECURITY_OVERHEAD || kindOf(bytes, offset, length) !== Kind.DATA) {
       this.#onOther(bytes, offset, length, address, port);
       return;
@@ -309,6 +327,9 @@ export class SecureSocket implements DatagramSocket {
     if (isInRange && !window.isFresh(counter)) {
       counters.replayed.increment();
       return undefined;
+    }
+    if (length <= CHEAP_LENGTH_MAX) {
+      this.#costlyCount++; // a longer datagram has been counted already
     }
     if (
       !isInRange ||
