@@ -8,6 +8,7 @@
  */
 
 import {
+  FRAME_ALIGNMENT,
   FRAME_HEADER_TYPE_OFFSET,
   FrameType,
   isFrameValid,
@@ -109,8 +110,8 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
       // Halve the buffer length, because Linux reports twice the length that was set.
       const maxLength = Math.max(MIN_LENGTH_PER_POLL, (transport?.socket.receiveBufferLength ?? 0) >> 1);
       // A poll that reaches its limit means that more datagrams are waiting. Keep reading, because the receive buffer
-      // might overflow before the next pass.
-      while (isFull && length < maxLength) {
+      // might overflow before the next pass. The datagrams are counted too, because empty ones add no length.
+      for (let count = 0; isFull && length < maxLength && count * FRAME_ALIGNMENT < maxLength; count += limit) {
         const countBefore = this.#datagramCount;
         length += (transport as ReceiveTransport).socket.poll(this.#onDatagram, i, limit, this.#onRun);
         isFull = ((this.#datagramCount - countBefore) | 0) >= limit;

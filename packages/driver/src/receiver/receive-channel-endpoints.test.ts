@@ -213,6 +213,21 @@ describe('an endpoint', () => {
     expect(taken).toEqual([9, 14]);
   });
 
+  it('ends a pass in a flood of empty datagrams', () => {
+    const harness = ReceiverHarness.connected();
+    const countPerPass = (512 * 1024) / 32;
+    const route = { sourceAddress: SENDER_ADDRESS, sourcePort: SENDER_PORT, targetAddress: RECEIVER_ADDRESS };
+    const datagram = { ...route, targetPort: RECEIVER_PORT, content: new Uint8Array(0) };
+    for (let i = 0; i <= countPerPass; i++) {
+      harness.world.network.inject(datagram);
+    }
+    harness.world.step(1 * MS);
+    harness.work();
+    expect(harness.counter('INVALID_PACKETS')).toBe(countPerPass);
+    harness.work();
+    expect(harness.counter('INVALID_PACKETS')).toBe(countPerPass + 1);
+  });
+
   it('uses a port of the configured range and releases it when closed', () => {
     const harness = new ReceiverHarness({ config: { wildcardPortRange: { low: 20777, high: 20778 } } });
     const open = (endpointId: number, port = 0): number | undefined => {
