@@ -119,6 +119,8 @@ export class LocalCluster implements AsyncDisposable {
   }
 
   #fail(reason: string): void {
-    this.#failure.abort(new Error([`${reason}. Last output:`, ...this.#output.slice(-LAST_LINES)].join('\n')));
+    // A stack would crowd out the message of its error.
+    const lastLines = this.#output.filter((line) => !/^\[\d\] +at /.test(line)).slice(-LAST_LINES);
+    this.#failure.abort(new Error([`${reason}. Last output:`, ...lastLines].join('\n')));
   }
 }
