@@ -40,6 +40,7 @@ const environment = {
 /** The arguments of each program of a trial. Each must end with status 0. */
 const PROGRAMS: Readonly<Record<Trial, readonly (readonly string[])[]>> = {
   conformance: [[CONFORMANCE]],
+  clock: [['clock.mjs']],
   transport: [['transport.mjs']],
   archive: [['archive.mjs']],
   cluster: [['cluster.mjs']],

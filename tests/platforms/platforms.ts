@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 
 /** What is run on a platform. */
-export type Trial = 'transport' | 'archive' | 'cluster' | 'demos' | 'thin' | 'conformance';
+export type Trial = 'transport' | 'archive' | 'cluster' | 'demos' | 'thin' | 'conformance' | 'clock';
 
 export interface Platform {
   readonly name: string;
@@ -42,10 +42,15 @@ export const PLATFORMS: readonly Platform[] = [
     command: () => ['env', 'NODE_OPTIONS=--require ./not-linux.cjs', NODE],
   },
   { name: 'pnpm', trials: [...EXAMPLES, 'thin'], tools: ['pnpm@10'], usesPnpm: true, command: () => [NODE] },
-  { name: 'bun', trials: [...EXAMPLES, 'thin'], tools: ['bun@1'], command: (tools) => [join(tools, '.bin', 'bun')] },
+  {
+    name: 'bun',
+    trials: ['clock', ...EXAMPLES, 'thin'],
+    tools: ['bun@1'],
+    command: (tools) => [join(tools, '.bin', 'bun')],
+  },
   {
     name: 'deno',
-    trials: EXAMPLES,
+    trials: ['clock', ...EXAMPLES],
     tools: ['deno@2'],
     command: (tools) => [join(tools, '.bin', 'deno'), 'run', '--allow-all'],
   },

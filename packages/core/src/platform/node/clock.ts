@@ -10,9 +10,10 @@
  * docs/internals/transport.md#files-and-processes.
  */
 
-import { hrtime } from 'node:process';
+import { hrtime, versions } from 'node:process';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import type { Clock } from '../platform.ts';
+import { NS_PER_MS } from '../time-units.ts';
 
 const ZERO_KEY = 'aeron.clock.zero';
 const PAUSES_KEY = 'aeron.clock.pauses';
@@ -33,13 +34,22 @@ const reading = new BigInt64Array(1);
 const readingWords = new Uint32Array(reading.buffer);
 const readClock = hrtime.bigint;
 
-/** Returns the clock reading that is time zero for this process, as a low and a high word. */
-function zeroWords(): Uint32Array {
+/** In Bun and Deno, `hrtime` counts from the start of each thread. Adding this makes the readings comparable. */
+function threadOriginNs(): bigint {
+  return 'bun' in versions || 'deno' in versions ? BigInt(Math.round(performance.timeOrigin * NS_PER_MS)) : 0n;
+}
+
+/** Returns this thread's clock reading at time zero of the process, as a low word and a signed high word. */
+function zeroWords(): Float64Array {
   const inherited = getEnvironmentData(ZERO_KEY);
-  const zero = typeof inherited === 'bigint' ? inherited : readClock();
+  const originNs = threadOriginNs();
+  const nowNs = originNs + readClock();
+  // The zero is never in the future, even if the system time was set back, because timers rely on a positive time.
+  const zero = typeof inherited === 'bigint' && inherited < nowNs ? inherited : nowNs;
   // The cast is needed because `setEnvironmentData` accepts any cloneable value, although its type does not say so.
   setEnvironmentData(ZERO_KEY, zero as unknown as number);
-  return new Uint32Array(BigInt64Array.of(zero).buffer);
+  const threadZero = zero - originNs;
+  return Float64Array.of(Number(BigInt.asUintN(32, threadZero)), Number(threadZero >> 32n));
 }
 
 function pauseWords(): Int32Array {
