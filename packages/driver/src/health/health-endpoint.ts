@@ -44,7 +44,7 @@ interface HealthPlan<Info> {
 }
 
 interface ThreadData<Info> extends HealthPlan<Info> {
-  /** The time of the last heartbeat, by `Clock.elapsedNs`, which all threads share. */
+  /** The time of the last heartbeat, by `elapsedNs`, which all threads share. */
   readonly heartbeatNs: BigInt64Array;
 }
 
@@ -69,12 +69,11 @@ export async function answerProbes<Info>(
     const server = await serveSubject(plan, subjectOf(plan.info));
     return { close: async () => server.close() };
   }
-  const { clock, threads } = nodePlatform();
   const heartbeatNs = new BigInt64Array(new SharedArrayBuffer(BigInt64Array.BYTES_PER_ELEMENT));
-  const beat = (): void => void Atomics.store(heartbeatNs, 0, BigInt(clock.elapsedNs()));
+  const beat = (): void => void Atomics.store(heartbeatNs, 0, BigInt(elapsedNs()));
   beat();
   const timer = setInterval(beat, HEARTBEAT_INTERVAL_MS).unref();
-  const thread = threads.spawn('aeron-health', module, {
+  const thread = nodePlatform().threads.spawn('aeron-health', module, {
     ...plan,
     heartbeatNs,
   } satisfies ThreadData<Info>);
@@ -132,14 +131,19 @@ async function serveSubject(plan: HealthPlan<unknown>, subject: HealthSubject): 
 }
 
 function watched(subject: HealthSubject, heartbeatNs: BigInt64Array): HealthSubject {
-  const { clock } = nodePlatform();
   return {
     ...subject,
     healthOf(counters) {
-      const ageMs = Math.round((clock.elapsedNs() - Number(Atomics.load(heartbeatNs, 0))) / 1e6);
+      const ageMs = Math.round((elapsedNs() - Number(Atomics.load(heartbeatNs, 0))) / 1e6);
       return ageMs > STUCK_MS ? unhealthy(`the main thread is stuck: silentMs=${ageMs}`) : subject.healthOf(counters);
     },
   };
+}
+
+/** The time including pauses, because a stuck main thread can look like a pause of the process. */
+function elapsedNs(): number {
+  const { clock } = nodePlatform();
+  return clock.elapsedNs?.() ?? clock.nanoTime();
 }
 
 /** Lowers the priority of this thread, on Linux only. On other systems the call would slow down the whole process. */
