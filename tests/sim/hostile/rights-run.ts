@@ -13,7 +13,7 @@ import type { SimulatedRun } from '../scenarios.ts';
 import type { RunSummary } from '../simulation.ts';
 import { CALL_NAMES } from './call-inputs.ts';
 import { type Attack, type HostileCaller, MUTATIONS } from './hostile-caller.ts';
-import { prepare, RESERVE_LENGTH, type RightsPlan, runScript, SNAPSHOT_LOG_LENGTH, STEP_MS } from './rights-script.ts';
+import { prepare, RESERVE_LENGTH, type RightsPlan, runScript, SNAPSHOT_LOG_BYTES, STEP_MS } from './rights-script.ts';
 
 const CREATOR = ['create', 'publish', 'read', 'consume'] as const;
 const CONSUMER = ['read', 'consume'] as const;
@@ -114,7 +114,7 @@ export class RightsRun implements SimulatedRun {
           ...drawn,
           ...KEY_PROPERTIES,
           'aeron.cluster.storage.reserve.bytes': String(RESERVE_LENGTH),
-          'aeron.cluster.snapshot.log.bytes': String(SNAPSHOT_LOG_LENGTH),
+          'aeron.cluster.snapshot.log.bytes': String(SNAPSHOT_LOG_BYTES),
           'aeron.cluster.retention.snapshots': '1',
           'aeron.cluster.retention.interval': '200ms',
           'aeron.network.publication.max.messages.per.send': '16',

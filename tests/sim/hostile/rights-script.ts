@@ -19,7 +19,7 @@ const OPERATOR = 'operator';
 export const STEP_MS = 8;
 const KIB = 1024;
 export const RESERVE_LENGTH = 8 * KIB * KIB;
-export const SNAPSHOT_LOG_LENGTH = 2 * KIB * KIB;
+export const SNAPSHOT_LOG_BYTES = 2 * KIB * KIB;
 /**
  * A small disk has this size while the service derives its quotas, so that a short attack can fill them. It then grows
  * to `neededDiskLength`.
@@ -95,7 +95,7 @@ function neededDiskLength({ attacks }: RightsPlan): number {
   // Ids, answers and held messages get 1/32 of the disk each, and leases a quarter of that.
   const snapshotLength = 3.25 * (FIRST_DISK_LENGTH / 32) + consumerCount * 8 * KIB;
   // With the long steps of this scenario, a snapshot takes seconds. A whole attack can enter the log meanwhile.
-  const logLength = SNAPSHOT_LOG_LENGTH + MAX_ATTACK_LENGTH;
+  const logLength = SNAPSHOT_LOG_BYTES + MAX_ATTACK_LENGTH;
   const quotasLength = Math.ceil(MESSAGES_LENGTH + DEAD_LETTERS_LENGTH);
   return RESERVE_LENGTH + quotasLength + logLength + 2 * snapshotLength + FIXED_LENGTH;
 }
