@@ -125,22 +125,47 @@ export function clearTail(file: OpenFile, offset: number, segmentFileLength: num
 
 function hasDataAfter(file: OpenFile, offset: number): boolean {
   for (const { bytes } of readChunks(file, offset, Number.POSITIVE_INFINITY, READ_LENGTH)) {
-    if (bytes.some((byte) => byte !== 0)) {
+    if (!isZero(bytes)) {
       return true;
     }
   }
   return false;
 }
 
+/** Compares whole words, because a tail can be as long as a segment. `bytes` must begin at a multiple of 4. */
+function isZero(bytes: Uint8Array): boolean {
+  const words = new Int32Array(bytes.buffer, bytes.byteOffset, bytes.length >> 2);
+  for (let i = 0; i < words.length; i++) {
+    if (words[i] !== 0) {
+      return false;
+    }
+  }
+  return bytes.subarray(words.byteLength).every((byte) => byte === 0);
+}
+
 /** Reads a range of a file, and skips its holes. The bytes of a chunk are valid until the next one is read. */
 function* readChunks(file: OpenFile, from: number, to: number, chunkLength: number) {
-  const end = Math.min(to, file.length());
   const buffer = new Uint8Array(Math.min(chunkLength, to - from));
-  for (let offset = file.nextData(from) ?? from; offset < end; offset = file.nextData(offset) ?? offset) {
-    const length = Math.min(buffer.length, Math.min(end, file.nextHole(offset) ?? end) - offset);
-    yield { offset, bytes: buffer.subarray(0, file.read(offset, buffer, 0, length)) };
-    offset += length;
+  for (const { start, end } of dataRanges(file, from, Math.min(to, file.length()))) {
+    for (let offset = start; offset < end; offset += buffer.length) {
+      const length = Math.min(buffer.length, end - offset);
+      yield { offset, bytes: buffer.subarray(0, file.read(offset, buffer, 0, length)) };
+    }
   }
+}
+
+/**
+ * Lists the parts of a range that are not holes. Call it before the first read: ext4 reports reserved space as data
+ * once it is in the page cache, so the read-ahead of each read would move the next hole, up to the end of the file.
+ */
+function dataRanges(file: OpenFile, from: number, to: number): { start: number; end: number }[] {
+  const ranges: { start: number; end: number }[] = [];
+  for (let start = file.nextData(from) ?? from; start < to; ) {
+    const end = Math.min(file.nextHole(start) ?? to, to);
+    ranges.push({ start, end });
+    start = file.nextData(end) ?? end;
+  }
+  return ranges;
 }
 
 // Reads the frames of one recording from its segment files, in order or from any position.

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { OpenFile } from '@aeron/core/internal';
+import { SimulatedWorld } from '@aeron/core/testing';
+import { clearTail } from './segment-store.ts';
+
+const SEGMENT_LENGTH = 1024 * 1024;
+const READ_AHEAD_LENGTH = 128 * 1024;
+const TAIL_OFFSET = 96;
+
+function newSegment(): OpenFile {
+  const file = new SimulatedWorld(1).platform('archive').files.open('/0-0.rec', 'create');
+  file.truncate(SEGMENT_LENGTH);
+  file.write(0, new Uint8Array(TAIL_OFFSET).fill(1), 0, TAIL_OFFSET);
+  return file;
+}
+
+it('does not follow its own read-ahead through the reserved space of a segment', () => {
+  const file = newSegment();
+  const read = file.read.bind(file);
+  // As on ext4, reserved space counts as data once it is in the page cache.
+  let cachedEnd = READ_AHEAD_LENGTH;
+  let readEnd = 0;
+  file.nextData = (position) => (position < cachedEnd ? position : SEGMENT_LENGTH);
+  file.nextHole = (position) => Math.max(position, cachedEnd);
+  file.read = (position, target, offset, length) => {
+    readEnd = position + length;
+    cachedEnd = Math.min(readEnd + READ_AHEAD_LENGTH, SEGMENT_LENGTH);
+    return read(position, target, offset, length);
+  };
+  expect(clearTail(file, TAIL_OFFSET, SEGMENT_LENGTH)).toBe(false);
+  expect(readEnd).toBe(READ_AHEAD_LENGTH);
+});
+
+describe.each([true, false])('a file system that reports holes: %s', (reportsHoles) => {
+  it.each([TAIL_OFFSET, 300_001, SEGMENT_LENGTH - 1])('clears a single byte at offset %d', (offset) => {
+    const file = newSegment();
+    if (!reportsHoles) {
+      file.nextData = file.nextHole = () => undefined;
+    }
+    file.write(offset, Uint8Array.of(0x80), 0, 1);
+    expect(clearTail(file, TAIL_OFFSET, SEGMENT_LENGTH)).toBe(true);
+    expect(clearTail(file, TAIL_OFFSET, SEGMENT_LENGTH)).toBe(false);
+  });
+});
+
+it('finds data in a file that was cut in the middle of a word', () => {
+  const file = newSegment();
+  file.truncate(TAIL_OFFSET);
+  file.write(TAIL_OFFSET + 5, Uint8Array.of(1), 0, 1);
+  expect(clearTail(file, TAIL_OFFSET, SEGMENT_LENGTH)).toBe(true);
+});
