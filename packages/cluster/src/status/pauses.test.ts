@@ -56,3 +56,25 @@ it('counts each pause after the start, and prints at most ten in ten seconds', (
   pauses.report(120 * NS_PER_MS, 'a cause');
   expect(lines.at(-1)).toBe('member 0 has paused for 120 ms: a cause (earlier pauses without a line: count=2)');
 });
+
+it('names the cause of a stall that came before the poll of the same pass', () => {
+  let nowNs = 0;
+  const watch = {
+    times: () => ({ scheduler: { runningNs: nowNs, runnableNs: 0 }, syncingNs: 0 }),
+    collectingNs: () => 0,
+    close: () => undefined,
+  };
+  const host = Object.assign(new SimulatedWorld(1).platform('member').host, { watchThread: () => watch });
+  const platform = { host, clock: { nanoTime: () => nowNs, epochMs: () => 0 } };
+  const lines: string[] = [];
+  const counter = { isClosed: false, increment: () => 0 };
+  const pauses = new Pauses({ subject: 'member 0', counter, platform, notice: (text) => lines.push(text) });
+  pauses.poll(nowNs);
+  const passNs = 20 * NS_PER_MS;
+  nowNs = passNs + 3000 * NS_PER_MS;
+  pauses.poll(passNs);
+  pauses.onStall(nowNs - passNs);
+  nowNs += 100 * NS_PER_MS;
+  pauses.poll(nowNs);
+  expect(lines).toEqual(['member 0 has paused for 3000 ms: other code in its thread ran for 3000 ms']);
+});

@@ -93,6 +93,11 @@ export class Pauses {
   /** Undefined until the first `poll`, and in a simulation. */
   #watch: ThreadWatch | undefined;
   #sample: ThreadTimes | undefined;
+  /**
+   * The sample before `#sample`, if that was taken late in its pass. A stall is noticed only in the next pass, and a
+   * sample from after the stall would hide what the thread has done.
+   */
+  #earlierSample: ThreadTimes | undefined;
   #isWatching = false;
   #periodEndNs = Number.NEGATIVE_INFINITY;
   #lineCount = 0;
@@ -114,6 +119,7 @@ export class Pauses {
     const { clock, host } = this.#dependencies.platform;
     this.#watch ??= host.watchThread?.();
     this.#isWatching = true;
+    this.#earlierSample = clock.nanoTime() >= this.pollAtNs ? this.#sample : undefined;
     this.#sample = this.#watch?.times();
     this.takeWork?.();
     for (let stall = this.#stalls[0]; stall && nowNs - stall.endNs >= REPORT_DELAY_NS; stall = this.#stalls[0]) {
@@ -132,7 +138,7 @@ export class Pauses {
     if (!this.#isWatching || nowNs - this.stallEndNs < durationNs / 2) {
       return;
     }
-    const [before, after] = [this.#sample, this.#watch?.times()];
+    const [before, after] = [this.#earlierSample ?? this.#sample, this.#watch?.times()];
     const scheduler = before?.scheduler &&
       after?.scheduler && {
         runningNs: after.scheduler.runningNs - before.scheduler.runningNs,
@@ -140,6 +146,7 @@ export class Pauses {
       };
     const syncingNs = (after?.syncingNs ?? 0) - (before?.syncingNs ?? 0);
     this.#sample = after;
+    this.#earlierSample = undefined;
     this.stallEndNs = nowNs;
     this.#stalls.push({ durationNs, endNs: this.stallEndNs, scheduler, syncingNs, work: this.takeWork?.() });
     this.#count();
