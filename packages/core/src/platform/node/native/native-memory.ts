@@ -15,6 +15,7 @@ const MAP_PRIVATE = 2;
 const MAP_FIXED = 0x10;
 /** Linux only. */
 const MADV_REMOVE = 9;
+const INVALID_ADVICE = -1;
 /** Linux only: reserves no swap space. Omitted on processors where it has another value. */
 const MAP_NO_RESERVE_LINUX = ['mips', 'mipsel', 'ppc', 'ppc64'].includes(process.arch) ? 0 : 0x4000;
 
@@ -85,6 +86,9 @@ function bind(koffi: Koffi): NativeMemory {
   const syncFlag = MS_SYNC_BY_PLATFORM[process.platform] ?? 0;
   const replaceFlags = REPLACE_FLAGS_BY_PLATFORM[process.platform] ?? 0;
   const noReserve = process.platform === 'linux' ? MAP_NO_RESERVE_LINUX : 0;
+  // QEMU's user mode ignores advice and reports success, which would leave old frames in a log. Linux itself refuses
+  // advice that it does not know.
+  const canDiscard = process.platform === 'linux' && madvise(null, 0, INVALID_ADVICE) !== 0;
   const isFailed = (address: unknown): boolean =>
     address === null || BigInt.asIntN(addressBits, address as bigint) === -1n;
   return {
@@ -110,7 +114,7 @@ function bind(koffi: Koffi): NativeMemory {
       const flags = MAP_PRIVATE | replaceFlags | noReserve;
       return replaceFlags !== 0 && !isFailed(mmap(memory, length, PROTECTION_READ | PROTECTION_WRITE, flags, -1, 0));
     },
-    discard: (memory, length) => process.platform === 'linux' && madvise(memory, length, MADV_REMOVE) === 0,
+    discard: (memory, length) => canDiscard && madvise(memory, length, MADV_REMOVE) === 0,
     sync: (address, length) => msync(address, length, syncFlag) === 0,
     reserve: (descriptor, length) => {
       if (fallocate === undefined) {
