@@ -48,6 +48,11 @@ export class FrameCursor {
    * Whether many frames are read at once. If false, the walk is slow, but it reaches every frame before a bad sector.
    */
   readsAhead = true;
+  /**
+   * Whether the walk sees frames that are written while it runs. It may then take a lost page for written zeros. If
+   * false, it learns the holes of each segment before it reads from that segment.
+   */
+  mayGrow = false;
   readonly #info: FrameInfo;
   readonly #verifier: FrameVerifier;
   readonly #reader: SegmentReader;
@@ -109,7 +114,7 @@ export class FrameCursor {
       if (!this.#reader.open(this.position)) {
         return false;
       }
-      const hole = this.#reader.nextHole(this.position);
+      const hole = this.mayGrow ? this.#reader.nextHole(this.position) : this.#reader.nextListedHole(this.position);
       // Don't read into the hole, because some file systems report a hole as data once it has been read.
       const readLength = Math.min(
         this.readsAhead ? READ_LENGTH : length,
@@ -133,6 +138,7 @@ export function createFrameBuffer(): AtomicBuffer {
 /** @returns the reason why no frame of the recording begins at this position; undefined if one does. */
 export function frameProblem(store: SegmentStore, info: FrameInfo, position: number): string | undefined {
   const frame = new FrameCursor(store, info, position);
+  frame.mayGrow = true; // only one header matters, so the holes of the whole segment need not be listed
   try {
     return frame.next() ? undefined : (frame.problem ?? 'the data is missing');
   } finally {

@@ -146,7 +146,7 @@ function isZero(bytes: Uint8Array): boolean {
 /** Reads a range of a file, and skips its holes. The bytes of a chunk are valid until the next one is read. */
 function* readChunks(file: OpenFile, from: number, to: number, chunkLength: number) {
   const buffer = new Uint8Array(Math.min(chunkLength, to - from));
-  for (const { start, end } of dataRanges(file, from, Math.min(to, file.length()))) {
+  for (const { start, end } of dataRanges(file, from, to)) {
     for (let offset = start; offset < end; offset += buffer.length) {
       const length = Math.min(buffer.length, end - offset);
       yield { offset, bytes: buffer.subarray(0, file.read(offset, buffer, 0, length)) };
@@ -154,14 +154,20 @@ function* readChunks(file: OpenFile, from: number, to: number, chunkLength: numb
   }
 }
 
+interface DataRange {
+  readonly start: number;
+  readonly end: number;
+}
+
 /**
  * Lists the parts of a range that are not holes. Call it before the first read: ext4 reports reserved space as data
  * once it is in the page cache, so the read-ahead of each read would move the next hole, up to the end of the file.
  */
-function dataRanges(file: OpenFile, from: number, to: number): { start: number; end: number }[] {
-  const ranges: { start: number; end: number }[] = [];
-  for (let start = file.nextData(from) ?? from; start < to; ) {
-    const end = Math.min(file.nextHole(start) ?? to, to);
+function dataRanges(file: OpenFile, from: number, to: number): DataRange[] {
+  const ranges: DataRange[] = [];
+  // The length is asked for each range, so that the loop ends if another process truncates the file.
+  for (let start = file.nextData(from) ?? from; start < to && start < file.length(); ) {
+    const end = Math.min(file.nextHole(start) ?? file.length(), to);
     ranges.push({ start, end });
     start = file.nextData(end) ?? end;
   }
@@ -175,6 +181,7 @@ export class SegmentReader {
   readonly #geometry: RecordingGeometry;
   #file: OpenFile | undefined;
   #basePosition = 0;
+  #listedRanges: readonly DataRange[] | undefined;
 
   constructor(store: SegmentStore, geometry: RecordingGeometry) {
     this.#store = store;
@@ -211,6 +218,22 @@ export class SegmentReader {
   }
 
   /**
+   * Like `nextHole`, but answers from a list that the first call for a segment makes, so that later reads can't hide a
+   * hole; see `dataRanges`. The position must not decrease between calls.
+   */
+  nextListedHole(position: number): number | undefined {
+    const offset = position - this.#basePosition;
+    if (this.#listedRanges === undefined) {
+      if (this.#file?.nextHole(offset) === undefined) {
+        return undefined;
+      }
+      this.#listedRanges = dataRanges(this.#file, offset, Number.POSITIVE_INFINITY);
+    }
+    const range = this.#listedRanges.find(({ start, end }) => start <= offset && offset < end);
+    return this.#basePosition + (range?.end ?? offset);
+  }
+
+  /**
    * Reads from the open segment, which must hold `position`.
    *
    * @returns bytes read; fewer than `length` at the end of the segment.
@@ -222,5 +245,6 @@ export class SegmentReader {
   close(): void {
     this.#file?.close();
     this.#file = undefined;
+    this.#listedRanges = undefined;
   }
 }

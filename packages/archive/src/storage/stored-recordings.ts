@@ -15,7 +15,7 @@ import { rethrowUnlessBadSector } from './bad-sectors.ts';
 import { CATALOG_FILE_NAME, readEntry, scanCatalog } from './catalog-layout.ts';
 import { readCommitFile } from './commit-file.ts';
 import { FrameCursor } from './frame-cursor.ts';
-import type { RecordingDescriptor } from './recording-descriptor.ts';
+import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import { SegmentStore } from './segment-store.ts';
 
 /**
@@ -92,6 +92,7 @@ function* framesOf(
   const { recordingId } = recording;
   const verifier = new FrameVerifier(recording, readCommitFile(files, directory, recordingId).record?.spans ?? []);
   const frame = new FrameCursor(store, recording, from);
+  frame.mayGrow = recording.stopPosition === NULL_POSITION;
   try {
     while (frame.endPosition < to) {
       const isRead = advance(frame) && frame.isWritten !== false;

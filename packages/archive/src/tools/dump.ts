@@ -48,6 +48,7 @@ async function dumpRecording(call: ArchiveToolCall, recording: RecordingDescript
   }
   const end = stopPosition === NULL_POSITION ? Number.MAX_SAFE_INTEGER : stopPosition;
   const frame = new FrameCursor(segmentsOf(call), recording, startPosition);
+  frame.mayGrow = stopPosition === NULL_POSITION;
   let count = 0;
   while (frame.endPosition < end && frame.next()) {
     printFrame(call, recordingId, frame, computeTermOffsetFromPosition(frame.position, recording.termBufferLength));

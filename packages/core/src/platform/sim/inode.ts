@@ -10,6 +10,7 @@ import type { SeededRandom } from './seeded-random.ts';
 import type { Volume } from './volume.ts';
 
 const SECTOR_LENGTH = 512;
+const READ_AHEAD_LENGTH = 128 * 1024;
 /**
  * The content of an empty sector. Most sectors of mapped files are empty, and they all share this array, because
  * allocating an array for each would slow down simulations.
@@ -55,8 +56,11 @@ export class Inode {
   readonly #droppedSectors = new Map<number, Sector>();
   /** Sectors that the device can't read. */
   readonly #badSectors = new Set<number>();
-  /** 1 for each sector that was written. All others are holes. */
+  /** 1 for each sector that was written. All others are holes, unless they are reserved and cached. */
   #writtenSectors = new Uint8Array(0);
+  #reservedLength = 0;
+  /** The end of the reserved space that reads have brought into the page cache. As on ext4, it counts as data. */
+  #cachedEnd = 0;
 
   constructor(volume: Volume, modifiedMs: number) {
     this.volume = volume;
@@ -90,6 +94,13 @@ export class Inode {
     } else if (!isLinked) {
       this.unlink();
     }
+  }
+
+  /** See `OpenFile.read`. */
+  read(position: number, target: Uint8Array, targetOffset: number, length: number): number {
+    const end = Math.min(position + length + READ_AHEAD_LENGTH, this.#reservedLength);
+    this.#cachedEnd = Math.max(this.#cachedEnd, end);
+    return this.content.read(position, target, targetOffset, length);
   }
 
   /** @returns number of bytes written; less than given if the volume is full. */
@@ -136,7 +147,7 @@ export class Inode {
   /** See `OpenFile.nextHole`. */
   nextHole(position: number): number {
     let sector = Math.floor(position / SECTOR_LENGTH);
-    while (this.#writtenSectors[sector] === 1) {
+    while (this.#isData(sector)) {
       sector++;
     }
     return Math.min(Math.max(position, sector * SECTOR_LENGTH), this.length);
@@ -145,7 +156,7 @@ export class Inode {
   /** See `OpenFile.nextData`. */
   nextData(position: number): number {
     let sector = Math.floor(position / SECTOR_LENGTH);
-    while (sector * SECTOR_LENGTH < this.length && this.#writtenSectors[sector] !== 1) {
+    while (sector * SECTOR_LENGTH < this.length && !this.#isData(sector)) {
       sector++;
     }
     return Math.min(Math.max(position, sector * SECTOR_LENGTH), this.length);
@@ -174,6 +185,7 @@ export class Inode {
       this.resize(length, nowMs);
     }
     this.allocate(Math.max(this.allocated, length));
+    this.#reservedLength = Math.max(this.#reservedLength, length);
     return true;
   }
 
@@ -311,10 +323,15 @@ export class Inode {
       }
     }
     this.#droppedSectors.clear();
+    this.#cachedEnd = 0;
     this.#forgetWritten(length);
     this.allocate(Math.min(this.allocated, length));
     this.#writableRanges.clear();
     this.sync();
+  }
+
+  #isData(sector: number): boolean {
+    return this.#writtenSectors[sector] === 1 || sector * SECTOR_LENGTH < this.#cachedEnd;
   }
 
   #remember(position: number, length: number): void {
@@ -368,6 +385,8 @@ export class Inode {
   /** Marks the sectors after the new end of the file as unwritten, so that they are holes if the file grows again. */
   #forgetWritten(length: number): void {
     this.#writtenSectors.fill(0, Math.ceil(length / SECTOR_LENGTH));
+    this.#reservedLength = Math.min(this.#reservedLength, length);
+    this.#cachedEnd = Math.min(this.#cachedEnd, length);
   }
 
   #forgetBadSectors(start: number, end: number): void {

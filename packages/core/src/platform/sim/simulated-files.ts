@@ -230,7 +230,7 @@ class SimulatedOpenFile implements OpenFile {
     if (!inode.isReadable(position, length)) {
       throw systemError('EIO', 'read', this.path);
     }
-    return inode.content.read(position, target, targetOffset, length);
+    return inode.read(position, target, targetOffset, length);
   }
 
   write(position: number, source: Uint8Array, sourceOffset: number, length: number): void {
