@@ -4,7 +4,7 @@ import { StorageStage } from '../testing/storage-stage.ts';
 import { TEST_TERM_LENGTH } from '../testing/test-stream.ts';
 import { FrameCursor } from './frame-cursor.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
-import { findIntactEnd, PAGE_LENGTH } from './recording-end.ts';
+import { findIntactEnd, inspectPlain, PAGE_LENGTH } from './recording-end.ts';
 import { copyRange, SegmentStore } from './segment-store.ts';
 
 const RECORDING = {
@@ -61,6 +61,16 @@ it.each([
 ])('finds a lost page in reserved space %s, despite read-ahead', (_, position) => {
   tearFrame(position);
   expect(findIntactEnd(store, RECORDING, 0, true)).toMatchObject({ position, damage: 'the last frame is incomplete' });
+});
+
+it('finds a lost page after a power failure, although another reader has cached it', () => {
+  const position = 9 * FRAME_LENGTH;
+  tearFrame(position);
+  store.open(0, TEST_TERM_LENGTH, 'read').read(0, new Uint8Array(1), 0, 1);
+  const descriptor = { ...RECORDING, stopPosition: -1 };
+  const mark = { durablePosition: 0, boot: 5, generation: 0 };
+  const known = { descriptor, mark, boot: 6, lastSegmentPosition: TEST_TERM_LENGTH };
+  expect(inspectPlain(store, known, undefined).intactPosition).toBe(position);
 });
 
 it('keeps a last message of zeros in reserved space', () => {

@@ -13,7 +13,7 @@ import { segmentBasePosition } from '../common/segment-files.ts';
 import type { CommitRecord } from './commit-file.ts';
 import { createFrameBuffer, FrameCursor } from './frame-cursor.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
-import type { RecoveryMark } from './recovery-mark.ts';
+import { FAILED_SYNC_BOOT, type RecoveryMark } from './recovery-mark.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.ts';
 
@@ -89,6 +89,11 @@ export function inspectPlain(
     (mayHaveMissingBlocks && mark.durablePosition < descriptor.stopPosition)
   ) {
     const from = mayHaveMissingBlocks ? mark.durablePosition : lastSegmentPosition;
+    // An earlier reader, such as a failed start or a backup, may have cached lost pages, which then look written. After
+    // a failed sync the cache must stay, because it may hold the only copy of the data.
+    if (mayHaveMissingBlocks && mark.boot !== FAILED_SYNC_BOOT) {
+      store.dropCache(descriptor, Math.max(descriptor.startPosition, from));
+    }
     end = findIntactEnd(store, descriptor, from, mayHaveMissingBlocks, checksum);
   }
   return { ...known, isProtected: false, mayHaveMissingBlocks, intactPosition: end.position, flaw: end.damage };

@@ -64,6 +64,14 @@ export class SegmentStore {
     );
   }
 
+  /** Drops the cached pages of the segments from `position` on; see `OpenFile.dropCache`. */
+  dropCache(recording: RecordingGeometry, position: number): void {
+    const { recordingId, segmentFileLength } = recording;
+    for (let base = segmentBasePosition(recording, position); this.has(recordingId, base); base += segmentFileLength) {
+      withOpenFile(this.files, this.pathOf(recordingId, base), 'read', (file) => file.dropCache());
+    }
+  }
+
   /** Removes the segments that follow the one that holds `position`, durably. The last one goes first. */
   removeFollowing(recording: RecordingGeometry, position: number): void {
     const { recordingId, segmentFileLength } = recording;

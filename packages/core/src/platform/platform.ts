@@ -60,6 +60,11 @@ export interface OpenFile {
   nextHole(position: number): number | undefined;
   /** As `nextHole`, for the next part that was written. */
   nextData(position: number): number | undefined;
+  /**
+   * Asks the operating system to forget the file's cached pages, except those that it has yet to write. On ext4,
+   * reserved space counts as a hole only while it is not cached. Does nothing where there is no such call.
+   */
+  dropCache(): void;
   /** @returns bytes read; fewer than `length` only at the end of the file. */
   read(position: number, target: Uint8Array, targetOffset: number, length: number): number;
   /**

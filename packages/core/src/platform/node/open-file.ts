@@ -38,6 +38,13 @@ export class NodeOpenFile implements OpenFile {
     return seekInFile(this.#descriptor, position, 'data');
   }
 
+  dropCache(): void {
+    const advise = boundAdvise();
+    if (typeof advise === 'function') {
+      advise(this.#descriptor, 0, 0, POSIX_FADV_DONTNEED); // a length of 0 stands for the whole file
+    }
+  }
+
   read(position: number, target: Uint8Array, targetOffset: number, length: number): number {
     let total = 0;
     while (total < length) {
@@ -160,6 +167,14 @@ const BLOCK_LENGTH = 512;
 
 const boundSeek = boundOnce((): Seek | Error =>
   bindKoffi((koffi: SeekingKoffi) => koffi.load(null).func('int64_t lseek(int, int64_t, int)')),
+);
+
+const POSIX_FADV_DONTNEED = 4;
+
+const boundAdvise = boundOnce(() =>
+  IS_SUPPORTED
+    ? bindKoffi((koffi: Koffi) => koffi.load(null).func('int posix_fadvise(int, int64_t, int64_t, int)'))
+    : new Error('this platform takes no advice about its page cache'),
 );
 
 /**

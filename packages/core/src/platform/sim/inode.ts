@@ -103,6 +103,10 @@ export class Inode {
     return this.content.read(position, target, targetOffset, length);
   }
 
+  dropCache(): void {
+    this.#cachedEnd = 0;
+  }
+
   /** @returns number of bytes written; less than given if the volume is full. */
   write(position: number, source: Uint8Array, nowMs: number): number {
     const end = position + source.length;
@@ -323,7 +327,7 @@ export class Inode {
       }
     }
     this.#droppedSectors.clear();
-    this.#cachedEnd = 0;
+    this.dropCache();
     this.#forgetWritten(length);
     this.allocate(Math.min(this.allocated, length));
     this.#writableRanges.clear();

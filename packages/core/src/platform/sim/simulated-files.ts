@@ -224,6 +224,10 @@ class SimulatedOpenFile implements OpenFile {
     return this.#stat().nextData(position);
   }
 
+  dropCache(): void {
+    this.#use('read').dropCache();
+  }
+
   read(position: number, target: Uint8Array, targetOffset: number, length: number): number {
     const inode = this.#use('read');
     this.#process.host.disk.faults.strike('read', this.path);
