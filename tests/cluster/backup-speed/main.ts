@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Times the first backup, the second and the restore of a topic server with default settings, beside `cp` with a sync.
- * It needs three times the size on the disk. Build the packages first:
+ * It needs three times the size on the disk.
  *
- *     npm run script -- tests/cluster/backup-speed/main.ts --size 5g [--directory /on/a/real/disk]
+ *     npm run backup-speed -- --size 5g [--directory /on/a/real/disk]
  */
 import { execFile } from 'node:child_process';
 import { randomFillSync } from 'node:crypto';
@@ -14,13 +14,11 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs, promisify } from 'node:util';
 import { crc32 } from 'node:zlib';
 import { bytesOf } from '@aeron/core/internal';
+import { MediaDriver } from '@aeron/driver';
+import { connect } from '@aeron/topics';
 import { ClusterNodes } from '../../support/cluster-nodes.ts';
 
 const PROGRAM = fileURLToPath(new URL('../../../packages/topics/dist/bin/aeron-topics.js', import.meta.url));
-/** The built packages, because the threads of a driver can't load TypeScript. */
-const BUILT = new URL('../../../packages/topics/dist/index.js', import.meta.url);
-const { connect }: typeof import('@aeron/topics') = await import(BUILT.href);
-const { MediaDriver }: typeof import('@aeron/driver') = await import(new URL('../../driver/dist/index.js', BUILT).href);
 const VALUE_LENGTH = 16 * 1024;
 const WINDOW_COUNT = 256;
 const WAYS = { local: [], network: ['-Daeron.cluster.tool.read.local.files=false'] };

@@ -2,27 +2,23 @@
 /**
  * A topic server of three members with default settings, at the sizes that the reference page names: 1,000 topics, 200
  * producers and 100 consumers, and then 5 GiB of messages.
- * `npm run script -- tests/cluster/topics-scale/main.ts [GIB]`.
+ * `npm run topics-scale -- [GIB]`.
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { ClusterTool } from '@aeron/cluster';
+import { MediaDriver } from '@aeron/driver';
+import { connect } from '@aeron/topics';
 import { ClusterNodes } from '../../support/cluster-nodes.ts';
 import { until } from '../../support/until.ts';
 
-const PACKAGES = join(import.meta.dirname, '..', '..', '..', 'packages');
 const [TOPIC_COUNT, PRODUCER_COUNT, CONSUMER_COUNT, MESSAGES_EACH] = [1000, 200, 100, 20];
 const TOTAL_LENGTH = Number(process.argv[2] ?? 5) * 1024 ** 3;
 const MAX_RESIDENT_MIB = 300;
 const MAX_RESTART_MS = 5000;
 const LIMIT_MS = 600_000;
-
-// The built packages, because the threads of a driver can't load the sources.
-const { connect } = (await import(join(PACKAGES, 'topics/dist/index.js'))) as typeof import('@aeron/topics');
-const { ClusterTool } = (await import(join(PACKAGES, 'cluster/dist/index.js'))) as typeof import('@aeron/cluster');
-const { MediaDriver } = (await import(join(PACKAGES, 'driver/dist/index.js'))) as typeof import('@aeron/driver');
 
 const range = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
 const nodes = await ClusterNodes.start({
