@@ -31,6 +31,25 @@ it('the clients of one thread connect in turns, keep their sessions through a fa
     expect(new Set(await Promise.all(clients.map((client) => count(client)))).size).toBe(CLIENT_COUNT);
   }));
 
+it('overdue attempts keep their turns while others succeed, but do not hold up the rest for long', () =>
+  simulate({ service: createCounter, nodes: 1, stepMs: 16 }, async (cluster) => {
+    const first = await cluster.connect();
+    const shared = { aeron: first.aeron, platform: first.config.platform, connectTimeoutMs: 60_000 };
+    cluster.world.network.filters.push(({ targetPort }) => targetPort === 7000);
+    const blocked = { ...shared, egressChannel: 'aeron:udp?endpoint=clients:7000' };
+    // A client with port 0 would first ask the system for a window, and so join the queue later.
+    const healthy = { ...shared, egressChannel: 'aeron:udp?endpoint=clients:7001' };
+    // The first attempt sees a success. The last two fill the other turns, and are not overdue during this test.
+    const patient = { ...blocked, messageTimeoutNs: 60e9 };
+    const ahead = [blocked, healthy, patient, patient].map((options) => cluster.connect(options));
+    const startMs = cluster.nowMs;
+    await cluster.connect(healthy);
+    const timeoutCount = Math.floor(((cluster.nowMs - startMs) * 1e6) / first.config.settings.messageTimeoutNs);
+    cluster.heal();
+    await Promise.all(ahead);
+    expect(timeoutCount).toBe(2);
+  }));
+
 it('a session waits for its turn as long as the new leader contacts others of its Aeron client', () =>
   simulate({ service: createCounter, stepMs: 8 }, async (cluster) => {
     const first = await cluster.connect();

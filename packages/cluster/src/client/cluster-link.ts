@@ -81,7 +81,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   readonly #config: ClusterClientConfig;
   readonly #listener: ClusterLinkListener;
   readonly #closed = new AbortController();
-  /** This link's turn to connect. It ends as soon as the attempt succeeds, fails or is overdue. */
+  /** This link's turn to connect. It ends when the attempt succeeds or fails, or earlier at a timeout. */
   #turn: ConnectTurn | undefined;
   #session: AeronCluster | undefined;
   #lastSession: SessionName | undefined;
@@ -243,7 +243,10 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     const leaderEndpoint = this.#turn?.leaderEndpoint;
     const attempt = new AsyncConnect(this.aeron, this.#config, this.#lastSession, leaderEndpoint, this.known);
     attempt.mayBlock = this.#config.settings.isIngressExclusive;
-    attempt.onTimeout = (error) => this.onAttemptFailed(error);
+    attempt.onTimeout = (error) => {
+      this.#turn?.onTimeout();
+      this.#listener.onConnectError(error);
+    };
     return attempt;
   }
 

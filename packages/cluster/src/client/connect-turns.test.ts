@@ -45,6 +45,17 @@ it('keeps overdue clients waiting only while others succeed', async () => {
   expect([await end(0, 'b:9002'), await end(1), await end(4)]).toEqual([4, 5, 40]);
 });
 
+it('keeps the turn of an attempt that times out only while others succeed', async () => {
+  const { begun, end } = await crowdOf(40);
+  const timeOut = async (): Promise<number> => {
+    begun[0]?.onTimeout();
+    await Promise.resolve();
+    return begun.length;
+  };
+  expect([await end(1, 'b:9002'), await timeOut(), await timeOut()]).toEqual([4, 4, 5]);
+  expect([await timeOut(), await end(0, 'b:9002')]).toEqual([5, 5]);
+});
+
 it('ends the wait with the reason of the signal', async () => {
   const abort = new AbortController();
   const { errors, end } = await crowdOf(3, false, abort.signal);

@@ -29,12 +29,18 @@ export interface ConnectTurn {
   /** The ingress endpoint of the leader, if the previous client has just found it. */
   readonly leaderEndpoint: string | undefined;
   /**
-   * Ends the turn. Call it when the attempt has opened a session or has met its first error. Idempotent.
+   * Ends the turn. Call it when the attempt has opened a session or has failed. Idempotent.
    *
    * @param leaderEndpoint the ingress endpoint of the leader. It is undefined after an error, and empty if the ingress
    * channel alone reaches the cluster.
    */
   end(leaderEndpoint?: string): void;
+  /**
+   * Call it at each timeout of an attempt that goes on. If another client has connected since the last timeout, the
+   * turn is kept: the machines may be overloaded, and more attempts would slow them further. Otherwise the turn ends,
+   * so that clients that can't connect do not hold up the others.
+   */
+  onTimeout(): void;
 }
 
 /** The clients of one thread that wait for a turn to connect, in one queue for each cluster. */
@@ -100,7 +106,14 @@ export class ConnectTurns {
         this.#crowds.delete(cluster);
       }
     };
-    return { leaderEndpoint: likelyLeader, end };
+    let seenCount = successCount;
+    const onTimeout = (): void => {
+      if (crowd.successCount === seenCount) {
+        end();
+      }
+      seenCount = crowd.successCount;
+    };
+    return { leaderEndpoint: likelyLeader, end, onTimeout };
   }
 }
 
