@@ -6,7 +6,7 @@ import { type Aeron, AtomicBuffer, type ExclusivePublication, type Image, type S
 import { NULL_COUNTER_ID } from '@aeron/client/low-level';
 import { FRAGMENT_LIMIT } from './arguments.ts';
 import { Latencies } from './latencies.ts';
-import { turnOfEventLoop } from './window.ts';
+import { TURN_INTERVAL_MS, turnOfEventLoop } from './window.ts';
 
 const CHANNEL = 'aeron:ipc';
 /** Short terms, so that most bursts meet no page faults. */
@@ -123,7 +123,8 @@ export class ArchiveProbe {
 
   #measureSomeDelays(latencies: Latencies): void {
     const { publication, counterId } = this.#stream;
-    for (let step = 0; step < STEPS_PER_TURN && !latencies.isFull; step++) {
+    const turnAtMs = performance.now() + TURN_INTERVAL_MS;
+    while (!latencies.isFull && performance.now() < turnAtMs) {
       const startMs = performance.now();
       const position = publication.offer(this.#message, 0, this.#message.capacity);
       if (position > 0) {

@@ -3,9 +3,8 @@
 import { AtomicBuffer, type Image, type Publication } from '@aeron/client';
 import { connect, integer, text } from './arguments.ts';
 import { Latencies } from './latencies.ts';
-import { report, turnOfEventLoop } from './window.ts';
+import { report, TURN_INTERVAL_MS, turnOfEventLoop } from './window.ts';
 
-const PINGS_PER_TURN = 1_000;
 const GIVE_UP_MS = 60_000;
 
 let received = 0;
@@ -39,9 +38,13 @@ function roundTripMs(to: Publication, from: Image, message: AtomicBuffer): numbe
 
 async function measure(to: Publication, from: Image, latencies: Latencies): Promise<Latencies> {
   const message = AtomicBuffer.allocate(integer('length'));
-  for (let i = 0; !latencies.isFull; i++) {
-    latencies.addMs(roundTripMs(to, from, message));
-    if (i % PINGS_PER_TURN === 0) {
+  let sinceTurnMs = 0;
+  while (!latencies.isFull) {
+    const tripMs = roundTripMs(to, from, message);
+    latencies.addMs(tripMs);
+    sinceTurnMs += tripMs;
+    if (sinceTurnMs >= TURN_INTERVAL_MS) {
+      sinceTurnMs = 0;
       await turnOfEventLoop();
     }
   }

@@ -59,3 +59,9 @@ export function turnOfEventLoop(): Promise<void> {
     setImmediate(resolve);
   });
 }
+
+/**
+ * The event loop turns after round trips of this total time, so that the client sends its heartbeats. A count would not
+ * do, because a round trip takes milliseconds if both ends share a core.
+ */
+export const TURN_INTERVAL_MS = 10;
