@@ -105,7 +105,10 @@ export class Program {
   }
 
   async #untilEnd(): Promise<void> {
-    const timer = setTimeout(() => this.#child.kill('SIGKILL'), this.#limitMs);
+    const timer = setTimeout(() => {
+      this.#errors += `the program was killed, because it has not ended in time: limitMs=${this.#limitMs}`;
+      this.#child.kill('SIGKILL');
+    }, this.#limitMs);
     try {
       await this.#ended;
     } finally {
