@@ -49,8 +49,8 @@ export class FrameCursor {
    */
   readsAhead = true;
   /**
-   * Whether the walk sees frames that are written while it runs. It may then take a lost page for written zeros. If
-   * false, it learns the holes of each segment before it reads from that segment.
+   * Set this if the recording may grow during the walk. The cursor then asks for the next hole before each read.
+   * Otherwise it lists a segment's holes once, which is safer: on ext4, a read can make a lost page look written.
    */
   mayGrow = false;
   readonly #info: FrameInfo;

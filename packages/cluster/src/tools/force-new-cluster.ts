@@ -136,7 +136,7 @@ function verifySnapshots(
     for (const recordingId of recordingIds) {
       const snapshot = recordings.get(recordingId);
       if (snapshot === undefined) {
-        throw new AeronError('SNAPSHOT_UNUSABLE', `the archive lacks one of them: recordingId=${recordingId}`);
+        throw new AeronError('SNAPSHOT_UNUSABLE', `the archive lacks a snapshot: recordingId=${recordingId}`);
       }
       for (const _ of snapshot.frames(0, endOf(snapshot))) {
         // Reading a frame verifies it.

@@ -174,7 +174,7 @@ const POSIX_FADV_DONTNEED = 4;
 const boundAdvise = boundOnce(() =>
   IS_SUPPORTED
     ? bindKoffi((koffi: Koffi) => koffi.load(null).func('int posix_fadvise(int, int64_t, int64_t, int)'))
-    : new Error('this platform takes no advice about its page cache'),
+    : new Error('posix_fadvise is used only on Linux for x64 and arm64'),
 );
 
 /**
