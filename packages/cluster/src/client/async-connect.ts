@@ -192,7 +192,7 @@ export class AsyncConnect {
         ? yield* this.#answerChallenge(answer.member, answer.challenge, answers)
         : yield* this.#requestSession(responseChannelOf(egress), answers);
       if (answer === undefined || answer.challenge !== undefined || answer.event.code === 'CLOSED') {
-        continue; // CLOSED comes from a member that takes part in an election
+        continue; // CLOSED comes from a member that takes part in an election, or whose first answer was lost
       }
       const { event, image, leaderHeartbeatTimeoutNs, member } = answer;
       const known = this.#known;

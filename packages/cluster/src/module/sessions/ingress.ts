@@ -234,23 +234,22 @@ export class ClientRequests {
     this.#trySnapshot = trySnapshot;
     this.#router = new SbeRouter(CLUSTER_SCHEMA, {
       SessionConnectRequest: (message, header) => {
-        const { encodedCredentials, ...request } = message.toObject();
+        const { encodedCredentials, ...fields } = message.toObject();
         const {
           correlationId: imageId,
           sessionId: ingressSessionId,
           sourceIdentity,
           identity,
         } = header.context as Image;
+        const request = { ...fields, imageId, ingressSessionId, sourceIdentity, identity };
         const isReader = readers.isServing && isReaderInfo(request.clientInfo);
         if (!isReader && this.isBetweenTerms) {
           return;
         }
         readers.isBusy ||= isReader;
-        (isReader ? readers.connecting : connecting).onConnectRequest(
-          { ...request, imageId, ingressSessionId, sourceIdentity, identity },
-          encodedCredentials,
-          nowMs(),
-        );
+        if (!(isReader ? readers.open : open).tryAnswerRepeat(request)) {
+          (isReader ? readers.connecting : connecting).onConnectRequest(request, encodedCredentials, nowMs());
+        }
       },
       SessionCloseRequest: ({ leadershipTermId, clusterSessionId }, header) => {
         if (isReaderId(clusterSessionId)) {

@@ -9,7 +9,7 @@
 import type { Aeron, Image } from '@aeron/client';
 import { type AdminResponseFields, CloseReason, EventCode } from '@aeron/codecs/cluster';
 import type { Identity } from '@aeron/codecs/internal';
-import { CLUSTER_COUNTERS } from '@aeron/codecs/internal';
+import { CLUSTER_COUNTERS, NULL_VALUE } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
 import { NS_PER_MS } from '@aeron/core/internal';
 import { EGRESS_ADDS_AT_ONCE } from '../../protocol/concurrent-publication.ts';
@@ -24,7 +24,7 @@ import {
 import type { SessionRecord } from '../../state/session-table.ts';
 import { logEvent, logSessionState } from '../base/member-events.ts';
 import { type HostDependencies, introduction, sessionEvent } from '../base/session-dependencies.ts';
-import type { ConnectingClient } from './connecting-clients.ts';
+import type { ConnectingClient, ConnectRequest } from './connecting-clients.ts';
 import { ResponseStream } from './response-stream.ts';
 
 /** The time for which the leader tries to send a close notice. */
@@ -33,6 +33,7 @@ const IPC_CHANNEL = 'aeron:ipc';
 const KEY_LENGTH = 12;
 const SESSION_ID_OFFSET = 4;
 const MAX_LABEL_LENGTH = 380;
+const ALREADY_ANSWERED = { clusterSessionId: NULL_VALUE, code: EventCode.CLOSED, detail: 'already answered' } as const;
 
 /**
  * Roughly how long a stream takes to notice that its sender has died. A client whose event loop is blocked gets extra
@@ -55,6 +56,8 @@ interface OpenClient {
   /** Correlation id of the client's ingress image. Undefined until this leader has heard from the client. */
   imageId: number | undefined;
   readonly pendingEvent: PendingEvent;
+  /** The client as it asked for the session. Absent if the session was opened in an earlier term. */
+  readonly opener?: Pick<ConnectingClient, 'isRepeatedBy'>;
 }
 
 interface CloseNotice {
@@ -113,11 +116,34 @@ export class OpenClients {
   }
 
   /** Takes over a client that has just got its session. */
-  add({ sessionId, stream, principal, request }: ConnectingClient): void {
+  add(opener: ConnectingClient): void {
+    const { sessionId, stream, principal, request } = opener;
     const { clientInfo, imageId, ingressSessionId, sourceIdentity } = request;
     const counter = this.#newCounter(sessionId, `${clientInfo} sourceIdentity=${sourceIdentity}`, ingressSessionId);
     counter.start();
-    this.#add(sessionId, { stream, principal, counter, imageId, pendingEvent: 'OPENED' });
+    this.#add(sessionId, { stream, principal, counter, imageId, pendingEvent: 'OPENED', opener });
+  }
+
+  /**
+   * Handles a connect request that has already opened a session. If the OK event was sent, it has either crossed the
+   * request or was lost. So it is followed by a CLOSED event that names no session. A client that has its session skips
+   * that event, and a client that still waits makes a new request. A second OK event would hide from such a client that
+   * it may also have missed the first messages of the services.
+   *
+   * @returns false if the request is a new one.
+   */
+  tryAnswerRepeat(request: Omit<ConnectRequest, 'clusterSessionId'>): boolean {
+    for (const [clusterSessionId, { opener, stream }] of this.#clients) {
+      if (opener?.isRepeatedBy(request)) {
+        if (!this.#pendingEvents.has(clusterSessionId)) {
+          // A failed send needs no retry, because a client that still waits asks again.
+          const event = { ...ALREADY_ANSWERED, correlationId: request.correlationId };
+          stream.send('SessionEvent', sessionEvent(this.#dependencies, event));
+        }
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Call it after each election, whether the member leads or follows. */
