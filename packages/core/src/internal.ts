@@ -93,6 +93,7 @@ export { DATAGRAM_TRANSPORTS } from './platform/node/datagram/choose-transport.t
 export { preferArenas } from './platform/node/mapping/arenas.ts';
 export * from './platform/node/mapping/choose-mapper.ts';
 export * from './platform/node/native/bind-koffi.ts';
+export * from './platform/node/native/runtime.ts';
 export * from './platform/node/native/trim-malloc.ts';
 export * from './platform/node/node-platform.ts';
 export * from './platform/node/tcp-segments.ts';

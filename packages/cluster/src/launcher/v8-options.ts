@@ -4,6 +4,7 @@
  * warm-up (ADR 267).
  */
 import v8 from 'node:v8';
+import { isBunOrDeno } from '@aeron/core/internal';
 import { IdleTrimmer } from './idle-trimmer.ts';
 
 /**
@@ -62,6 +63,5 @@ export function optimiseEarly(): void {
 /** Whether the runtime is Node, and the process was started without this option. */
 function isFree(option: string): boolean {
   const nameOf = (text: string): string | undefined => text.replaceAll('_', '-').split('=')[0];
-  const isNode = !('deno' in process.versions || 'bun' in process.versions);
-  return isNode && !process.execArgv.some((given) => nameOf(given) === nameOf(option));
+  return !isBunOrDeno() && !process.execArgv.some((given) => nameOf(given) === nameOf(option));
 }

@@ -10,10 +10,11 @@
  * docs/internals/transport.md#files-and-processes.
  */
 
-import { hrtime, versions } from 'node:process';
+import { hrtime } from 'node:process';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import type { Clock } from '../platform.ts';
 import { NS_PER_MS } from '../time-units.ts';
+import { isBunOrDeno } from './native/runtime.ts';
 
 const ZERO_KEY = 'aeron.clock.zero';
 const PAUSES_KEY = 'aeron.clock.pauses';
@@ -36,7 +37,7 @@ const readClock = hrtime.bigint;
 
 /** In Bun and Deno, `hrtime` counts from the start of each thread. Adding this makes the readings comparable. */
 function threadOriginNs(): bigint {
-  return 'bun' in versions || 'deno' in versions ? BigInt(Math.round(performance.timeOrigin * NS_PER_MS)) : 0n;
+  return isBunOrDeno() ? BigInt(Math.round(performance.timeOrigin * NS_PER_MS)) : 0n;
 }
 
 /** Returns this thread's clock reading at time zero of the process, as a low word and a signed high word. */

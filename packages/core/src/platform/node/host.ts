@@ -9,6 +9,7 @@ import type { Host, ThreadWatch } from '../platform.ts';
 import { cgroupMemoryLength } from './cgroup.ts';
 import { loadOptionalModule } from './native/bind-koffi.ts';
 import { pageSize } from './native/native-memory.ts';
+import { isBunOrDeno } from './native/runtime.ts';
 import { NodeThreadWatch } from './thread-watch.ts';
 
 const SHARED_MEMORY_DIRECTORY = '/dev/shm';
@@ -127,10 +128,7 @@ const DEBUGGED_KEY = 'aeron.debugged';
 export function isDebugged(): boolean {
   if (isMainThread) {
     const inspector = loadOptionalModule('node:inspector').module as { url?(): string | undefined } | undefined;
-    setEnvironmentData(
-      DEBUGGED_KEY,
-      !('deno' in process.versions || 'bun' in process.versions) && inspector?.url?.() !== undefined,
-    );
+    setEnvironmentData(DEBUGGED_KEY, !isBunOrDeno() && inspector?.url?.() !== undefined);
   }
   return getEnvironmentData(DEBUGGED_KEY) === true;
 }

@@ -8,6 +8,7 @@ import { tryLock } from './file-lock.ts';
 import { bindKoffi } from './native/bind-koffi.ts';
 import { type FileAccess, modesFor } from './native/file-access.ts';
 import { POLLIN } from './native/native-sockets.ts';
+import { isBunOrDeno } from './native/runtime.ts';
 
 const WRITE_BITS = 0o222;
 /**
@@ -199,8 +200,8 @@ let loaded: NativeCalls | Error | undefined;
 
 /** @returns undefined except in Node on 64-bit Linux. Deno and Bun have other event loops. */
 function nativeCalls(): NativeCalls | undefined {
-  const { platform, arch, versions } = process;
-  if (platform !== 'linux' || !['x64', 'arm64'].includes(arch) || 'deno' in versions || 'bun' in versions) {
+  const { platform, arch } = process;
+  if (platform !== 'linux' || !['x64', 'arm64'].includes(arch) || isBunOrDeno()) {
     return undefined;
   }
   loaded ??= bindKoffi(bind);

@@ -10,6 +10,7 @@ import { NS_PER_MS } from '../time-units.ts';
 import { heapOptionMiB, isDebugged } from './host.ts';
 import { bindAllNow } from './native/bind-koffi.ts';
 import { hasLinks, installedUrl } from './native/installed-file.ts';
+import { isBunOrDeno } from './native/runtime.ts';
 
 class NodeThread implements ThreadHandle {
   readonly name: string;
@@ -84,7 +85,7 @@ const suspensions = new Set<object>();
 function suspendHeapOption(): () => void {
   const givenMiB = heapOptionMiB();
   const suspension = {};
-  if (givenMiB !== undefined && !('deno' in process.versions || 'bun' in process.versions)) {
+  if (givenMiB !== undefined && !isBunOrDeno()) {
     suspensions.add(suspension);
     setFlagsFromString('--max-old-space-size=0');
   }

@@ -6,6 +6,7 @@
  */
 import { isMainThread } from 'node:worker_threads';
 import { bindKoffi, boundOnce } from './bind-koffi.ts';
+import { isBunOrDeno } from './runtime.ts';
 
 type Call = (...values: unknown[]) => unknown;
 
@@ -61,7 +62,7 @@ function hooks(): Hooks | undefined {
 
 function load(): Hooks | Error {
   const { platform, arch, versions } = process;
-  const isNode = !('deno' in versions || 'bun' in versions || 'electron' in versions);
+  const isNode = !(isBunOrDeno() || 'electron' in versions);
   if (isMainThread || platform !== 'linux' || !['x64', 'arm64'].includes(arch) || !isNode) {
     return new Error('this thread needs no hooks for its end, or has none');
   }
