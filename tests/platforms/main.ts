@@ -148,13 +148,15 @@ function bundleConformance(project: string): void {
   });
 }
 
-/**
- * The kernel can't start the Node of another processor, so the processes that a program starts need the emulator, too.
- */
+/** @returns the variables that make up for what an emulator lacks. */
 function emulation(platform: Platform, project: string): NodeJS.ProcessEnv {
+  if (platform.target?.os === 'win32') {
+    return { NODE_OPTIONS: '--require ./wine-kill.cjs' };
+  }
   if (platform.target?.cpu !== 'arm64') {
     return {};
   }
+  // The kernel can't start the Node of another processor, so child processes need the emulator, too.
   const node = join(project, 'emulated-node');
   writeFileSync(node, `#!/bin/sh\nexec ${platform.command(tools).join(' ')} "$@"\n`, { mode: 0o755 });
   writeFileSync(`${node}.cjs`, `process.execPath = ${JSON.stringify(node)};`);
