@@ -17,6 +17,8 @@ const SHORT_LENGTH = 128;
 /** Requests and cluster messages have a header, which counts towards the longest message. */
 const HEADER_ROOM = 64;
 const CLIFF_FACTOR = 3;
+/** The time that is planned for each stream of a point. Opening the streams takes far longer than measuring them. */
+const PLANNED_MS_PER_STREAM = 100;
 
 interface SweptWay {
   readonly name: string;
@@ -90,7 +92,9 @@ async function measure(wayId: WayId, axis: Axis, windowMs: number): Promise<Curv
       : STREAM_COUNTS.filter((count) => count <= maxStreamCount);
   const names = xs.map((x) => (axis === 'length' ? `${x}/1` : `${SHORT_LENGTH}/${x}`));
   const args = { way: wayId, points: names.join(), warmUpMs: windowMs / 2, windowMs };
-  const rates: Values = await new Program(ours.program('sweep', args, {})).result();
+  const streamCount = axis === 'length' ? xs.length : xs.reduce((sum, x) => sum + x);
+  const plannedMs = streamCount * PLANNED_MS_PER_STREAM;
+  const rates: Values = await new Program({ ...ours.program('sweep', args, {}), plannedMs }).result();
   const points = xs.map((x, index) => {
     const perSecond = rates[names[index] as string] as number;
     return [x, Number((axis === 'length' ? (perSecond * x) / MIB : perSecond / 1000).toPrecision(3))] as const;
