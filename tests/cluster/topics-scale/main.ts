@@ -124,7 +124,15 @@ async function run(): Promise<void> {
   });
   console.log(`restart after kill -9: durationMs=${restartMs} ${JSON.stringify(residentOf(id))}`);
   await admin.close();
-  assert.ok(restartMs <= MAX_RESTART_MS && resident.every(({ all }) => all <= MAX_RESIDENT_MIB), 'a target is missed');
+  const missed = [
+    { name: 'restartMs', value: restartMs, limit: MAX_RESTART_MS },
+    ...resident.map(({ all }, memberId) => ({
+      name: `memberId=${memberId} residentMiB`,
+      value: all,
+      limit: MAX_RESIDENT_MIB,
+    })),
+  ].flatMap(({ name, value, limit }) => (value <= limit ? [] : [`${name}=${value} limit=${limit}`]));
+  assert.ok(missed.length === 0, `a target is missed: ${missed.join(', ')}`);
 }
 
 /** Each producer has five topics, and each consumer has ten: half of them by `consume`, and half by `work`. */
