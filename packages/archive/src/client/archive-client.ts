@@ -23,6 +23,7 @@ import type { ArchiveSession } from './control/archive-session.ts';
 import type { DescriptorOf } from './control/listing-requests.ts';
 import type { RecordingDescriptor, RecordingSignalEvent } from './control/recording-descriptor.ts';
 import { requestOf } from './control/request-of.ts';
+import { SaveQueue } from './following/checkpoint.ts';
 import { type ConsumeOptions, Consumer } from './following/consumer.ts';
 import { type RecordingMessagesOptions, recordingMessages } from './following/recording-messages.ts';
 import { listRecordings } from './recording/list-recordings.ts';
@@ -83,6 +84,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   /** The options in force. */
   readonly config: ArchiveClientConfig;
   readonly #link: ArchiveLink;
+  readonly #saves = new SaveQueue();
   readonly #runner: SessionRunner;
   readonly #publications = new OwnPublications(this);
   readonly #recorded = new RecordedWaits(this);
@@ -291,7 +293,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    *     for await (const message of archive.consume(recordingId, { name: 'billing' })) …
    */
   consume(recordingId: number, options: ConsumeOptions): Consumer {
-    return new Consumer(this, recordingId, options);
+    return new Consumer(this, recordingId, options, this.#saves);
   }
 
   /**

@@ -17,6 +17,8 @@ import {
 import type { Fingerprint } from './fingerprint.ts';
 
 const SYNC_POLL_MS = 1;
+/** Enough to keep Node's thread pool busy, which by default runs four syncs at a time. */
+export const MAX_CONCURRENT_SAVES = 16;
 
 /**
  * The progress of a consumer, as plain data. A checkpoint identifies its recording by details that also hold for a copy
@@ -118,6 +120,34 @@ export class CheckpointFile {
     }
     if (sync.error !== undefined) {
       throw sync.error;
+    }
+  }
+}
+
+/**
+ * Limits the saves that are under way at a time. A save blocks the thread while it writes and renames its file. Without
+ * a limit, many saves can make a turn of the event loop as long as the save interval. Then every consumer saves in
+ * every turn, and hardly reads.
+ */
+export class SaveQueue {
+  readonly #waiting: (() => void)[] = [];
+  #runningCount = 0;
+
+  async run(save: () => Promise<void>): Promise<void> {
+    if (this.#runningCount < MAX_CONCURRENT_SAVES) {
+      this.#runningCount++;
+    } else {
+      await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    }
+    try {
+      await save();
+    } finally {
+      const startNext = this.#waiting.shift();
+      if (startNext === undefined) {
+        this.#runningCount--;
+      } else {
+        startNext();
+      }
     }
   }
 }

@@ -4,7 +4,7 @@ import { variants } from '../../../../../tests/support/variants.ts';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
 import { ArchiveClient } from '../archive-client.ts';
 import type { RecordedPublication } from '../recording/recorded-publication.ts';
-import { type Checkpoint, CheckpointFile } from './checkpoint.ts';
+import { type Checkpoint, CheckpointFile, MAX_CONCURRENT_SAVES } from './checkpoint.ts';
 import type { ConsumeOptions } from './consumer.ts';
 
 const CHANNEL = 'aeron:ipc?term-length=64k';
@@ -159,6 +159,34 @@ describe('a named consumer', () => {
     }
     stage.losePower('lost');
     expect(new CheckpointFile(stage.platform(), '/consumers', NAME).load()).toEqual(checkpoint);
+  });
+
+  it('takes turns with many others to save, except for its first checkpoint', async () => {
+    await open();
+    await publish(await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID)), 'a', 'b');
+    const { files } = archive.config.platform;
+    const { faults } = stage.host.disk;
+    const names = Array.from({ length: MAX_CONCURRENT_SAVES + 2 }, (_, i) => `${NAME}-${i}`);
+    const loops = names.map((name) => archive.consume(0, { name, checkpoints: '/consumers' })[Symbol.asyncIterator]());
+    const readNext = () => stage.settle(Promise.all(loops.map(async (loop) => (await loop.next()).value?.position)));
+    faults.syncMs = 200;
+    const positions = await readNext();
+    expect(files.pendingSyncCount).toBe(names.length);
+    await stage.advance(3 * faults.syncMs, 10);
+
+    await readNext();
+    let peakCount = 0;
+    stage.invoke({
+      invoke: () => {
+        peakCount = Math.max(peakCount, files.pendingSyncCount);
+        return 0;
+      },
+    });
+    faults.syncMs = 5;
+    await stage.settle(Promise.all(loops.map((loop) => loop.return(undefined))));
+    expect(peakCount).toBe(MAX_CONCURRENT_SAVES);
+    const saved = names.map((name) => new CheckpointFile(stage.platform(), '/consumers', name).load());
+    expect(saved).toMatchObject(positions.map((position) => ({ position })));
   });
 
   it('refuses what is not a checkpoint, and a call without a name', async () => {

@@ -14,7 +14,7 @@ import {
 } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
-import { type Checkpoint, CheckpointFile, isCheckpoint } from './checkpoint.ts';
+import { type Checkpoint, CheckpointFile, isCheckpoint, type SaveQueue } from './checkpoint.ts';
 import { type Fingerprint, hashOfMessage, RunningFingerprint } from './fingerprint.ts';
 import { recordingNotFound, recordingRewritten } from './follow-error.ts';
 import { type FollowListener, type LiveChannel, RecordingFollower } from './follow-recording.ts';
@@ -47,7 +47,7 @@ export interface ConsumeOptions extends FollowListener, ReplayAddress {
   readonly loadCheckpoint?: (() => Checkpoint | undefined | Promise<Checkpoint | undefined>) | undefined;
   /**
    * The interval at which the checkpoint is saved. After a crash, the messages since the last save are delivered again.
-   * Default 1000.
+   * If a client has more consumers than it can save in this time, they take turns. Default 1000.
    */
   readonly saveIntervalMs?: Duration | undefined;
   /**
@@ -73,12 +73,15 @@ export class Consumer implements AsyncIterable<Message> {
   readonly #recordingId: number;
   readonly #options: ConsumeOptions;
   readonly #file: CheckpointFile;
+  readonly #saves: SaveQueue;
   /** Undefined until the loop has begun. */
   #reading: { readonly start: Checkpoint; readonly stream: MessageStream } | undefined;
-  #saving: Promise<void> = Promise.resolve();
+  /** The latest save; undefined before the first one. */
+  #saving: Promise<void> | undefined;
+  #isSaveWaiting = false;
 
   /** @throws AeronError INVALID_ARGUMENT. @internal */
-  constructor(client: ArchiveAccess, recordingId: number, options: ConsumeOptions) {
+  constructor(client: ArchiveAccess, recordingId: number, options: ConsumeOptions, saves: SaveQueue) {
     const name: unknown = options?.name;
     if (typeof name !== 'string' || name === '') {
       throw new AeronError('INVALID_ARGUMENT', `call consume with a recording id and { name }: name=${name}`);
@@ -86,6 +89,7 @@ export class Consumer implements AsyncIterable<Message> {
     this.#client = client;
     this.#recordingId = recordingId;
     this.#options = options;
+    this.#saves = saves;
     this.#file = new CheckpointFile(client.config.platform, options.checkpoints ?? DEFAULT_DIRECTORY, name);
   }
 
@@ -228,15 +232,23 @@ export class Consumer implements AsyncIterable<Message> {
   }
 
   /**
-   * Saves the checkpoint. Each save waits for the previous save and only then reads the position, so even a slow disk
-   * always gets the newest position.
+   * Saves the checkpoint. Each save waits for the previous save and for its turn in the queue, and only then reads the
+   * position. So even a slow disk always gets the newest position, and one waiting save is enough. The first save skips
+   * the queue, because a consumer that begins at `now` would miss messages after a crash without a checkpoint.
    */
-  #save(processed: () => Checkpoint): Promise<void> {
+  async #save(processed: () => Checkpoint): Promise<void> {
     const { loadCheckpoint, onError = this.#client.config.errorHandler } = this.#options;
-    if (loadCheckpoint === undefined) {
-      this.#saving = this.#saving.then(() => this.#file.save(processed())).catch((error) => onError(toError(error)));
+    if (loadCheckpoint === undefined && !this.#isSaveWaiting) {
+      this.#isSaveWaiting = true;
+      const save = (): Promise<void> => {
+        this.#isSaveWaiting = false;
+        return this.#file.save(processed());
+      };
+      const enqueue = (): Promise<void> => this.#saves.run(save);
+      const saved = this.#saving === undefined ? save() : this.#saving.then(enqueue, enqueue);
+      this.#saving = saved.catch((error) => onError(toError(error)));
     }
-    return this.#saving;
+    await this.#saving;
   }
 }
 
