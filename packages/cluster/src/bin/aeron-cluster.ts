@@ -126,6 +126,7 @@ async function runNode({
       sources.environment.AERON_CLUSTER_MEMBERS ?? formatClusterMembers(planMembers(['localhost']));
   }
   limitHeapGrowth();
+  optimiseEarly();
   const node = await launchNode({
     parts: parts as NodePart[],
     sources: { properties, environment: { ...sources.environment } },
@@ -134,7 +135,6 @@ async function runNode({
     onError: (error) => console.error(consoleText(error)),
     signal,
   });
-  optimiseEarly();
   console.log(`node is running: parts=${parts.join()}`);
   const stopped = signal.aborted ? undefined : once(signal, 'abort').then(() => undefined);
   const status = await Promise.race([
