@@ -47,7 +47,7 @@ export interface ConsumeOptions extends FollowListener, ReplayAddress {
   readonly loadCheckpoint?: (() => Checkpoint | undefined | Promise<Checkpoint | undefined>) | undefined;
   /**
    * The interval at which the checkpoint is saved. After a crash, the messages since the last save are delivered again.
-   * If a client has more consumers than it can save in this time, they take turns. Default 1000.
+   * A client saves at most 16 checkpoints at a time, so with many consumers a save can be late. Default 1000.
    */
   readonly saveIntervalMs?: Duration | undefined;
   /**
