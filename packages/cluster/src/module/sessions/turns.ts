@@ -6,6 +6,8 @@
  * - Room: the work that is ahead may take the services only a short time.
  * - Turns: among the waiting callers, the one that will have used the least service time goes first. The same rule
  *   orders the sessions of one caller.
+ * - Aging: a message that has waited for long may pass out of turn. Otherwise a session would wait for its cost times
+ *   the number of busy sessions, even if that cost was only a pause of the service.
  * - Windows: an estimate of time can be wrong. So the number of calls ahead starts low, and grows only while the calls
  *   turn out to be cheap.
  */
@@ -16,6 +18,18 @@ import { NS_PER_MS } from '@aeron/core/internal';
  * every call.
  */
 const TURN_SLACK_NS = 2 * NS_PER_MS;
+/**
+ * A caller gets little more than its slack in one pass over the ingress, and each waiting session makes a pass longer.
+ * So the slack grows with them. Otherwise a caller with hundreds of sessions would leave the service idle.
+ */
+const SLACK_PER_SESSION_NS = 0.2 * NS_PER_MS;
+const MAX_SLACK_NS = 50 * NS_PER_MS;
+/** An account is overdue when it has waited this long without any work ahead. */
+const OVERDUE_NS = 1000 * NS_PER_MS;
+/** The part of the service's time that aging may give to all overdue accounts together. */
+const AGING_SHARE = 0.25;
+/** That share is saved up for this long, so that several cheap messages can use it in one pass. */
+const AGING_BURST_NS = 200 * NS_PER_MS;
 /** The estimate for a session whose calls have not been measured yet. */
 const FIRST_CALL_NS = 5 * NS_PER_MS;
 const FIRST_WINDOW = 2;
@@ -52,6 +66,12 @@ class Account {
   /** Calls that are admitted and not done, and their estimated time. */
   aheadCount = 0;
   aheadNs = 0;
+  /** The estimated time for the waiting message. For a caller, that is the message of its first waiting session. */
+  wantedNs = 0;
+  slackNs = TURN_SLACK_NS;
+  overdueAtNs = Number.POSITIVE_INFINITY;
+  /** Whether aging has given the account a turn for its next message. */
+  isPromoted = false;
   /** The highest value of `aheadCount` that the account has reached, in this period and in the previous period. */
   #provenCount = 0;
   #earlierCount = 0;
@@ -68,6 +88,13 @@ class Account {
       this.#periodEndNs = nowNs + periodNs;
     }
     return 2 * Math.max(this.#provenCount, this.#earlierCount);
+  }
+
+  onAdmitted(callCount: number, length: number): void {
+    this.spentNs += length * BYTE_NS;
+    this.aheadCount += callCount;
+    this.overdueAtNs = Number.POSITIVE_INFINITY;
+    this.isPromoted = false;
   }
 
   onDone(count: number): void {
@@ -91,7 +118,7 @@ class Line {
   }
 
   /** Adds a waiting account. @returns whether it goes before all accounts that were added so far. */
-  add({ spentNs, aheadNs }: Account, wantedNs: number): boolean {
+  add({ spentNs, aheadNs, wantedNs }: Account): boolean {
     const isFirst = spentNs + aheadNs + wantedNs < this.turnNs;
     this.turnNs = Math.min(this.turnNs, spentNs + aheadNs + wantedNs);
     this.#lowestNs = Math.min(this.#lowestNs, spentNs);
@@ -102,12 +129,25 @@ class Line {
     const lowestNs = this.#lowestNs === Number.POSITIVE_INFINITY ? account.spentNs : this.#lowestNs;
     this.clockNs = Math.max(this.clockNs, lowestNs);
     account.spentNs = Math.max(account.spentNs, this.clockNs);
-    return wantedNs <= this.leftNsOf(account);
+    return account.isPromoted || wantedNs <= this.leftNsOf(account);
   }
 
   /** The service time that an account may still take before its turn ends. */
-  leftNsOf({ spentNs, aheadNs }: Account): number {
-    return this.turnNs + TURN_SLACK_NS - spentNs - aheadNs;
+  leftNsOf({ spentNs, aheadNs, slackNs }: Account): number {
+    return this.turnNs + slackNs - spentNs - aheadNs;
+  }
+
+  /**
+   * Gives an account a turn, and forgets the time that it has used beyond its share. The others keep their turns,
+   * because a pass over many sessions is costly and must be able to admit many messages.
+   *
+   * @returns the service time that the account gains.
+   */
+  promote(account: Account): number {
+    const excessNs = Math.max(-this.leftNsOf(account), 0);
+    account.spentNs -= excessNs;
+    account.isPromoted = true;
+    return Math.max(excessNs, account.wantedNs);
   }
 }
 
@@ -116,8 +156,6 @@ export class CallerAccount extends Account {
   readonly line = new Line();
   /** The latest estimate of the time per call, from any of the caller's sessions. */
   callNs = 0;
-  /** The estimated time for the message of the caller's first waiting session. */
-  wantedNs = 0;
 }
 
 export class SessionAccount extends Account {
@@ -126,8 +164,6 @@ export class SessionAccount extends Account {
   callNs: number;
   /** The sum of the prices (expected run times) of the session's calls that are admitted but not yet done. */
   pricedNs = 0;
-  /** The estimated time for the session's waiting message. */
-  wantedNs = 0;
   /** The last pass in which it was held back. */
   heldPass = 0;
   /** The service time and the number of calls that were reported since the last estimate. */
@@ -205,6 +241,8 @@ export class Turns {
   #aheadLength = 0;
   #nowNs = 0;
   #pass = 0;
+  /** Until this time, aging has used up its share. */
+  #nextAgingAtNs = Number.NEGATIVE_INFINITY;
   /**
    * How long a message takes to reach the services. It is added to the limit on the work ahead, because work that is
    * still on its way does not keep the services busy.
@@ -227,6 +265,7 @@ export class Turns {
     this.#pass++;
     if (this.held.size > 0 || this.#callersInLine.size > 0) {
       this.#lineUp();
+      this.#age();
     }
   }
 
@@ -289,7 +328,8 @@ export class Turns {
   mayAdmit(session: SessionAccount, { callCount, pricedNs, length }: Load): boolean {
     const { caller } = session;
     session.wantedNs = Math.max(callCount * session.callNs, pricedNs) + length * BYTE_NS;
-    const isCallersTurn = this.#line.isTurnOf(caller, session.wantedNs);
+    // A caller's turn is as long as the message of its first session, so a promoted message might never fit into it.
+    const isCallersTurn = this.#line.isTurnOf(caller, session.isPromoted ? 0 : session.wantedNs);
     const isTurn = caller.line.isTurnOf(session, session.wantedNs) && isCallersTurn;
     return (isTurn && this.#hasRoom() && this.#isWithinWindows(session)) || this.hold(session);
   }
@@ -320,10 +360,8 @@ export class Turns {
     queue.last = admitted;
     this.held.delete(session);
     this.#aheadLength += length;
-    session.spentNs += length * BYTE_NS;
-    session.caller.spentNs += length * BYTE_NS;
-    session.aheadCount += callCount;
-    session.caller.aheadCount += callCount;
+    session.onAdmitted(callCount, length);
+    session.caller.onAdmitted(callCount, length);
     session.pricedNs += pricedNs;
     this.#reprice(session);
   }
@@ -380,19 +418,43 @@ export class Turns {
     this.#line.clear();
     for (const caller of callers) {
       caller.line.clear();
+      caller.slackNs = TURN_SLACK_NS;
     }
     callers.clear();
     for (const session of this.held) {
       const { caller, wantedNs } = session;
-      if (session.aheadCount < this.windowOf(session) && caller.line.add(session, wantedNs)) {
-        caller.wantedNs = wantedNs;
+      if (session.aheadCount < this.windowOf(session)) {
+        caller.wantedNs = caller.line.add(session) ? wantedNs : caller.wantedNs;
+        caller.slackNs = Math.min(caller.slackNs + SLACK_PER_SESSION_NS, MAX_SLACK_NS);
         callers.add(caller);
       }
     }
     for (const caller of callers) {
       if (caller.aheadCount < Math.max(CALLER_WINDOW, caller.earnedWindow(this.#nowNs, this.#periodNs()))) {
-        this.#line.add(caller, caller.wantedNs);
+        this.#line.add(caller);
       }
+    }
+  }
+
+  /**
+   * Promotes overdue accounts, the longest waiting first, as far as the share of aging allows. A session is promoted
+   * only among the sessions of its caller, so a caller gains no time by opening many sessions.
+   */
+  #age(): void {
+    for (const session of this.held) {
+      this.#promoteIfOverdue(session, session.caller.line);
+      this.#promoteIfOverdue(session.caller, this.#line);
+    }
+  }
+
+  #promoteIfOverdue(account: Account, line: Line): void {
+    const nowNs = this.#nowNs;
+    if (account.aheadCount === 0) {
+      account.overdueAtNs = Math.min(account.overdueAtNs, nowNs + OVERDUE_NS);
+    }
+    if (nowNs >= Math.max(account.overdueAtNs, this.#nextAgingAtNs) && !line.isTurnOf(account, account.wantedNs)) {
+      const givenNs = line.promote(account);
+      this.#nextAgingAtNs = Math.max(this.#nextAgingAtNs, nowNs - AGING_BURST_NS) + givenNs / AGING_SHARE;
     }
   }
 
