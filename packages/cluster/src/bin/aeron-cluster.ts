@@ -126,7 +126,6 @@ async function runNode({
       sources.environment.AERON_CLUSTER_MEMBERS ?? formatClusterMembers(planMembers(['localhost']));
   }
   limitHeapGrowth();
-  optimiseEarly();
   const node = await launchNode({
     parts: parts as NodePart[],
     sources: { properties, environment: { ...sources.environment } },
@@ -135,6 +134,7 @@ async function runNode({
     onError: (error) => console.error(consoleText(error)),
     signal,
   });
+  optimiseEarly();
   console.log(`node is running: parts=${parts.join()}`);
   const stopped = signal.aborted ? undefined : once(signal, 'abort').then(() => undefined);
   const status = await Promise.race([

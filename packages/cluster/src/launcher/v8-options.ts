@@ -51,7 +51,8 @@ export function limitHeapGrowth(): void {
 
 /**
  * Makes V8 optimise functions early. Call it only in a program that owns its process, because it changes how all code
- * of the process is compiled.
+ * of the process is compiled. Call it after the member has started. Otherwise V8 also optimises the code that only the
+ * start runs, such as Node's module loader in each thread.
  */
 export function optimiseEarly(): void {
   const options = EARLY_OPTIMISATION[Number.parseInt(process.versions.node, 10)] ?? [];

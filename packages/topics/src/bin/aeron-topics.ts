@@ -144,8 +144,8 @@ async function runServer({ signal, sources }: Call, settings: ToolSettings): Pro
     securityPeersFile,
     gateway: gatewayOf(settings),
   };
-  optimiseEarly();
   const member = await serve({ ...options, standby: standby || undefined, properties: sources.properties });
+  optimiseEarly();
   console.log(`member ${member.memberId} of the topic server is running at ${self ?? 'localhost:9000'}`);
   if (member.gatewayUrl !== undefined) {
     console.log(`its gateway is at ${member.gatewayUrl}`);

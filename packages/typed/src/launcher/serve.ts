@@ -157,10 +157,12 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
   const plans = gateway === false ? [] : [planMemberGateway(gateway, { self, sources, rules: service.rules })];
   let gatewayUrl: string | undefined;
   let node: RunningNode;
-  limitHeapGrowth();
   preferArenas();
-  const launch = (): Promise<Part> =>
-    ClusteredServiceContainer.launch({
+  const launch = (): Promise<Part> => {
+    // The node's thread runs by now, and the service has no state yet. A thread that starts after a change of V8's
+    // options is slower to start, because it can't use the precompiled code of Node's own modules.
+    limitHeapGrowth();
+    return ClusteredServiceContainer.launch({
       // the service needs the node's storage reserve setting to calculate its default limits
       ...withNodeDefaults(sources),
       service: createTypedService(service, { credentialsSupplier }),
@@ -170,6 +172,7 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
         }
       },
     });
+  };
   const member = await startRestartable(() => [
     () => answerNodeProbes(options.health, sources),
     async () => {
