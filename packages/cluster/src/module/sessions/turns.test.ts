@@ -26,6 +26,11 @@ function clientsOf(count: number, callerCount: number): Client[] {
   return Array.from({ length: count }, (_, index) => new Client(callers[index % callerCount] as CallerAccount));
 }
 
+/** The part of the run that the service has spent on these clients. */
+function shareOf(clients: readonly Client[]): number {
+  return clients.reduce((sum, { usedMs }) => sum + usedMs, 0) / RUN_MS;
+}
+
 /** Lets the clients overload a service. @param onDone is called before a client sends its next call. */
 function overload(clients: readonly Client[], random: SeededRandom, onDone?: (client: Client) => void): void {
   const turns = new Turns(AHEAD_MS * NS_PER_MS);
@@ -58,7 +63,7 @@ describe.each([1, 2, 20, 200])('200 busy sessions of %d callers', (callerCount) 
   it('keep the service busy', () => {
     const clients = clientsOf(200, callerCount);
     overload(clients, new SeededRandom(1));
-    expect(clients.reduce((sum, { usedMs }) => sum + usedMs, 0) / RUN_MS).toBeGreaterThan(0.95);
+    expect(shareOf(clients)).toBeGreaterThan(0.95);
   });
 
   it.each(SEEDS)('all wait less than the timeout of a client, despite pauses and wrong prices: seed=%d', (seed) => {
@@ -92,5 +97,12 @@ it('gives a caller no more time because its many sessions wait for long', () => 
   }
   const others = clientsOf(190, 19);
   overload([...many, ...others], new SeededRandom(1));
-  expect(many.reduce((sum, { usedMs }) => sum + usedMs, 0) / RUN_MS).toBeLessThan(1.2 / 20);
+  expect(shareOf(many)).toBeLessThan(1.2 / 20);
+});
+
+it('does not fill the room with the slack of a caller with many sessions', () => {
+  const light = new Client(new CallerAccount());
+  overload([...clientsOf(250, 1), light], new SeededRandom(1));
+  const meanLatencyMs = RUN_MS / (light.usedMs / light.costMs);
+  expect(meanLatencyMs).toBeLessThan(AHEAD_MS / 2);
 });

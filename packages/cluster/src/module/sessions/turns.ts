@@ -20,7 +20,8 @@ import { NS_PER_MS } from '@aeron/core/internal';
 const TURN_SLACK_NS = 2 * NS_PER_MS;
 /**
  * A caller gets little more than its slack in one pass over the ingress, and each waiting session makes a pass longer.
- * So the slack grows with them. Otherwise a caller with hundreds of sessions would leave the service idle.
+ * So the slack grows with them while the service is short of work. Otherwise a caller with hundreds of sessions would
+ * leave the service idle.
  */
 const SLACK_PER_SESSION_NS = 0.2 * NS_PER_MS;
 const MAX_SLACK_NS = 50 * NS_PER_MS;
@@ -421,11 +422,12 @@ export class Turns {
       caller.slackNs = TURN_SLACK_NS;
     }
     callers.clear();
+    const slackPerSessionNs = this.aheadNs < BUSY_NS + this.#delayNs ? SLACK_PER_SESSION_NS : 0;
     for (const session of this.held) {
       const { caller, wantedNs } = session;
       if (session.aheadCount < this.windowOf(session)) {
         caller.wantedNs = caller.line.add(session) ? wantedNs : caller.wantedNs;
-        caller.slackNs = Math.min(caller.slackNs + SLACK_PER_SESSION_NS, MAX_SLACK_NS);
+        caller.slackNs = Math.min(caller.slackNs + slackPerSessionNs, MAX_SLACK_NS);
         callers.add(caller);
       }
     }
