@@ -324,3 +324,19 @@ it.each([
     { nodes: 1, properties: { 'aeron.cluster.log.channel': `aeron:udp?term-length=${termLength}` } },
   ),
 );
+
+it('refreshes the metrics of 1,000 topics only once a second @nightly', () =>
+  run(async ({ cluster, client }) => {
+    await Promise.all(range(1000).map((index) => client.topic(`t${index}`)));
+    const topic = await client.topic('t0');
+    await topic.publish('');
+    await cluster.advance(2000);
+    const counters = (await cluster.awaitLeader()).aeron?.countersReader;
+    const id = range(1000).find((each) => counters?.getCounterLabel(each) === 'topic_messages_total{topic="t0"}');
+    const values = new Set<number | undefined>();
+    for (const endMs = cluster.nowMs + 3500; cluster.nowMs < endMs; await cluster.advance(50)) {
+      await topic.publish('');
+      values.add(counters?.getCounterValue(id as number));
+    }
+    expect(values.size).toBe(4);
+  }));

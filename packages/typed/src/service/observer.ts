@@ -30,7 +30,10 @@ import type { Requests } from './requests.ts';
 const BUCKET_ENDS_S = [0.0001, 0.001, 0.01, 0.1, 1, Number.POSITIVE_INFINITY];
 /** How often the metrics are refreshed while there is a lag. A lag in seconds grows even while nothing happens. */
 const LAG_INTERVAL_MS = 1000;
-const INTERVAL_MS = 250;
+/** A refresh of the metrics visits every topic, so its interval grows with their number. */
+const INTERVAL_PER_TOPIC_MS = 1;
+const MIN_INTERVAL_MS = 250;
+const MAX_INTERVAL_MS = 1000;
 const COUNTER_BATCH_COUNT = 32;
 /**
  * A warning is given when a usage reaches `WARNING_FRACTION` of its limit. It is given again only after the usage has
@@ -121,7 +124,7 @@ export class Observer {
 
   /** Schedules an update of the counters. The timer is set only after a change, so an idle service has none. */
   onChange(): void {
-    this.#timer ??= this.#cluster.aeron.platform.scheduler.after(INTERVAL_MS, () => this.#publish(), false);
+    this.#timer ??= this.#cluster.aeron.platform.scheduler.after(this.#intervalMs(), () => this.#publish(), false);
   }
 
   close(): void {
@@ -152,6 +155,10 @@ export class Observer {
       span.end();
       return execution;
     });
+  }
+
+  #intervalMs(): number {
+    return Math.min(Math.max(INTERVAL_PER_TOPIC_MS * this.#state.topics.all.size, MIN_INTERVAL_MS), MAX_INTERVAL_MS);
   }
 
   #publish(): void {
