@@ -85,7 +85,7 @@ it.each([1, 200])('gives costly calls at most a quarter of the time beyond their
     client.costMs = 200;
   }
   overload(clients, new SeededRandom(1));
-  // Nothing tells the cost of a session's first call, so it is left out.
+  // Admission learns that a session is costly only from its first call, so that call does not count.
   const usedMs = costly.reduce((sum, client) => sum + client.usedMs - client.costMs, 0);
   expect(usedMs / RUN_MS).toBeLessThan(0.25 + costly.length / clients.length);
 });

@@ -69,7 +69,9 @@ class Account {
   aheadNs = 0;
   /** The estimated time for the waiting message. For a caller, that is the message of its first waiting session. */
   wantedNs = 0;
+  /** The service time by which the account may exceed its fair share before its turn ends. */
   slackNs = TURN_SLACK_NS;
+  /** From this time on, aging may promote the account. Each admission resets it. */
   overdueAtNs = Number.POSITIVE_INFINITY;
   /** Whether aging has given the account a turn for its next message. */
   isPromoted = false;
@@ -329,7 +331,8 @@ export class Turns {
   mayAdmit(session: SessionAccount, { callCount, pricedNs, length }: Load): boolean {
     const { caller } = session;
     session.wantedNs = Math.max(callCount * session.callNs, pricedNs) + length * BYTE_NS;
-    // A caller's turn is as long as the message of its first session, so a promoted message might never fit into it.
+    // A caller's turn is sized for the message of its first waiting session. A promoted session's message can cost more
+    // and would never fit, so its cost is left out of this check. The caller is still charged for it.
     const isCallersTurn = this.#line.isTurnOf(caller, session.isPromoted ? 0 : session.wantedNs);
     const isTurn = caller.line.isTurnOf(session, session.wantedNs) && isCallersTurn;
     return (isTurn && this.#hasRoom() && this.#isWithinWindows(session)) || this.hold(session);
@@ -439,7 +442,7 @@ export class Turns {
   }
 
   /**
-   * Promotes overdue accounts, the longest waiting first, as far as the share of aging allows. A session is promoted
+   * Promotes overdue accounts, the longest waiting first, until they have used `AGING_SHARE`. A session is promoted
    * only among the sessions of its caller, so a caller gains no time by opening many sessions.
    */
   #age(): void {
