@@ -12,17 +12,15 @@ import { GatewayUpstream } from '../launcher/gateway-upstream.ts';
 
 void serveServerThread<GatewayData, never>(nodeThreadContext(), async ({ data, onError }) => {
   preferArenas();
-  // A gateway that was given an address is meant to be used. Its first clients often come from a member that stops, and
-  // their calls would wait while the modules load.
-  if (!data.plan.isDefaultPort) {
-    await loadClient();
-  }
   const host = threadHost(onError);
   const relay = new Relay(
     host,
     (listener) => new GatewayUpstream(host, listener, (signal) => connectAsMember(data, onError, signal)),
   );
   const listener = await listen(data.plan, relay, onError);
+  if (data.plan.connectsAtStart) {
+    relay.connect();
+  }
   let onClose = (): void => undefined;
   const closed = new Promise<void>((resolve) => {
     onClose = resolve;
@@ -45,8 +43,10 @@ async function connectAsMember(
   onError: ErrorHandler,
   signal: AbortSignal,
 ) {
-  const { DriverShutdownError, ClusterClient, formatIngressEndpoints, memberAt, membersOf, storedMembers } =
-    await loadClient();
+  // These modules take several MiB, which a gateway without a session should not hold.
+  const { DriverShutdownError } = await import('@aeron/client/internal');
+  const { ClusterClient } = await import('@aeron/cluster/client');
+  const { formatIngressEndpoints, memberAt, membersOf, storedMembers } = await import('@aeron/cluster/internal');
   const { properties } = sources;
   const { memberId, self, peers } = storedMembers(nodePlatform().files, properties['aeron.cluster.dir'] as string);
   return ClusterClient.connect({
@@ -64,14 +64,6 @@ async function connectAsMember(
     },
     signal,
   });
-}
-
-/** These modules take several MiB, which a gateway that nobody uses should not hold. */
-async function loadClient() {
-  const { DriverShutdownError } = await import('@aeron/client/internal');
-  const { ClusterClient } = await import('@aeron/cluster/client');
-  const { formatIngressEndpoints, memberAt, membersOf, storedMembers } = await import('@aeron/cluster/internal');
-  return { DriverShutdownError, ClusterClient, formatIngressEndpoints, memberAt, membersOf, storedMembers };
 }
 
 function onChallenge(): never {

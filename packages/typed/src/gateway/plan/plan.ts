@@ -31,6 +31,12 @@ export interface GatewayPlan extends Pick<GatewayOptions, 'tls' | 'peersFile' | 
    * member can still start.
    */
   readonly isDefaultPort: boolean;
+  /**
+   * Whether the gateway opens its session with the cluster before its first client comes. The first clients of a
+   * gateway often come from a member that stops, and their calls would wait for that session. Only the default gateway
+   * waits for a client, because many members never get one there, and the session costs memory and wake-ups.
+   */
+  readonly connectsAtStart: boolean;
   readonly needsTokens: boolean;
   readonly cluster: MemberInfo['cluster'];
   readonly proxies: readonly Network[];
@@ -110,6 +116,7 @@ export function planGateway(option: true | string | GatewayOptions, info: Member
     host,
     port: Number(port),
     isDefaultPort: options.address === undefined,
+    connectsAtStart: options.address !== undefined,
     needsTokens,
     cluster: info.cluster,
     tls,

@@ -70,8 +70,8 @@ export class Relay implements Entrance {
   #hasWarned = false;
 
   /**
-   * @param connect opens the gateway's session with the cluster. It is called only when the first client comes, so a
-   * gateway that nobody uses costs the cluster nothing.
+   * @param connect opens the gateway's session with the cluster. It is called once, by the method `connect` or when the
+   * first client comes.
    */
   constructor(host: RelayHost, connect: (listener: UpstreamListener) => Upstream) {
     this.#host = host;
@@ -80,6 +80,11 @@ export class Relay implements Entrance {
 
   get obstacle(): string | undefined {
     return this.#start().sessions.upstream.obstacle;
+  }
+
+  /** Starts to open the gateway's session with the cluster, without waiting for a client. */
+  connect(): void {
+    this.#start();
   }
 
   accept(caller: string, peer: Peer): Connection {
