@@ -171,6 +171,17 @@ it('serve tells why a member is refused, also if its service first notices the e
   ]);
 });
 
+it('serve names the data directory if another member uses it', async () => {
+  await using nodes = await plan(2);
+  const directory = nodes.directory(0);
+  const start = (id: number) => serve(counter, { self: nodes.addresses[id], directory, properties: nodes.properties });
+  await using _running = await start(0);
+  await expect(start(1)).rejects.toMatchObject({
+    code: 'ACTIVE_DRIVER',
+    message: expect.stringContaining(`directory=${directory}.`),
+  });
+});
+
 it.each([
   [{ self: 'a:9000', peers: ['b:9000'] }, 'also this one'],
   [{ self: 'a:9000', peers: ['a:9000', 'a:9001'] }, 'the 5 ports above'],

@@ -32,7 +32,7 @@ import {
   withNodeDefaults,
 } from '@aeron/cluster/launcher';
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
-import { AeronError, ConfigurationError, type ErrorHandler } from '@aeron/core';
+import { AeronError, ConfigurationError, type ErrorHandler, isAeronError } from '@aeron/core';
 import { nodePlatform, preferArenas, resolveSettings, type SettingsTable } from '@aeron/core/internal';
 import { inspectKeys, securitySettings } from '@aeron/driver/internal';
 import type { Definition, Shape } from '@aeron/services/internal';
@@ -187,7 +187,9 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
       // client to move to another gateway (docs/internals/consensus.md#leadership-transfer).
       return { closed: started.closed, close: () => node.prepareClose().then(started.close) };
     }),
-  ]);
+  ]).catch((error) => {
+    throw namingDirectory(error, options);
+  });
   const clients = new Set<ServiceClient<S>>();
   const close = async (): Promise<void> => {
     await Promise.all(Array.from(clients, (client) => client.close()));
@@ -216,6 +218,18 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
     close,
     [Symbol.asyncDispose]: close,
   };
+}
+
+/**
+ * The default directory of the media driver follows from the data directory. So an active driver there means a second
+ * start of the same member, which the driver's own error can't know.
+ */
+function namingDirectory(error: unknown, { directory, properties }: ServeOptions): unknown {
+  if (!isAeronError(error, 'ACTIVE_DRIVER') || properties?.['aeron.dir'] !== undefined) {
+    return error;
+  }
+  const text = `another member uses this data directory, and each needs its own: directory=${directory}. Its media driver is in the way: ${error.message}`;
+  return new AeronError('ACTIVE_DRIVER', text, { cause: error });
 }
 
 /**
