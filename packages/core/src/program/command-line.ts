@@ -240,7 +240,7 @@ function trailingHelp(
     lines.push(
       '',
       listsAll ? 'These are all settings.' : 'These are the basic settings. --help-all shows all of them.',
-      'Set one with -D aeron.dir=/x, or with an environment variable: AERON_DIR=/x.',
+      'Set one with -D aeron.some.name=x, or with an environment variable: AERON_SOME_NAME=x.',
       '',
       helpText(settings === undefined ? otherSettings : [settings, ...otherSettings], listsAll),
     );
