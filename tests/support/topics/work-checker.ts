@@ -116,7 +116,7 @@ export class WorkCheck {
       // Whether the cluster has heard of a worker is known only if a later call was answered. See below.
       lost: true,
       // The first answer about a refusal can come after the repeat at another worker.
-      order: this.#consumer.refusals.length > 0,
+      order: this.#consumer.refusals.length > 0 || this.#mayHaveFailedBehindLost(last, handling),
       refused: hasRefusal,
       // Only a full disk keeps a letter from being written in these runs, after a last failure.
       kept: all.length > 1 && all.some(isUnclean),
@@ -125,16 +125,34 @@ export class WorkCheck {
     if (isTrue[reason ?? ''] !== true) {
       this.#report('false repeat', `a message has come again without its reason: ${infoOf(last, handling)}`);
     }
+    const latestMs = began.timeMs - this.#history.deadlineMs - LEASE_SLACK_MS;
     const reported =
-      hasRefusal || reason === 'reset' ? undefined : earlier.find((each) => this.#isReported(each, began));
+      hasRefusal || reason === 'reset' ? undefined : earlier.find((each) => this.#isReported(each, latestMs));
     if (reported !== undefined) {
       this.#report('false repeat', `finished work has not counted: ${infoOf(reported, handling)}`);
     }
   }
 
+  /**
+   * A worker can run two messages of a key in a row, and report only after their lease has ended. If the first message
+   * is then with another worker, the failure of the second does not count, and it comes again for the sake of order.
+   * The other worker need not have begun the first message, so the history may not show that delivery.
+   */
+  #mayHaveFailedBehindLost(last: Handling, repeat: Handling): boolean {
+    const { key } = this.#callOf(last);
+    const before = this.#consumer.handlings.findLast(
+      (each) => each.began.step < last.began.step && this.#callOf(each).key === key,
+    );
+    if (key === undefined || before?.program !== last.program || before.message.call === last.message.call) {
+      return false;
+    }
+    // A function begins with at least half of a deadline left.
+    const leaseEndMs = before.began.timeMs + this.#history.deadlineMs / 2;
+    return isUnclean(last) && repeat.began.timeMs >= leaseEndMs && !this.#isReported(before, leaseEndMs);
+  }
+
   /** The commands of a client keep their order. So the report has arrived if a later publish was confirmed. */
-  #isReported({ done, program }: Handling, { timeMs }: Moment): boolean {
-    const latestMs = timeMs - this.#history.deadlineMs - LEASE_SLACK_MS;
+  #isReported({ done, program }: Handling, latestMs: number): boolean {
     return (
       done !== undefined &&
       this.#history.publishes.some(

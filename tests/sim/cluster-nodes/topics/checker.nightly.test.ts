@@ -162,6 +162,19 @@ const FORGERIES: readonly (readonly [string, FindingKind, RegExp, (history: Hist
   ['a repeat without a reason', 'false repeat', /its reason/, (history) => repeatHealthy(history, 1, undefined)],
   ['a repeat with a wrong reason', 'false repeat', /its reason/, (history) => repeatHealthy(history, 1, 'failed')],
   [
+    'a failed message that comes again for the sake of order, while its lease must still have held',
+    'false repeat',
+    /its reason.*reason=order/,
+    (history) => {
+      const consumer = consumerOf(history, 'shared');
+      const [first, second] = lastOfKey(history);
+      const at = (step: number) => ({ step: 1e9 + step, timeMs: remainsOf(history).at.timeMs + history.deadlineMs });
+      const { done: _, ...failed } = { ...second, program: first.program, began: at(1), failed: at(2) };
+      consumer.refusals.length = 0;
+      consumer.handlings.push({ ...first, began: at(0) }, failed, { ...second, began: at(3), repeatReason: 'order' });
+    },
+  ],
+  [
     'finished work that comes again',
     'false repeat',
     /finished work/,

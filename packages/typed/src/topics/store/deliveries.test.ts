@@ -326,6 +326,19 @@ describe('a worker that is lost', () => {
     expect(infoOf(0)).toBe('lost 1 0 poison?');
   });
 
+  it('is not charged for a late failure while another worker holds an earlier message of the key', () => {
+    const { take, pass, infoOf } = start([A, A]);
+    const late = take(1, RUNS);
+    pass(LEASE_MS);
+    const other = take(2);
+    late.done(0);
+    late.fail(1);
+    expect(infoOf(1)).toBe('order 1 0');
+    expect(take(3).ids).toEqual([]);
+    other.giveBack();
+    expect(take(3).ids).toEqual([1]);
+  });
+
   it('during a trial makes that message wait like any other that has failed', () => {
     const { take, pass, unseen } = start([A]);
     take().fail(0, { reason: 'lost' });
