@@ -20,10 +20,13 @@ const CHECK_INTERVAL_MS = 1000;
  * The options that make V8 optimise a function after some hundred calls, and not after many thousand. With less
  * inlining, each compilation is short. They are listed by the major version of Node, because V8 renames them.
  * Node 24 and later need no options, because their V8 has a further compiler that optimises early.
+ *
+ * V8 may be compiling in another thread when the options change. It ends the process if `--max-inlined-bytecode-size`
+ * falls at that moment, because it checks that limit twice. The cumulative limit has no such check.
  */
 const EARLY_OPTIMISATION: Readonly<Record<string, readonly string[]>> = {
-  20: ['--interrupt-budget=6000', '--ticks-before-optimization=1', '--max-inlined-bytecode-size=30'],
-  22: ['--invocation-count-for-turbofan=400', '--max-inlined-bytecode-size=30'],
+  20: ['--interrupt-budget=6000', '--ticks-before-optimization=1', '--max-inlined-bytecode-size-cumulative=30'],
+  22: ['--invocation-count-for-turbofan=400', '--max-inlined-bytecode-size-cumulative=30'],
 };
 
 let isLimited = false;
