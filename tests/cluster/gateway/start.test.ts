@@ -34,7 +34,7 @@ async function startMember(name: string, gateway: true | string) {
 }
 
 it('a gateway with an address opens its session at the start, and the default one at its first request', async () => {
-  // The default gateway starts first, so it has had more time than the other one needs.
+  // The default gateway starts first. If it connected at its start, it would have its session before the other one.
   await using byDefault = await startMember('default', true);
   await using withAddress = await startMember('address', 'localhost:0');
   await until(withAddress.hasGatewaySession, 'the session of the gateway with an address');

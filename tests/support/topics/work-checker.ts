@@ -146,7 +146,7 @@ export class WorkCheck {
     if (key === undefined || before?.program !== last.program || before.message.call === last.message.call) {
       return false;
     }
-    // A function begins with at least half of a deadline left.
+    // This is the earliest end of the lease, because a worker begins a message only while half a deadline is left.
     const leaseEndMs = before.began.timeMs + this.#history.deadlineMs / 2;
     return isUnclean(last) && repeat.began.timeMs >= leaseEndMs && !this.#isReported(before, leaseEndMs);
   }

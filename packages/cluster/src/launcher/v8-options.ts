@@ -21,8 +21,8 @@ const CHECK_INTERVAL_MS = 1000;
  * inlining, each compilation is short. They are listed by the major version of Node, because V8 renames them.
  * Node 24 and later need no options, because their V8 has a further compiler that optimises early.
  *
- * V8 may be compiling in another thread when the options change. It ends the process if `--max-inlined-bytecode-size`
- * falls at that moment, because it checks that limit twice. The cumulative limit has no such check.
+ * Do not add `--max-inlined-bytecode-size`. These options are set while V8 compiles in other threads. V8 compares a
+ * function with that limit twice, and aborts the process if the two results differ. The cumulative limit is safe.
  */
 const EARLY_OPTIMISATION: Readonly<Record<string, readonly string[]>> = {
   20: ['--interrupt-budget=6000', '--ticks-before-optimization=1', '--max-inlined-bytecode-size-cumulative=30'],

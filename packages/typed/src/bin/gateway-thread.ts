@@ -43,7 +43,7 @@ async function connectAsMember(
   onError: ErrorHandler,
   signal: AbortSignal,
 ) {
-  // These modules take several MiB, which a gateway without a session should not hold.
+  // These modules take several MiB. They are imported only here, so that a gateway that never connects saves them.
   const { DriverShutdownError } = await import('@aeron/client/internal');
   const { ClusterClient } = await import('@aeron/cluster/client');
   const { formatIngressEndpoints, memberAt, membersOf, storedMembers } = await import('@aeron/cluster/internal');

@@ -221,8 +221,8 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
 }
 
 /**
- * The default directory of the media driver follows from the data directory. So an active driver there means a second
- * start of the same member, which the driver's own error can't know.
+ * Adds the data directory to the error ACTIVE_DRIVER, which names only the media driver's directory. By default, that
+ * name is derived from the data directory. So the real cause is that two members were given the same data directory.
  */
 function namingDirectory(error: unknown, { directory, properties }: ServeOptions): unknown {
   if (!isAeronError(error, 'ACTIVE_DRIVER') || properties?.['aeron.dir'] !== undefined) {
