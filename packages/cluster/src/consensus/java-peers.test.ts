@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+import {
+  canvass,
+  configurationOf,
+  JAVA_PROTOCOL_VERSION,
+  LOG_POSITION,
+  LoneMember,
+  leaderOf,
+  newLeadershipTerm,
+  OWN_VERSION,
+  requestVote,
+  vote,
+} from '../testing/lone-member.ts';
+import type { MemberMessage } from './messages.ts';
+
+describe('with Java members, the member', () => {
+  it('leads as soon as their logs are equal; they store a term only after they have joined it', () => {
+    const ofJava = new LoneMember().winElection(JAVA_PROTOCOL_VERSION).step({ type: 'tick' });
+    expect(ofJava.rules.electionState).not.toBe('LEADER_LOG_REPLICATION');
+    const ofThis = new LoneMember().winElection(OWN_VERSION).step({ type: 'tick' });
+    expect(ofThis.rules.electionState).toBe('LEADER_LOG_REPLICATION');
+    ofThis.step({
+      type: 'AppendPosition',
+      leadershipTermId: 3,
+      logPosition: LOG_POSITION,
+      followerMemberId: 1,
+      flags: 2,
+    });
+    expect(ofThis.step({ type: 'tick' }).rules.electionState).not.toBe('LEADER_LOG_REPLICATION');
+  });
+
+  it('answers about the last term of their own log, also if it does not have that term', () => {
+    const member = new LoneMember().winElection(JAVA_PROTOCOL_VERSION);
+    member.saidTo(1);
+    const log = { logLeadershipTermId: 1, logPosition: 640 };
+    member.step(canvass({ ...log, protocolVersion: JAVA_PROTOCOL_VERSION }));
+    const next = { nextLeadershipTermId: 2, nextTermBaseLogPosition: 320, nextLogPosition: LOG_POSITION };
+    expect(member.saidTo(1)).toMatchObject([{ type: 'NewLeadershipTerm', logLeadershipTermId: 1, ...next }]);
+    member.step(canvass({ ...log, protocolVersion: OWN_VERSION }));
+    expect(member.saidTo(1)).toMatchObject([{ type: 'NewLeadershipTerm', logLeadershipTermId: 0, ...next }]);
+  });
+
+  it('stores none of their empty terms, because those may be fillers', () => {
+    const leader = { ...newLeadershipTerm, leadershipTermId: 4, isFromJava: true };
+    const member = new LoneMember().step({ ...leader, nextLogPosition: LOG_POSITION });
+    expect(member.effects.at(-1)).toMatchObject({ message: { type: 'CanvassPosition', logLeadershipTermId: 3 } });
+    member.step({ ...leader, logLeadershipTermId: 3, nextLeadershipTermId: 4 });
+    expect(member.effects.filter(({ type }) => type === 'storeTerm')).toMatchObject([{ leadershipTermId: 4 }]);
+  });
+
+  it('reports no position in the term of such a leader before it has joined the log', () => {
+    const member = new LoneMember().step(canvass({ protocolVersion: JAVA_PROTOCOL_VERSION })).step(newLeadershipTerm);
+    const reported = (): MemberMessage[] => member.saidTo(1).filter(({ type }) => type === 'AppendPosition');
+    expect(reported()).toMatchObject([{ leadershipTermId: 2, logPosition: LOG_POSITION }]);
+    member.step({ type: 'logJoined' });
+    expect(reported()).toMatchObject([{ leadershipTermId: 3, logPosition: LOG_POSITION, flags: 0 }]);
+    expect(member.rules.electionState).toBe('CLOSED');
+  });
+});
+
+describe('a Java member', () => {
+  const JAVA = { protocolVersion: JAVA_PROTOCOL_VERSION };
+
+  it.each([
+    { logLeadershipTermId: 0, logPosition: LOG_POSITION, isCounted: false },
+    { logLeadershipTermId: 2, logPosition: LOG_POSITION, isCounted: true },
+    { logLeadershipTermId: 2, logPosition: LOG_POSITION + 32, isCounted: false },
+    { logLeadershipTermId: 3, logPosition: LOG_POSITION, isCounted: false },
+    { logLeadershipTermId: 4, logPosition: LOG_POSITION, isCounted: true },
+  ])('counts for a commit only if its log is a prefix of the log of the leader: %j', ({ isCounted, ...end }) => {
+    const leader = new LoneMember({ candidateTermId: 3, commitPosition: 0 })
+      .campaign()
+      .step(vote({ candidateTermId: 4 }));
+    expect(leader.step(canvass({ ...JAVA, ...end })).tick().rules.pollLimit).toBe(isCounted ? LOG_POSITION : 0);
+  });
+
+  it.each(['lead', 'follow'] as const)(
+    'ends the term of a member after %s() by campaigning in a later one',
+    (begin) => {
+      const member = new LoneMember()[begin]().step(requestVote({ ...JAVA, candidateTermId: 4, candidateMemberId: 2 }));
+      expect(member.rules.electionState).toBe('CANVASS');
+    },
+  );
+
+  it('does not take back its vote by refusing a repeated request', () => {
+    const member = new LoneMember({ configuration: configurationOf(5) })
+      .campaign()
+      .step(vote({}))
+      .step(vote({ vote: false }));
+    expect(member.step(vote({ followerMemberId: 2 })).rules.role).toBe('LEADER');
+  });
+
+  it.each([
+    [6, 4],
+    [8, 4],
+    [7, 3],
+    [7, 5],
+  ])(
+    'that leads term 7 has term 4 skipped only for its own answer, not for that of leader %i about term %i',
+    (termId, logLeadershipTermId) => {
+      const member = new LoneMember().step({
+        ...leaderOf(4),
+        leadershipTermId: 7,
+        nextLogPosition: LOG_POSITION,
+        isFromJava: true,
+      });
+      expect(member.step({ ...leaderOf(termId), logLeadershipTermId }).effectsOf('storeTerm')).toEqual([]);
+    },
+  );
+
+  it('has no term skipped that has entries', () => {
+    const member = new LoneMember().step({
+      ...leaderOf(4),
+      leadershipTermId: 7,
+      nextLogPosition: LOG_POSITION + 32,
+      isFromJava: true,
+    });
+    expect(member.effectsOf('storeTerm')).toMatchObject([{ leadershipTermId: 4 }]);
+  });
+});
