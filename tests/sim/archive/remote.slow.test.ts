@@ -9,6 +9,7 @@ import { delay } from '@aeron/client/internal';
 import { type SimulatedPlatform, SimulatedRouter, SimulatedWorld, wokenPlatform } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { KEY_OPTIONS, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
+import { SEED } from '../../support/seed.ts';
 import { variants } from '../../support/variants.ts';
 
 const ROLES = { vault: 'member', mirror: 'member', shop: 'client' } as const;
@@ -20,7 +21,7 @@ const range = (count: number): number[] => Array.from({ length: count }, (_, ind
 jest.setTimeout(120_000);
 
 async function open({ hasKeys = false, ...archiveOptions }: ArchiveOptions & { hasKeys?: boolean } = {}) {
-  const world = new SimulatedWorld(Number(process.env['SEED'] ?? 1));
+  const world = new SimulatedWorld(SEED);
   const stage = new ArchiveStage(world);
   const keys = Object.entries(ROLES).map(([name, role]) => testKey(world.platform(name).cryptography, name, role));
   for (const key of keys) {

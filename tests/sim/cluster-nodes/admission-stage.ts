@@ -2,6 +2,7 @@
 /** Two callers with keys of their own: `clients` is the light one, and `heavy` has another machine. */
 import type { SimulatedCluster } from '@aeron/cluster/testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
+import { SEED } from '../../support/seed.ts';
 import { listKeys, startMachine } from './caller-machines.ts';
 
 const HEAVY = 'heavy';
@@ -9,7 +10,7 @@ const STEP_MS = 4;
 const LIGHT_CALL_MS = 1000;
 
 export const STAGE = {
-  seed: Number(process.env['SEED'] ?? 1),
+  seed: SEED,
   stepMs: STEP_MS,
   nodes: 1,
   properties: KEY_PROPERTIES,

@@ -2,6 +2,7 @@
 /** A simulated cluster of the service with files, and what it should have. */
 import type { ClusterClient } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, type SimulationOptions, simulate } from '@aeron/cluster/testing';
+import { SEED } from '../../support/seed.ts';
 import { contentOf, createService, type FileService } from './file-service.ts';
 
 export type FileNode = SimulatedNode<FileService>;
@@ -104,10 +105,9 @@ export function onFileSite(
   options: Partial<SimulationOptions<FileService>>,
   script: (site: FileSite) => Promise<void>,
 ): Promise<unknown> {
-  const seed = Number(process.env.SEED ?? 1);
   const trace: string[] = [];
   const log = (line: string): void => void trace.push(line);
-  return simulate({ service: createService, seed, stepMs: 4, log, ...options }, async (cluster) =>
+  return simulate({ service: createService, seed: SEED, stepMs: 4, log, ...options }, async (cluster) =>
     script(new FileSite(cluster, await cluster.connect(), trace)),
   );
 }

@@ -4,17 +4,17 @@
  * answers and snapshots of all members.
  */
 import { simulate } from '@aeron/cluster/testing';
+import { SEED } from '../../support/seed.ts';
 import { variants } from '../../support/variants.ts';
 import { expectService } from './expect-service.ts';
 import { createTally as service } from './tally-service.ts';
 
-const seed = Number(process.env['AERON_SIM_SEED'] ?? 1);
 const LEADER_KILLS = Number(process.env['AERON_SIM_KILLS'] ?? 12);
 
 it.each(variants([3, 5, 7], (nodes) => nodes === 7))(
   '%i members serve without the largest minority, not without one more, and after a power failure of all @nightly',
   (nodes) =>
-    simulate({ service, nodes, seed }, async (cluster) => {
+    simulate({ service, nodes, seed: SEED }, async (cluster) => {
       const client = await cluster.connect();
       await expectService(cluster, client);
       const followers = cluster.random.shuffle(cluster.nodes.filter(({ role }) => role === 'FOLLOWER'));
@@ -34,7 +34,7 @@ it.each(variants([3, 5, 7], (nodes) => nodes === 7))(
 );
 
 it('ten services restart from their snapshots @nightly', () =>
-  simulate({ service: Array.from({ length: 10 }, () => service), seed }, async (cluster) => {
+  simulate({ service: Array.from({ length: 10 }, () => service), seed: SEED }, async (cluster) => {
     await cluster.runFaults({ durationMs: 0, message: (_, index) => `${index}` });
     await cluster.until(() => cluster.nodes.every(({ services }) => services.every(({ isComplete }) => isComplete)));
   }));
@@ -43,7 +43,7 @@ it('ten services restart from their snapshots @nightly', () =>
 const QUICK_START = { 'aeron.cluster.leader.heartbeat.timeout': '2s', 'aeron.cluster.startup.canvass.timeout': '4s' };
 
 it('messages of three services are applied once over many terms, and an absent member catches up on all of them @nightly', () =>
-  simulate({ service: [service, service, service], seed, properties: QUICK_START }, async (cluster) => {
+  simulate({ service: [service, service, service], seed: SEED, properties: QUICK_START }, async (cluster) => {
     const client = await cluster.connect();
     cluster.nodes[2]?.kill();
     for (let kills = 0; kills < LEADER_KILLS; kills++) {
@@ -68,7 +68,7 @@ it.each([
   ['FOLLOWER', 'send'],
   ['FOLLOWER', 'receive'],
 ])("the others serve while a %s can't %s @nightly", (role, direction) =>
-  simulate({ service, seed }, async (cluster) => {
+  simulate({ service, seed: SEED }, async (cluster) => {
     const client = await cluster.connect();
     const victim = cluster.random.pick(cluster.nodes.filter((node) => node.role === role));
     for (const other of cluster.nodes.filter((node) => node !== victim)) {
@@ -83,7 +83,7 @@ it.each([
 
 it('members whose disks are all full at once lose nothing, and serve again when there is space', () =>
   simulate(
-    { service, seed, allowsNodeFailures: true, properties: { 'aeron.cluster.storage.reserve.bytes': '0' } },
+    { service, seed: SEED, allowsNodeFailures: true, properties: { 'aeron.cluster.storage.reserve.bytes': '0' } },
     async (cluster) => {
       const client = await cluster.connect();
       for (const node of cluster.nodes) {
@@ -103,7 +103,7 @@ it('members whose disks are all full at once lose nothing, and serve again when 
 
 it('with a storage reserve, full members take no messages, but keep sessions, elect and take snapshots @nightly', () => {
   const properties = { 'aeron.cluster.storage.reserve.bytes': '4m', 'aeron.cluster.session.timeout': '3s' };
-  return simulate({ service, seed, properties }, async (cluster) => {
+  return simulate({ service, seed: SEED, properties }, async (cluster) => {
     const client = await cluster.connect();
     const sessionId = client.session?.clusterSessionId;
     for (const node of cluster.nodes) {

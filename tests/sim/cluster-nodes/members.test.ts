@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Members are added, promoted, moved and removed while a client goes on. `SEED=2` gives other runs. */
+/** Members are added, promoted, moved and removed while a client goes on. `AERON_SIM_SEED=2` gives other runs. */
 import { type ClusterClient, ClusterTool } from '@aeron/cluster';
 import { SUPPORTED_LEVELS } from '@aeron/cluster/config/feature-levels';
 import { type SimulatedCluster, type SimulatedNode, type SimulationOptions, simulate } from '@aeron/cluster/testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
+import { SEED } from '../../support/seed.ts';
 import { variants } from '../../support/variants.ts';
 import { count, createCounter, hasReported } from './counter-service.ts';
 import { giveKeys } from './swarm/keys.ts';
@@ -20,10 +21,9 @@ function run(
   options: Partial<SimulationOptions<Counter>>,
   script: (cluster: Cluster, client: ClusterClient) => Promise<void>,
 ) {
-  const seed = Number(process.env['SEED'] ?? 1);
   const log = process.env['TRACE'] ? (line: string) => void process.stderr.write(`${line}\n`) : () => undefined;
   const properties = { [AUTHORISATION]: 'ALLOW_ALL' };
-  return simulate({ service: createCounter, seed, stepMs: 8, properties, log, ...options }, async (cluster) =>
+  return simulate({ service: createCounter, seed: SEED, stepMs: 8, properties, log, ...options }, async (cluster) =>
     script(cluster, await cluster.connect()),
   );
 }

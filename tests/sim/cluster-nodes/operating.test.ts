@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Leadership transfer, retention and disk replacement on whole nodes in virtual time. `SEED=2` gives another run. */
+/** Leadership transfer, retention and disk replacement on whole nodes in virtual time. */
 import { AeronArchive } from '@aeron/archive/low-level';
 import { type ClusterClient, ClusterTool } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { SEED } from '../../support/seed.ts';
 import { createTally } from './tally-service.ts';
 
 type Tally = ReturnType<typeof createTally>;
@@ -80,7 +81,7 @@ class Site {
 }
 
 function onSite(properties: Record<string, string>, script: (site: Site) => Promise<void>): Promise<unknown> {
-  return simulate({ service: createTally, properties, seed: Number(process.env.SEED ?? 1) }, async (cluster) => {
+  return simulate({ service: createTally, properties, seed: SEED }, async (cluster) => {
     await cluster.settle();
     await script(new Site(cluster, await cluster.connect()));
   });

@@ -4,6 +4,7 @@ import type { ClusterClient } from '@aeron/cluster';
 import { readRecordingLog } from '@aeron/cluster/files/recording-log';
 import { readProblems } from '@aeron/cluster/status/readiness';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { SEED } from '../../support/seed.ts';
 import { variants } from '../../support/variants.ts';
 import { count, createCounter, hasReported } from './counter-service.ts';
 
@@ -66,9 +67,8 @@ class Site {
 }
 
 function onSite(nodes: number, script: (site: Site) => Promise<void>, allowsNodeFailures = false): Promise<unknown> {
-  const seed = Number(process.env.SEED ?? 1);
   return simulate(
-    { service: createCounter, nodes, seed, allowsNodeFailures, timeLimitMs: 200_000 },
+    { service: createCounter, nodes, seed: SEED, allowsNodeFailures, timeLimitMs: 200_000 },
     async (cluster) => {
       await cluster.settle();
       const site = new Site(cluster, await cluster.connect());

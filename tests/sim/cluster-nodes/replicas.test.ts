@@ -6,6 +6,7 @@
 import { type ClientSession, type ClusterClient, ClusterTool } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { KEY_PROPERTIES, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
+import { SEED } from '../../support/seed.ts';
 import { count, createCounter, hasReported } from './counter-service.ts';
 
 const service = () =>
@@ -17,7 +18,7 @@ type Cluster = SimulatedCluster<ReturnType<typeof service>>;
 type Node = Cluster['nodes'][number];
 
 const properties = { ...KEY_PROPERTIES, 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' };
-const OPTIONS = { service, properties, seed: Number(process.env['SEED'] ?? 1), stepMs: 8, log: () => undefined };
+const OPTIONS = { service, properties, seed: SEED, stepMs: 8, log: () => undefined };
 
 function giveKeys({ world }: SimulatedCluster, replicas: readonly string[]): void {
   const { cryptography } = world.platform('clients');

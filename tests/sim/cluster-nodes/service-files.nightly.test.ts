@@ -2,10 +2,9 @@
 /** The long tests of a service's files: random faults, ten quiet minutes, and a power cut at each step of a copy. */
 import { createHash } from 'node:crypto';
 import { simulate } from '@aeron/cluster/testing';
+import { SEED } from '../../support/seed.ts';
 import { createService } from './file-service.ts';
 import { onFileSite, PURGING, pathOf, writeAndPurge } from './file-site.ts';
-
-const FIRST_SEED = Number(process.env.SEED ?? 1);
 
 /** Snapshots are frequent, so that members fall behind the retained log. */
 const properties = {
@@ -14,7 +13,7 @@ const properties = {
   'aeron.cluster.retention.interval': '500ms',
 };
 
-it.each(Array.from({ length: 6 }, (_, index) => FIRST_SEED + index))(
+it.each(Array.from({ length: 6 }, (_, index) => SEED + index))(
   'the files stay equal under random faults: seed=%i',
   (seed) =>
     simulate({ service: createService, seed, properties, stepMs: 4 }, async (cluster) => {

@@ -5,11 +5,10 @@
  */
 import type { ClusteredService } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { SEED } from '../../support/seed.ts';
 import { variants } from '../../support/variants.ts';
 import { expectService } from './expect-service.ts';
 import { createTally as service } from './tally-service.ts';
-
-const seed = Number(process.env['AERON_SIM_SEED'] ?? 1);
 
 it('a session has no gap in either direction, however long its client was cut off', () => {
   const numbering = (): ClusteredService => {
@@ -23,7 +22,7 @@ it('a session has no gap in either direction, however long its client was cut of
       },
     };
   };
-  return simulate({ service: numbering, nodes: 1, seed }, async (cluster) => {
+  return simulate({ service: numbering, nodes: 1, seed: SEED }, async (cluster) => {
     const [leader, client] = [await cluster.awaitLeader(), await cluster.connect()];
     let session = { sent: 0, answers: [] as number[] };
     const sessions = [session];
@@ -59,7 +58,7 @@ it('a session has no gap in either direction, however long its client was cut of
 const nameFaults = variants(['unknown', 'stale'], (kind) => kind === 'stale');
 
 it.each(nameFaults)('each member returns at a new address, though its name is %s for a while', (kind) =>
-  simulate({ service, seed }, async (cluster) => {
+  simulate({ service, seed: SEED }, async (cluster) => {
     const client = await cluster.connect();
     for (const node of cluster.nodes) {
       const { name, addresses } = node.host;
@@ -75,7 +74,7 @@ it.each(nameFaults)('each member returns at a new address, though its name is %s
 );
 
 it('snapshots of the consensus modules are equal byte for byte, while clients connect and are refused @nightly', () =>
-  simulate({ service, seed, properties: { 'aeron.cluster.max.sessions': '6' } }, async (cluster) => {
+  simulate({ service, seed: SEED, properties: { 'aeron.cluster.max.sessions': '6' } }, async (cluster) => {
     const visit = async (): Promise<void> => {
       await cluster.advance(cluster.random.nextInt(300));
       const client = await cluster.connect().catch(() => undefined);

@@ -10,6 +10,7 @@ import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
 import { defineService } from '@aeron/typed';
 import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
+import { SEED } from '../../support/seed.ts';
 import { variants } from '../../support/variants.ts';
 import { buildNetwork, openReplyPorts } from '../cluster-nodes/client-networks.ts';
 import { giveKeys } from '../cluster-nodes/swarm/keys.ts';
@@ -42,26 +43,28 @@ const keyModes = variants([false, true], (hasKeys) => hasKeys);
 
 it.each(keyModes)('no call waits for a timer while the members restart in turn: keys=%s', (hasKeys) => {
   const properties = hasKeys ? KEY_PROPERTIES : {};
-  const seed = Number(process.env['SEED'] ?? 1);
-  return simulateService({ service, seed, prepare, properties, hasFixedOrder: true }, async ({ cluster, connect }) => {
-    const clients = [
-      await connect(buildNetwork(cluster, 'open')(cluster.nodes)),
-      await new Gateways(cluster, 1).connect(service, 'ann'),
-    ];
-    let isOver = false;
-    let longestMs = 0;
-    const probes = clients.map(async (client) => {
-      for (; !isOver; await cluster.advance(PAUSE_MS)) {
-        const startMs = cluster.nowMs;
-        await client.one();
-        longestMs = Math.max(longestMs, cluster.nowMs - startMs);
+  return simulateService(
+    { service, seed: SEED, prepare, properties, hasFixedOrder: true },
+    async ({ cluster, connect }) => {
+      const clients = [
+        await connect(buildNetwork(cluster, 'open')(cluster.nodes)),
+        await new Gateways(cluster, 1).connect(service, 'ann'),
+      ];
+      let isOver = false;
+      let longestMs = 0;
+      const probes = clients.map(async (client) => {
+        for (; !isOver; await cluster.advance(PAUSE_MS)) {
+          const startMs = cluster.nowMs;
+          await client.one();
+          longestMs = Math.max(longestMs, cluster.nowMs - startMs);
+        }
+      });
+      for (const role of ['FOLLOWER', 'LEADER', 'LEADER']) {
+        await restart(cluster, cluster.nodes.find((node) => node.role === role) as SimulatedNode);
       }
-    });
-    for (const role of ['FOLLOWER', 'LEADER', 'LEADER']) {
-      await restart(cluster, cluster.nodes.find((node) => node.role === role) as SimulatedNode);
-    }
-    isOver = true;
-    await Promise.all(probes);
-    expect(longestMs).toBeLessThan(LONGEST_CALL_MS);
-  });
+      isOver = true;
+      await Promise.all(probes);
+      expect(longestMs).toBeLessThan(LONGEST_CALL_MS);
+    },
+  );
 });

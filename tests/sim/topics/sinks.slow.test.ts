@@ -7,6 +7,7 @@
 import { type Definition, defineService, table } from '@aeron/typed';
 import { type ServiceSimulation, simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
+import { SEED } from '../../support/seed.ts';
 import { BACKUP, BackupStage, VAULT } from '../cluster-nodes/backup/backup-stage.ts';
 import { as, authenticator, range } from './stage.ts';
 
@@ -30,9 +31,8 @@ const shop = defineService({
 
 type Simulation = ServiceSimulation<typeof shop extends Definition<infer Shape> ? Shape : never>;
 
-const seed = Number(process.env['SEED'] ?? 1);
 const run = (nodes: number, script: (simulation: Simulation) => Promise<void>) =>
-  simulateService({ service: shop, nodes, seed, stepMs: 4 }, script);
+  simulateService({ service: shop, nodes, seed: SEED, stepMs: 4 }, script);
 
 async function program({ connect }: Simulation) {
   const reports: string[] = [];

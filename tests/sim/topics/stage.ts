@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A simulated topic server of three members. `SEED=2` gives other runs, and `TRACE=1` shows what happens. */
+/** A simulated topic server of three members. `AERON_SIM_SEED=2` gives other runs, and `TRACE=1` shows what happens. */
 import type { Authenticator } from '@aeron/client/low-level';
 import type { ClusterConnectOptions } from '@aeron/cluster';
 import { topicService } from '@aeron/topics';
 import type { Definition, ServiceClient } from '@aeron/typed';
 import { type ServiceSimulation, type ServiceSimulationOptions, simulateService } from '@aeron/typed/testing';
+import { SEED } from '../../support/seed.ts';
 
 type S = typeof topicService extends Definition<infer Shape> ? Shape : never;
 
@@ -16,13 +17,15 @@ export interface Stage extends ServiceSimulation<S> {
 
 export function run(script: (stage: Stage) => Promise<void>, options: Partial<ServiceSimulationOptions<S>> = {}) {
   const log = process.env['TRACE'] ? (line: string) => void process.stderr.write(`${line}\n`) : () => undefined;
-  const seed = Number(process.env['SEED'] ?? 1);
-  return simulateService({ service: topicService, nodes: 3, seed, stepMs: 4, log, ...options }, async (simulation) => {
-    const reports: string[] = [];
-    const connect = (given?: ClusterConnectOptions) =>
-      simulation.connect({ errorHandler: ({ message }) => void reports.push(message), ...given });
-    await script({ ...simulation, connect, client: await connect(), reports });
-  });
+  return simulateService(
+    { service: topicService, nodes: 3, seed: SEED, stepMs: 4, log, ...options },
+    async (simulation) => {
+      const reports: string[] = [];
+      const connect = (given?: ClusterConnectOptions) =>
+        simulation.connect({ errorHandler: ({ message }) => void reports.push(message), ...given });
+      await script({ ...simulation, connect, client: await connect(), reports });
+    },
+  );
 }
 
 /** It takes the credentials of a client for its principal. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Clients read at a standby. `SEED=2` gives other runs. */
+/** Clients read at a standby. `AERON_SIM_SEED=2` gives other runs. */
 import type { Authenticator } from '@aeron/client/low-level';
 import { AeronCluster } from '@aeron/cluster/low-level';
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
@@ -11,9 +11,9 @@ import * as v from 'valibot';
 import { newSessionHeader, QUERY_MARK } from '../../../packages/cluster/src/protocol/session-header.ts';
 import { encode } from '../../../packages/services/src/wire/encoding.ts';
 import { QUERY } from '../../../packages/services/src/wire/envelope.ts';
+import { SEED } from '../../support/seed.ts';
 import { giveKeys } from '../cluster-nodes/swarm/keys.ts';
 
-const SEED = Number(process.env['SEED'] ?? 1);
 /** A heartbeat interval, the time for which commit positions are coalesced, and some duty cycles. */
 const IDLE_AGE_MS = 450;
 

@@ -2,6 +2,7 @@
 import type { Task } from '@aeron/core/internal';
 import { SimulatedWorld } from '@aeron/core/testing';
 import fc from 'fast-check';
+import { SEED } from '../../../../tests/support/seed.ts';
 import { type ByteRange, withRange } from '../files/byte-ranges.ts';
 import {
   FILE_BLOCK_HEADER_BYTES,
@@ -120,7 +121,7 @@ it('exactly the blocks stay damaged that no copy has intact', () => {
     expect(repaired.left).toEqual(lost.reduce(withRange, []));
     expect(ranges.filter((range) => !has(repaired.bytes, range))).toEqual(lost);
   });
-  fc.assert(property, { numRuns: 60, seed: Number(process.env.SEED ?? 1) });
+  fc.assert(property, { numRuns: 60, seed: SEED });
 });
 
 describe.each(['TWO', 'a longer second block'])('another incarnation, which goes on with "%s"', (second) => {
