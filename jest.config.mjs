@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // One project per kind of test. Without --selectProjects, jest runs unit, sim and system. tools/jest/tiers.cjs says
 // when a file runs.
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const rootDir = dirname(fileURLToPath(import.meta.url));
@@ -83,11 +83,11 @@ const projects = {
 const onlyWhenChosen = ['allocation', 'cluster', 'browser', 'packaging', 'interop', 'readme'];
 const chosen = process.argv.some((argument) => argument.startsWith('--selectProjects'));
 
-// When CI stops a step it reports the running tests. At the end it lists the slowest files.
-const reporters =
-  process.env['AERON_CI_RUNNING_TESTS'] === undefined
-    ? ['default']
-    : ['default', join(rootDir, 'tools', 'ci', 'progress-reporter.mjs')];
+const reporters = ['<rootDir>/tools/jest/reporter.cjs', 'default'];
+if (process.env['AERON_CI_RUNNING_TESTS'] !== undefined) {
+  // When CI stops a step it reports the running tests. At the end it lists the slowest files.
+  reporters.push('<rootDir>/tools/ci/progress-reporter.mjs');
+}
 
 export default {
   rootDir,

@@ -8,6 +8,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Child } from '../support/child.ts';
 import { namespacesProblem } from '../support/namespaces.ts';
+import { itUnless } from '../support/skips.ts';
 import { useShippedTimeouts } from '../support/timeouts.ts';
 import { ComposeEngine } from './support/compose-engine.ts';
 
@@ -27,7 +28,7 @@ async function until(what: string, condition: () => boolean | Promise<boolean>):
   }
 }
 
-(namespacesProblem() === undefined ? it : it.skip)(
+itUnless(namespacesProblem())(
   'three containers find each other by name, serve a client, and take back a leader that returns at another address',
   async () => {
     const engine = new ComposeEngine('compose.cluster.yaml');
@@ -75,7 +76,7 @@ async function until(what: string, condition: () => boolean | Promise<boolean>):
   3 * LIMIT_MS,
 );
 
-(namespacesProblem() === undefined ? it : it.skip)(
+itUnless(namespacesProblem())(
   'each gateway of the topic server serves a caller that has a token, and no other',
   async () => {
     const engine = new ComposeEngine('compose.topics.yaml');

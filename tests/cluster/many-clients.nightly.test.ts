@@ -9,6 +9,7 @@ import { Child } from '../support/child.ts';
 import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { heldByLogs } from '../support/held-memory.ts';
 import { freePort } from '../support/ports.ts';
+import { itUnless, NOT_LINUX } from '../support/skips.ts';
 import { useShippedTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
 
@@ -48,7 +49,7 @@ function processorMs({ pid }: Child): number {
   return (Number(user) + Number(system)) * MS_PER_TICK;
 }
 
-(process.platform === 'linux' ? it : it.skip)(
+itUnless(NOT_LINUX)(
   '1,000 clients connect at once, stay while idle, and keep their sessions when the leader is killed',
   async () => {
     await using nodes = await ClusterNodes.plan({ parentFolder: tmpdir(), hasDriversInSharedMemory: true });

@@ -11,6 +11,7 @@ import { CASH, v2 } from '../../samples/src/exchange/exchange.ts';
 import type { Child } from '../support/child.ts';
 import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { freeAddress } from '../support/ports.ts';
+import { itUnless, NOT_LINUX } from '../support/skips.ts';
 import { useShippedTimeouts } from '../support/timeouts.ts';
 
 useShippedTimeouts();
@@ -45,7 +46,7 @@ function peakMiB({ pid }: Child): number {
   return Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
 }
 
-(process.platform === 'linux' ? it : it.skip)('a million resting orders take at most 500 MiB', async () => {
+itUnless(NOT_LINUX)('a million resting orders take at most 500 MiB', async () => {
   const { folder } = nodes;
   const newKey = (...args: string[]) =>
     execFileSync(join(ROOT, 'node_modules/.bin/aeron-key'), ['new', ...args, '--peers', 'peers.txt'], { cwd: folder });

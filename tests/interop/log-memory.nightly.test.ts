@@ -3,6 +3,7 @@
 /** Our driver gives back the pages of logs that Java clients write and read. */
 import { heldByLogs } from '../support/held-memory.ts';
 import { freePort } from '../support/ports.ts';
+import { itUnless, NOT_LINUX } from '../support/skips.ts';
 import { eventually } from './support/clients.ts';
 import { NEWEST_VERSION } from './support/java-versions.ts';
 import { Setting } from './support/setting.ts';
@@ -11,7 +12,7 @@ const MIB = 1024 * 1024;
 /** More than the three terms of a log. */
 const RUN = { first: 0, count: 4000, minLength: 3000, maxLength: 4000, seed: 5 };
 
-(process.platform === 'linux' ? it : it.skip)(
+itUnless(NOT_LINUX)(
   'logs of Java clients hold at most 1 MiB when they rest, and carry messages afterwards',
   async () => {
     const setting = new Setting(NEWEST_VERSION);

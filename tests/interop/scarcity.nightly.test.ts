@@ -4,6 +4,7 @@
 import { join } from 'node:path';
 import { CommandId, EventId } from '@aeron/codecs/internal';
 import { freePort } from '../support/ports.ts';
+import { itUnless } from '../support/skips.ts';
 import { MIB, onDisk, whyNoDisk } from '../support/small-disk.ts';
 import type { DriverKind } from './support/drivers.ts';
 import { JAVA_AERON_VERSIONS, NEWEST_VERSION } from './support/java-versions.ts';
@@ -53,7 +54,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
     });
 
     const problem = whyNoDisk();
-    (problem === undefined ? it : it.skip)('refuses a log for which there is no room', async () => {
+    itUnless(problem)('refuses a log for which there is no room', async () => {
       await onDisk(80 * MIB, async (disk) => {
         try {
           const driver = await setting.driver(kind, {}, join(disk, 'driver'));

@@ -45,8 +45,8 @@ function runInNamespaces(): void {
   const installer = missingOf(PROGRAMS).length > 0 ? ['micromamba'] : [];
   const missing = missingOf(['unshare', 'ip', 'nft', 'setpriv', 'openssl', ...installer]);
   if (process.platform !== 'linux' || process.getuid?.() !== 0 || missing.length > 0) {
-    console.log(`The Kubernetes test is skipped. It needs Linux, root and some programs: missing=[${missing}]`);
-    return;
+    console.error(`The Kubernetes test needs Linux, root and some programs: missing=[${missing}]`);
+    process.exit(2);
   }
   if (installer.length > 0) {
     execFileSync('micromamba', ['create', '-y', '-q', '-p', tools, '-c', 'conda-forge', ...PACKAGES]);

@@ -2,6 +2,7 @@
 /** Installs the packages with and without the optional native packages. */
 import { cpSync, existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { itUnless } from '../support/skips.ts';
 import { MINUTE_MS, packedPackages, root, temporaryFolder } from './support/packages.ts';
 import { Project, type ProjectOptions } from './support/project.ts';
 import { LIFE_ESM, LIFE_OUTPUT } from './support/user-programs.ts';
@@ -44,7 +45,7 @@ describe('packed packages', () => {
   );
 
   const built = join(root, 'node_modules', 'mmap-io');
-  (existsSync(join(built, 'build', 'Release', 'mmap-io.node')) ? it : it.skip)(
+  itUnless(existsSync(join(built, 'build', 'Release', 'mmap-io.node')) ? undefined : 'the test needs mmap-io')(
     'use mmap-io if it was built, also if a setting requires it',
     () => {
       const together = project('built', { npmOptions: ['--ignore-scripts'] });

@@ -5,11 +5,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from './ports.ts';
+import { itUnless } from './skips.ts';
 import { PROGRAMS, type Stage } from './stage.ts';
 
-/** Skips where a user can't have namespaces. */
-export const itWithMounts =
-  spawnSync('unshare', ['-rmpf', 'mount', '-t', 'tmpfs', 'none', '/dev/shm']).status === 0 ? it : it.skip;
+const canMount = spawnSync('unshare', ['-rmpf', 'mount', '-t', 'tmpfs', 'none', '/dev/shm']).status === 0;
+export const itWithMounts = itUnless(canMount ? undefined : 'the test needs user namespaces');
 
 /** The `command` of a child that has a new tmpfs at each of these paths. */
 export function withMounts(size: string, ...paths: string[]): string[] {

@@ -4,6 +4,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freeAddress } from './ports.ts';
+import { describeUnless, NOT_LINUX } from './skips.ts';
 import { PROGRAMS, type Stage } from './stage.ts';
 import { environmentOf } from './timeouts.ts';
 import { until } from './until.ts';
@@ -19,7 +20,7 @@ export const STARTS = [
 export type Start = (typeof STARTS)[number];
 
 /** The program reads /proc. */
-export const describeOnLinux = process.platform === 'linux' ? describe : describe.skip;
+export const describeOnLinux = describeUnless(NOT_LINUX);
 
 /** Stops a program for `pauseMs`, then blocks its main thread as long. It must go on working. */
 export async function expectToSurvivePauses(

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { Archive, ArchiveClient, type ArchiveOptions } from '@aeron/archive';
 import { ChannelUri } from '@aeron/client';
 import { MediaDriver } from '@aeron/driver';
+import { describeUnless } from '../support/skips.ts';
 import { MIB, onDisk, whyNoDisk } from '../support/small-disk.ts';
 import { until } from '../support/until.ts';
 
@@ -15,7 +16,7 @@ const MESSAGE = 'x'.repeat(8000);
 const MESSAGE_COUNT = 100;
 
 const problem = whyNoDisk();
-const whereMountable = problem === undefined ? describe : describe.skip;
+const whereMountable = describeUnless(problem);
 
 /** A driver and an archive in this thread, with the directory of the archive on a small disk. */
 async function open(disk: string, options: ArchiveOptions = {}) {
@@ -46,7 +47,7 @@ async function textsOf(client: ArchiveClient, recordingId: number): Promise<numb
   return count;
 }
 
-whereMountable(`the disk of an archive${problem === undefined ? '' : ` (skipped: ${problem})`}`, () => {
+whereMountable('the disk of an archive', () => {
   it('fills up: that is told before data is lost, and the archive goes on once there is space', () =>
     onDisk(24 * MIB, async (disk) => {
       const { driver, launch, errors } = await open(disk);

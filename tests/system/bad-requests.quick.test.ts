@@ -6,6 +6,7 @@
 import { Aeron, type ConcurrentPublication, RegistrationError, type Subscription } from '@aeron/client';
 import { MediaDriver } from '@aeron/driver';
 import { DriverView } from '../support/driver-view.ts';
+import { describeUnless, NOT_POSIX } from '../support/skips.ts';
 
 jest.setTimeout(10 * 60_000);
 
@@ -62,7 +63,7 @@ async function refusal(add: () => Promise<unknown>): Promise<RegistrationError> 
   return error;
 }
 
-describe('a publication is refused for', () => {
+describeUnless(NOT_POSIX)('a publication is refused for', () => {
   it.each([
     ['a term length below the least', 'term-length=32k', 'term-length=32k'],
     ['a term length above the most', 'term-length=2g', 'term-length=2g'],
@@ -143,7 +144,7 @@ describe('a publication is refused for', () => {
   });
 });
 
-describe('a subscription is refused for', () => {
+describeUnless(NOT_POSIX)('a subscription is refused for', () => {
   it.each([
     ['session-id=first', 'session-id=first'],
     ['session-id=tag:1', 'session-id=tag:1'],
@@ -159,7 +160,7 @@ describe('a subscription is refused for', () => {
   });
 });
 
-describe('a counter is refused for', () => {
+describeUnless(NOT_POSIX)('a counter is refused for', () => {
   it.each([
     ['a key that is too long', { label: 'x', key: new Uint8Array(113) }, 'keyLength=113 max=112'],
     ['a label that is too long', 'x'.repeat(381), 'labelLength=381 max=380'],
@@ -171,7 +172,7 @@ describe('a counter is refused for', () => {
   });
 });
 
-describe('a message is refused for', () => {
+describeUnless(NOT_POSIX)('a message is refused for', () => {
   it('a length above the maximum, for offer and tryClaim', async () => {
     const { BufferClaim } = await import('@aeron/client');
     const closed = expect.objectContaining({ code: 'INVALID_ARGUMENT', message: expect.stringContaining('8193') });

@@ -6,6 +6,7 @@ import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { servingPid } from '../support/driver-view.ts';
 import { expectToSurviveRestarts, itWithMounts, withMounts } from '../support/own-mounts.ts';
+import { itUnless } from '../support/skips.ts';
 import { onStage, PROGRAMS, type Stage } from '../support/stage.ts';
 import { describeOnLinux, freePorts, type Start } from '../support/starts.ts';
 import { useShippedTimeouts } from '../support/timeouts.ts';
@@ -155,7 +156,7 @@ describe('options of Node', () => {
 const hasInterfaces =
   spawnSync('unshare', ['-rn', 'ip', 'link', 'add', 'near', 'type', 'veth', 'peer', 'name', 'far']).status === 0;
 
-(hasInterfaces ? it : it.skip).each([
+itUnless(hasInterfaces ? undefined : 'the test needs network interfaces of its own').each([
   ['auto', 'IPv4'],
   ['auto', 'IPv6'],
   ['dgram', 'IPv4'],

@@ -8,6 +8,7 @@ import { DRIVER_COUNTERS } from '@aeron/codecs';
 import { DriverView } from '../support/driver-view.ts';
 import { Loopback } from '../support/loopback.ts';
 import { freePort } from '../support/ports.ts';
+import { describeUnless, NOT_POSIX } from '../support/skips.ts';
 import { until } from '../support/until.ts';
 
 jest.setTimeout(10 * 60_000);
@@ -15,7 +16,7 @@ jest.setTimeout(10 * 60_000);
 const STREAM_ID = 1001;
 const EXPECTED_TYPE_IDS = [1, 2, 3, 4, 5, 6, 7, 9, 10, 11, 12, 13, 14, 17, 18, 19, 20];
 
-describe('counters', () => {
+describeUnless(NOT_POSIX)('counters', () => {
   const loopback = new Loopback();
   afterAll(() => loopback.close());
 

@@ -7,6 +7,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { Loopback, type LoopbackNode } from '../support/loopback.ts';
+import { describeUnless, NOT_POSIX } from '../support/skips.ts';
 import { until } from '../support/until.ts';
 
 jest.setTimeout(10 * 60_000);
@@ -41,7 +42,7 @@ function startSubscriber(streamId: number, end: string): ChildProcess {
   });
 }
 
-describe('a subscriber disconnects at once when its program ends', () => {
+describeUnless(NOT_POSIX)('a subscriber disconnects at once when its program ends', () => {
   it.each([
     ['by process.exit', `await eval(\`(async () => {\${subscribe}})()\`); ready(); await ended; process.exit(0);`],
     [

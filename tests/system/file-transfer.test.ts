@@ -5,12 +5,13 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Child, type Ended } from '../support/child.ts';
+import { itUnless, NOT_LINUX } from '../support/skips.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
 
 const SCRIPT = join(__dirname, '..', '..', 'samples', 'dist', 'file-transfer.js');
 const HAS_PROC = existsSync('/proc/self/cmdline');
-const onlyWithProc = HAS_PROC ? it : it.skip;
+const onlyWithProc = itUnless(NOT_LINUX);
 /** Default size of a terminal. */
 const SCREEN_LINES = 24;
 const LONG_LENGTH = 1024 * 1024 * 1024;

@@ -4,15 +4,16 @@ import { readdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Aeron, RegistrationError } from '@aeron/client';
 import { MediaDriver } from '@aeron/driver';
+import { describeUnless } from '../support/skips.ts';
 import { MIB, onDisk, whyNoDisk } from '../support/small-disk.ts';
 import { onStage, stopDriver } from '../support/stage.ts';
 
 jest.setTimeout(60_000);
 
 const problem = whyNoDisk();
-const whereMountable = problem === undefined ? describe : describe.skip;
+const whereMountable = describeUnless(problem);
 
-whereMountable(`on a disk without room${problem === undefined ? '' : ` (skipped: ${problem})`}`, () => {
+whereMountable('on a disk without room', () => {
   it('a driver does not start, reports path and required size, and deletes its files', async () => {
     await onDisk(4 * MIB, async (disk) => {
       await onStage(async (stage) => {

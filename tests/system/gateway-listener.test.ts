@@ -21,6 +21,7 @@ import { listen } from '../../packages/typed/src/gateway/listener/listen.ts';
 import type { GatewayOptions } from '../../packages/typed/src/gateway/plan/options.ts';
 import { planGateway } from '../../packages/typed/src/gateway/plan/plan.ts';
 import { HOUR_MS, http, newKey } from '../support/gateway-http.ts';
+import { itUnless, NOT_LINUX } from '../support/skips.ts';
 import { until } from '../support/until.ts';
 
 type Entrance = Parameters<typeof listen>[1];
@@ -31,7 +32,7 @@ const [shop, eve] = [newKey('shop'), newKey('eve')];
 const peersFile = write('peers', shop.line + eve.line);
 const refused = (code: string, words = '') =>
   expect.objectContaining({ type: 'refused', code, message: expect.stringContaining(words) });
-const onLinux = process.platform === 'linux' ? it : it.skip;
+const onLinux = itUnless(NOT_LINUX);
 
 function write(name: string, text: string): string {
   writeFileSync(join(root, 'new'), text, { mode: 0o600 });

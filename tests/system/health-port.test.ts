@@ -6,6 +6,7 @@
 import { EventEmitter, once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { MAX_CONNECTIONS, serveHealth } from '../../packages/driver/src/health/health-server.ts';
+import { itUnless, NOT_LINUX } from '../support/skips.ts';
 
 const REQUEST = 'GET /health HTTP/1.1\r\nHost: a\r\n\r\n';
 const cleanUps: (() => void)[] = [];
@@ -58,17 +59,14 @@ it.each(['', 'GET /hea', REQUEST])(
   },
 );
 
-(process.platform === 'linux' ? it : it.skip)(
-  'a crowd from one address does not displace a slow probe from another',
-  async () => {
-    const { socketWith } = await open();
-    const probe = await socketWith('', '127.0.0.2');
-    const first = received(await socketWith(''));
-    await Promise.all(Array.from({ length: MAX_CONNECTIONS }, () => socketWith('')));
-    await first;
-    expect(await received(probe.end(REQUEST))).toMatch(/^HTTP\/1.1 200/);
-  },
-);
+itUnless(NOT_LINUX)('a crowd from one address does not displace a slow probe from another', async () => {
+  const { socketWith } = await open();
+  const probe = await socketWith('', '127.0.0.2');
+  const first = received(await socketWith(''));
+  await Promise.all(Array.from({ length: MAX_CONNECTIONS }, () => socketWith('')));
+  await first;
+  expect(await received(probe.end(REQUEST))).toMatch(/^HTTP\/1.1 200/);
+});
 
 it('a connection gets one answer, and an invalid request gets none or a refusal', async () => {
   const { socketWith } = await open();

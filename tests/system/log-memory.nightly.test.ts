@@ -2,6 +2,7 @@
 /** Many slow streams need little memory, with default settings. */
 
 import { heldByLogs } from '../support/held-memory.ts';
+import { itUnless, NOT_LINUX } from '../support/skips.ts';
 import { onStage } from '../support/stage.ts';
 import { useShippedTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
@@ -18,20 +19,17 @@ const DEFAULTS = {
 /** The CnC file and the loss report are reserved in full. */
 const FIXED_LENGTH = 48 * MIB;
 
-(process.platform === 'linux' ? it : it.skip)(
-  '2,000 IPC streams that have each carried 256 KiB fit into 256 MiB of shared memory',
-  async () => {
-    await onStage(async (stage) => {
-      const directory = stage.newDirectory();
-      await stage.startDriver(directory, DEFAULTS);
-      const program = stage.startProgram('streams.mjs', directory, 'aeron:ipc', '2000', '200');
-      await new Promise((resolve) => program.process.stdout?.once('data', resolve).once('end', resolve));
-      expect(program.stderr).toBe('');
-      const total = () => heldByLogs(directory).reduce((sum, length) => sum + length, FIXED_LENGTH);
-      await until(
-        () => total() <= 256 * MIB,
-        () => `small logs: total=${total()}`,
-      );
-    });
-  },
-);
+itUnless(NOT_LINUX)('2,000 IPC streams that have each carried 256 KiB fit into 256 MiB of shared memory', async () => {
+  await onStage(async (stage) => {
+    const directory = stage.newDirectory();
+    await stage.startDriver(directory, DEFAULTS);
+    const program = stage.startProgram('streams.mjs', directory, 'aeron:ipc', '2000', '200');
+    await new Promise((resolve) => program.process.stdout?.once('data', resolve).once('end', resolve));
+    expect(program.stderr).toBe('');
+    const total = () => heldByLogs(directory).reduce((sum, length) => sum + length, FIXED_LENGTH);
+    await until(
+      () => total() <= 256 * MIB,
+      () => `small logs: total=${total()}`,
+    );
+  });
+});

@@ -3,6 +3,7 @@
 import { DRIVER_COUNTERS } from '@aeron/codecs';
 import { heldByLogs } from '../support/held-memory.ts';
 import { freePort } from '../support/ports.ts';
+import { itUnless, NOT_LINUX } from '../support/skips.ts';
 import { onStage } from '../support/stage.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
@@ -11,7 +12,7 @@ jest.setTimeout(120_000);
 
 const MIB = 1024 * 1024;
 const DEFAULTS = { 'aeron.timer.interval': '@null', 'aeron.ipc.term.buffer.length': '@null' };
-const onLinux = process.platform === 'linux' ? it : it.skip;
+const onLinux = itUnless(NOT_LINUX);
 
 onLinux.each(variants(['DEDICATED', 'SHARED'], (mode) => mode === 'DEDICATED'))(
   'streams that have filled their logs hold at most 1 MiB each when they rest, and then go on: %s',

@@ -6,6 +6,7 @@ import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Aeron } from '@aeron/client';
 import { Child } from '../support/child.ts';
+import { itUnless, NOT_LINUX, NOT_ROOT } from '../support/skips.ts';
 import { onStage, stopDriver } from '../support/stage.ts';
 import { SHORT_TIMEOUT_MS, SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import { runTool } from '../support/tools.ts';
@@ -16,7 +17,7 @@ jest.setTimeout(90_000);
 
 const SHORT_MS = 200;
 const ROOT = join(__dirname, '..', '..');
-const isLinuxRoot = process.platform === 'linux' && process.getuid?.() === 0;
+const whyNoMounts = NOT_LINUX ?? NOT_ROOT;
 
 /** The others mostly check wording, so they run at night. */
 const IN_CI = ['nothing keeps the program alive'];
@@ -39,7 +40,7 @@ const aeron = await Aeron.connect({ aeronDirectoryName: '${directory}', ${option
 `;
 
 describe('drivers', () => {
-  const whereRestricted = whyNoPermissions === undefined ? mistake : it.skip;
+  const whereRestricted = whyNoPermissions === undefined ? mistake : itUnless(whyNoPermissions);
 
   whereRestricted('the driver runs as another user', async () => {
     await onStage(async (stage) => {
@@ -75,7 +76,7 @@ await Aeron.connect({ aeronDirectoryName: '${directory}', driverTimeoutMs: ${SHO
     });
   });
 
-  const whereMountable = isLinuxRoot ? mistake : it.skip;
+  const whereMountable = whyNoMounts === undefined ? mistake : itUnless(whyNoMounts);
   whereMountable('a shared-memory file system that is too small', async () => {
     await onStage(async (stage) => {
       const disk = stage.newFolder();

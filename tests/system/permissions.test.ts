@@ -3,6 +3,7 @@
 import { chmodSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { RemoteClient } from '../support/remote-client.ts';
+import { describeUnless } from '../support/skips.ts';
 import { onStage, PROGRAMS, type Stage, stopDriver } from '../support/stage.ts';
 import { UNPRIVILEGED, whyNoPermissions } from '../support/unprivileged.ts';
 
@@ -18,7 +19,7 @@ function readOnlyFolder(stage: Stage): string {
   return folder;
 }
 
-(whyNoPermissions === undefined ? describe : describe.skip)('without permission', () => {
+describeUnless(whyNoPermissions)('without permission', () => {
   it('to create its directory, the driver exits with an error that names the path', async () => {
     await onStage(async (stage) => {
       const directory = join(readOnlyFolder(stage), 'aeron');

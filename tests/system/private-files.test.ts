@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freeAddress } from '../support/ports.ts';
+import { describeUnless, NOT_LINUX } from '../support/skips.ts';
 import { onStage, PROGRAMS } from '../support/stage.ts';
 
 jest.setTimeout(120_000);
@@ -12,7 +13,7 @@ const AERON_KEY = join(__dirname, '../../packages/driver/dist/bin/aeron-key.js')
 const modeOf = (path: string): string => (statSync(path).mode & 0o7777).toString(8);
 const namesIn = (folder: string): string[] => readdirSync(folder, { recursive: true, encoding: 'utf8' });
 
-(process.platform === 'linux' ? describe : describe.skip)('new files', () => {
+describeUnless(NOT_LINUX)('new files', () => {
   it.each([
     ['its user by default', {}, ['600', '700']],
     [

@@ -3,6 +3,7 @@
 import type { RequestChannels } from '@aeron/client';
 import { Loopback, type LoopbackNode, turnsUntil } from '../support/loopback.ts';
 import { freePort } from '../support/ports.ts';
+import { describeUnless, NOT_POSIX } from '../support/skips.ts';
 import { LONG_TIMEOUT_MS } from '../support/timeouts.ts';
 
 jest.setTimeout(10 * 60_000);
@@ -37,7 +38,7 @@ const udp = async (): Promise<RequestChannels> => ({
   responseStreamId: nextStreamId++,
 });
 
-describe.each([
+describeUnless(NOT_POSIX).each([
   ['IPC', ipc, () => left],
   ['UDP', udp, () => right],
 ])('requests over %s', (_, makeChannels, responding) => {
@@ -101,7 +102,7 @@ describe.each([
   });
 });
 
-describe('a responder', () => {
+describeUnless(NOT_POSIX)('a responder', () => {
   it('that starts after the requester gets the waiting request, as does the next one after a restart', async () => {
     const channels = await ipc();
     using requester = await left.aeron.addRequester(channels);

@@ -13,6 +13,7 @@ import { Consumer, Producer } from '../sim/udp/traffic.ts';
 import { Loopback, type LoopbackNode, turnsUntil } from '../support/loopback.ts';
 import { itWithMounts } from '../support/own-mounts.ts';
 import { freePort } from '../support/ports.ts';
+import { itUnless, NOT_LINUX } from '../support/skips.ts';
 import { onStage } from '../support/stage.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
@@ -188,7 +189,7 @@ itWithMounts('a revocation reaches a peers file that is mounted alone, or the dr
   }),
 );
 
-(process.platform === 'linux' ? it : it.skip)(
+itUnless(NOT_LINUX)(
   'keys work behind a port that is published on the loopback, as that of a container is @nightly',
   async () => {
     await aeronKey('new', 'inner.key', '--addresses', '127.0.0.1', ...MEMBER);

@@ -22,11 +22,12 @@ import { listen } from '../../packages/typed/src/gateway/listener/listen.ts';
 import type { GatewayOptions } from '../../packages/typed/src/gateway/plan/options.ts';
 import { planGateway } from '../../packages/typed/src/gateway/plan/plan.ts';
 import { http } from '../support/gateway-http.ts';
+import { itUnless, NOT_LINUX } from '../support/skips.ts';
 import { until } from '../support/until.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'aeron-thin-'));
 const closers: (() => unknown)[] = [];
-const onLinux = process.platform === 'linux' ? it : it.skip;
+const onLinux = itUnless(NOT_LINUX);
 const ignore = (): void => undefined;
 
 afterAll(async () => {

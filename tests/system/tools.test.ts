@@ -17,6 +17,7 @@ import { promisify } from 'node:util';
 import { Aeron, type ExclusivePublication, type Publication, type Subscription } from '@aeron/client';
 import { cncFilePath } from '@aeron/codecs/internal';
 import { Child, type Ended } from '../support/child.ts';
+import { describeUnless, itUnless, NOT_LINUX } from '../support/skips.ts';
 import { onStage } from '../support/stage.ts';
 import { runTool } from '../support/tools.ts';
 import { UNPRIVILEGED, whyNoPermissions } from '../support/unprivileged.ts';
@@ -154,7 +155,7 @@ describe('a tool', () => {
     });
   });
 
-  (whyNoPermissions === undefined ? it : it.skip)('says who may look', async () => {
+  itUnless(whyNoPermissions)('says who may look', async () => {
     const closed = join(parent, 'closed');
     mkdirSync(closed);
     writeFileSync(cncFilePath(closed), readFileSync(cncFilePath(directory)));
@@ -286,7 +287,7 @@ describe('aeron-stat', () => {
 
 // The common way to run a program on a terminal.
 const SCRIPT = '/usr/bin/script';
-const onTerminal = process.platform === 'linux' && existsSync(SCRIPT) ? describe : describe.skip;
+const onTerminal = describeUnless(NOT_LINUX ?? (existsSync(SCRIPT) ? undefined : `the test needs ${SCRIPT}`));
 
 interface Look {
   readonly shown: () => string;

@@ -7,6 +7,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePort } from '../support/ports.ts';
+import { describeUnless, NOT_LINUX } from '../support/skips.ts';
 import { onStage } from '../support/stage.ts';
 import { runTool } from '../support/tools.ts';
 import { until } from '../support/until.ts';
@@ -30,7 +31,7 @@ const RESOLVER = `exports.suppliers = {
 };`;
 
 // Other systems let a loopback socket connect to any address.
-const onLinux = process.platform === 'linux' ? describe : describe.skip;
+const onLinux = describeUnless(NOT_LINUX);
 
 onLinux('a driver whose receiver moves to an unreachable address', () => {
   const drivers = [

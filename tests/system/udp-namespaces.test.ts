@@ -7,6 +7,7 @@
 import { Aeron } from '@aeron/client';
 import { Namespaces, namespacesProblem, type Side } from '../support/namespaces.ts';
 import { freePort } from '../support/ports.ts';
+import { describeUnless, itUnless } from '../support/skips.ts';
 import type { DriverSettings } from '../support/stage.ts';
 import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import { runTool } from '../support/tools.ts';
@@ -22,7 +23,7 @@ const NETEM = ['netem', 'loss', '5%', 'delay', '2ms', '1ms', 'reorder', '95%', '
 const NO_WAY = '203.0.113.9';
 
 const problem = namespacesProblem();
-const whereThereAreSome = (problem === undefined ? describe : describe.skip) as typeof describe;
+const whereThereAreSome = describeUnless(problem);
 
 whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : ` (${problem})`}`, () => {
   let namespaces: Namespaces;
@@ -143,7 +144,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
   });
 
   const lossProblem = problem ?? namespacesProblem(...NETEM);
-  const whereItLoses = lossProblem === undefined ? it : it.skip;
+  const whereItLoses = itUnless(lossProblem);
   whereItLoses(
     `carry streams over a line that loses, delays, reorders and repeats${lossProblem === undefined ? '' : ` (${lossProblem})`}`,
     async () => {

@@ -8,6 +8,7 @@ import { Aeron, RegistrationError } from '@aeron/client';
 import { SystemCounterId } from '@aeron/codecs/internal';
 import type { Child } from '../support/child.ts';
 import { freePort } from '../support/ports.ts';
+import { itUnless, NOT_LINUX } from '../support/skips.ts';
 import { Stage, stopDriver } from '../support/stage.ts';
 import { runTool } from '../support/tools.ts';
 import { until } from '../support/until.ts';
@@ -19,7 +20,7 @@ const STREAM = 1001;
 const CLIENT_HEARTBEAT_TYPE_ID = 11;
 const USER_TYPE_ID = 1001;
 const TRANSPORTS = process.platform === 'linux' ? ['dgram', 'batch'] : ['dgram'];
-const onLinux = process.platform === 'linux' ? it : it.skip;
+const onLinux = itUnless(NOT_LINUX);
 
 type Kind = 'publication' | 'subscription';
 

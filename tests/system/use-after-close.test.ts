@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { isAeronError } from '@aeron/core';
 import { nodePlatform } from '@aeron/core/internal';
 import { MediaDriver } from '@aeron/driver';
+import { itUnless } from '../support/skips.ts';
 import { onStage, PROGRAMS } from '../support/stage.ts';
 
 jest.setTimeout(60_000);
@@ -31,7 +32,7 @@ type Outcome = string | number | boolean | null | { readonly error?: string; rea
 
 describe.each(['koffi', 'mmap-io'] as const)('with %s', (provider) => {
   const problem = problemOf(provider);
-  const where = problem === undefined ? it : it.skip;
+  const where = itUnless(problem);
 
   where(
     `everything that is closed answers, and nothing crashes${problem === undefined ? '' : ` (${problem})`}`,

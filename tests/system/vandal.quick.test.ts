@@ -4,6 +4,7 @@
  * messages as before.
  */
 
+import { describeUnless, NOT_POSIX } from '../support/skips.ts';
 import { onStage, stopDriver } from '../support/stage.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
@@ -14,7 +15,7 @@ const STREAM = 1001;
 const MESSAGES = 1500;
 const COMMANDS = 2000;
 
-describe('a client that writes random data', () => {
+describeUnless(NOT_POSIX)('a client that writes random data', () => {
   it.each(variants([1, 2, 3], (seed) => seed === 1))(
     'affects only itself and its subscribers (seed %i)',
     async (seed) => {

@@ -3,6 +3,7 @@
 import { chmodSync, closeSync, constants, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Child, ChildOptions } from '../support/child.ts';
+import { describeUnless, itUnless, NOT_LINUX } from '../support/skips.ts';
 import { onStage, PROGRAMS, type Stage } from '../support/stage.ts';
 import { UNPRIVILEGED, whyNoPermissions } from '../support/unprivileged.ts';
 import { until } from '../support/until.ts';
@@ -36,7 +37,7 @@ function fillWakePipe(path: string): number {
   return descriptor;
 }
 
-(process.platform === 'linux' ? describe : describe.skip)('no wake-up is lost', () => {
+describeUnless(NOT_LINUX)('no wake-up is lost', () => {
   it('when messages race with a process that falls asleep', async () => {
     await onStage(async (stage) => {
       const { start, ping } = await scene(stage);
@@ -70,7 +71,7 @@ function fillWakePipe(path: string): number {
     });
   });
 
-  (whyNoPermissions === undefined ? it : it.skip)('with a client that may not use the wake pipes', async () => {
+  itUnless(whyNoPermissions)('with a client that may not use the wake pipes', async () => {
     await onStage(async (stage) => {
       const { folder, start, ping } = await scene(stage);
       await start(['echo']);

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { nodePlatform } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/testing';
+import { describeUnless, NOT_POSIX } from '../../../tests/support/skips.ts';
 import { StorageStage, type TestRecording } from './testing/storage-stage.ts';
 import { type SentFrame, TEST_TERM_LENGTH, type TestStream } from './testing/test-stream.ts';
 
@@ -68,7 +69,7 @@ function stopRecording(): void {
   stage.settle();
 }
 
-describe('a recording', () => {
+describeUnless(NOT_POSIX)('a recording', () => {
   it('is replayed frame by frame, over several segments', () => {
     const publisher = newPublisher();
     const recordingPosition = stage.record(publisher, RECORDING);
@@ -157,7 +158,7 @@ describe('a recording', () => {
   });
 });
 
-describe('a recording with checksums', () => {
+describeUnless(NOT_POSIX)('a recording with checksums', () => {
   const checksums = { recordChecksum: 'CRC-32C', replayChecksum: 'CRC-32C' } as const;
   const replayAll = (limit: number) => stage.replay(RECORDING, { replaySessionId: 1n, position: 0, limit });
 
@@ -189,7 +190,7 @@ describe('a recording with checksums', () => {
   });
 });
 
-describe('a replay', () => {
+describeUnless(NOT_POSIX)('a replay', () => {
   it.each([4096, 2 ** 31 - 1])('fails at a frame whose length was damaged to %i', (frameLength) => {
     const publisher = newPublisher();
     stage.record(publisher, RECORDING);

@@ -67,6 +67,7 @@ export class ArchiveStage {
       platform: wokenPlatform(this.platform(), this.world.seed),
       environment: {},
       properties: this.properties,
+      notice: () => undefined,
       ...this.#driverOptions,
     });
     this.#invoked.add(this.#driver.invoker);

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { itUnless, NOT_LINUX } from '../../../../tests/support/skips.ts';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { DistinctErrorLog, readErrorLog } from '../counters/distinct-error-log.ts';
 import { codeOf } from '../platform/conformance/subjects.ts';
@@ -413,7 +414,7 @@ describe.each(DISKS)('a mark file on a %s disk', (name, makeDisk) => {
   });
 });
 
-const ownsLocks = process.platform === 'linux' ? it : it.skip;
+const ownsLocks = itUnless(NOT_LINUX);
 
 ownsLocks('a mark file can be claimed at once after its owner was killed with SIGKILL', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'aeron-mark-'));

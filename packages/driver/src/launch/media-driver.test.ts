@@ -20,6 +20,7 @@ import {
   readErrorLog,
 } from '@aeron/core/internal';
 import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
+import { describeUnless, NOT_POSIX } from '../../../../tests/support/skips.ts';
 import { MediaDriver } from './media-driver.ts';
 import type { MediaDriverOptions } from './media-driver-options.ts';
 
@@ -187,7 +188,7 @@ describe('a driver in INVOKER mode', () => {
     const { world, platform } = newWorld();
     const volume = world.host('host').disk.volumeOf('/dev/shm');
     volume.capacity = 11_538_432 + 1000; // enough for the small CnC file, not for the loss report
-    expect(await failureOf(launch(platform))).toMatch(/^STORAGE_SPACE .*loss-report.dat/);
+    expect(await failureOf(launch(platform, { notice: () => undefined }))).toMatch(/^STORAGE_SPACE .*loss-report.dat/);
     volume.capacity = 2 ** 30;
     await expect(launch(platform)).resolves.toBeInstanceOf(MediaDriver);
   });
@@ -365,46 +366,49 @@ describe('an embedded driver', () => {
   });
 });
 
-describe.each(['guest', 'owner'] as const)('a driver in the calling thread, as its %s', (callingThread) => {
-  const parent = mkdtempSync(join(tmpdir(), 'aeron-media-driver-'));
-  const aeronDirectoryName = join(parent, 'driver');
-  afterAll(() => rmSync(parent, { recursive: true, force: true }));
+describeUnless(NOT_POSIX).each(['guest', 'owner'] as const)(
+  'a driver in the calling thread, as its %s',
+  (callingThread) => {
+    const parent = mkdtempSync(join(tmpdir(), 'aeron-media-driver-'));
+    const aeronDirectoryName = join(parent, 'driver');
+    afterAll(() => rmSync(parent, { recursive: true, force: true }));
 
-  it('runs by itself on real files until it is closed', async () => {
-    const platform = nodePlatform();
-    const driver = await MediaDriver.launch({
-      aeronDirectoryName,
-      callingThread,
-      timerIntervalNs: '5ms',
-      environment: {},
+    it('runs by itself on real files until it is closed', async () => {
+      const platform = nodePlatform();
+      const driver = await MediaDriver.launch({
+        aeronDirectoryName,
+        callingThread,
+        timerIntervalNs: '5ms',
+        environment: {},
+      });
+      const ring = new ManyToOneRingBuffer(mapCncFile(platform, cncFilePath(driver.aeronDirectoryName)).toDriver);
+      const startMs = ring.consumerHeartbeatTimeMs;
+      while (ring.consumerHeartbeatTimeMs === startMs) {
+        await new Promise((resolve) => setImmediate(resolve));
+      }
+      expect(readdirSync(aeronDirectoryName)).toContain('publications');
+      await driver.close();
+      expect(ring.consumerHeartbeatTimeMs).toBe(-1);
+      expect(existsSync(aeronDirectoryName)).toBe(true);
+      if (process.platform === 'linux') {
+        expect(512 * statSync(cncFilePath(aeronDirectoryName)).blocks).toBeLessThan(2 ** 20);
+      }
     });
-    const ring = new ManyToOneRingBuffer(mapCncFile(platform, cncFilePath(driver.aeronDirectoryName)).toDriver);
-    const startMs = ring.consumerHeartbeatTimeMs;
-    while (ring.consumerHeartbeatTimeMs === startMs) {
-      await new Promise((resolve) => setImmediate(resolve));
-    }
-    expect(readdirSync(aeronDirectoryName)).toContain('publications');
-    await driver.close();
-    expect(ring.consumerHeartbeatTimeMs).toBe(-1);
-    expect(existsSync(aeronDirectoryName)).toBe(true);
-    if (process.platform === 'linux') {
-      expect(512 * statSync(cncFilePath(aeronDirectoryName)).blocks).toBeLessThan(2 ** 20);
-    }
-  });
 
-  it('closes on an allowed termination request', async () => {
-    const driver = await MediaDriver.launch({
-      aeronDirectoryName,
-      callingThread,
-      terminationValidator: 'allow',
-      dirDeleteOnShutdown: true,
-      environment: {},
+    it('closes on an allowed termination request', async () => {
+      const driver = await MediaDriver.launch({
+        aeronDirectoryName,
+        callingThread,
+        terminationValidator: 'allow',
+        dirDeleteOnShutdown: true,
+        environment: {},
+      });
+      requestDriverTermination(nodePlatform(), aeronDirectoryName);
+      await driver.closed;
+      expect(existsSync(aeronDirectoryName)).toBe(false);
     });
-    requestDriverTermination(nodePlatform(), aeronDirectoryName);
-    await driver.closed;
-    expect(existsSync(aeronDirectoryName)).toBe(false);
-  });
-});
+  },
+);
 
 describe('diagnostics channels of a driver', () => {
   const NAMES = ['launch', 'close', 'error', 'termination'].map((event) => `aeron:driver:${event}`);

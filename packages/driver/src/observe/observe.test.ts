@@ -18,6 +18,7 @@ import { StagedDriver } from '@aeron/codecs/testing/staged-driver';
 import { nodePlatform } from '@aeron/core/internal';
 import { parseDrivers } from '@aeron/view/snapshot/snapshot-schema';
 import fc from 'fast-check';
+import { itUnless, NOT_POSIX } from '../../../../tests/support/skips.ts';
 import { explain } from './explain.ts';
 import { MachineObserver } from './machine-observer.ts';
 
@@ -141,7 +142,7 @@ it('finds a running driver, keeps it when it stops, and drops it with its file',
   expect(status()).toBeUndefined();
 });
 
-it.each<[string, (path: string) => unknown]>([
+itUnless(NOT_POSIX).each<[string, (path: string) => unknown]>([
   ['emptied', (path) => truncateSync(path, 0)],
   ['truncated', (path) => truncateSync(path, 4096)],
   ['deleted', (path) => rmSync(path)],

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { encodeKey, formatPeer, formatPrivateKey, type PeerEntry } from '@aeron/codecs/internal';
 import { nodePlatform } from '@aeron/core/internal';
+import { itUnless, NOT_POSIX } from '../../../../tests/support/skips.ts';
 import { resolveDriverConfig } from '../config/driver-config.ts';
 import { testKey } from '../testing/security-harness.ts';
 import { KeyFileWatch, readKeys } from './key-files.ts';
@@ -43,7 +44,7 @@ it.each([
   expect(() => readKeys(files, paths)).toThrow(`format=${magic} version=2 supportedVersion=1 path=${paths[name]}`);
 });
 
-it.each([
+itUnless(NOT_POSIX).each([
   ['securityKeyFile', 0o660, /mode=660: other users have access/],
   ['securityKeyFile', 0o604, /mode=604: other users have access/],
   ['securityPeersFile', 0o666, /mode=666: all users can add keys/],
@@ -83,7 +84,7 @@ function startWatch() {
   return { watch: new KeyFileWatch(platform, paths, readKeys(files, paths), hooks), problems, notices };
 }
 
-it('follows the updates of a Kubernetes Secret, and logs each change by name', () => {
+itUnless(NOT_POSIX)('follows the updates of a Kubernetes Secret, and logs each change by name', () => {
   const third = testKey(cryptography, 'third');
   const update = (version: string, peers: readonly PeerEntry[]): void => {
     fs.mkdirSync(join(directory, version));

@@ -25,7 +25,9 @@ describe('a ReplayMerge', () => {
 
   beforeEach(async () => {
     stage = await ArchiveStage.open({ maxConcurrentReplays: MERGE_COUNT });
-    archive = await stage.settle(ArchiveClient.connect({ aeron: stage.connect() }));
+    archive = await stage.settle(
+      ArchiveClient.connect({ aeron: stage.connect(), errorHandler: (error) => stage.errors.push(error) }),
+    );
     const recorded = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
     ({ publication } = recorded);
     ({ recordingId } = recorded.recording);

@@ -416,7 +416,8 @@ function connecting(make: MakeSubject): void {
     };
     expect(await reconnected(addressOf(second))).toBe(undefined);
     if (process.platform === 'linux') {
-      expect(await reconnected(ELSEWHERE)).toBe('EINVAL'); // not reachable from a loopback address
+      // A loopback address can't reach another machine. Without a route, Linux reports that lack first.
+      expect(['EINVAL', 'ENETUNREACH']).toContain(await reconnected(ELSEWHERE));
       expect(socket.state).toBe('open');
     }
     for (const peer of [second, first]) {

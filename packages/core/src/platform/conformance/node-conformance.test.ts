@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { itUnless } from '../../../../../tests/support/skips.ts';
 import type { DatagramTransportName } from '../node/datagram/choose-transport.ts';
 import { type ChooseMapperOptions, chooseMapper } from '../node/mapping/choose-mapper.ts';
 import { loadMmapIo } from '../node/mapping/mmap-io-mapper.ts';
@@ -84,7 +85,7 @@ threadsConformance('node', make, {
 const mmapIo = loadMmapIo(mmapIoModule);
 if (mmapIo instanceof Error) {
   describe('mapping: mmap-io', () => {
-    it.skip(`can't be loaded here: ${mmapIo.message.split('\n', 1)[0]}`, () => {});
+    itUnless('the test needs the optional mmap-io')(mmapIo.message, () => {});
   });
 } else {
   mapperConformance('mmap-io', nodeSubject({ provider: 'mmap-io', mmapIoModule }));

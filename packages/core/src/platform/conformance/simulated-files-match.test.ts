@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
+import { itUnless, NOT_POSIX } from '../../../../../tests/support/skips.ts';
 import { NodeFiles } from '../node/files.ts';
 import type { FileMode, Files } from '../platform.ts';
 import { SimulatedWorld } from '../sim/simulated-world.ts';
@@ -81,7 +82,7 @@ function outcome(run: () => unknown): unknown {
 }
 
 // The simulated disk follows POSIX. Windows has other error codes, such as ENOENT for a path below a file.
-const itOnPosix = process.platform === 'win32' ? it.skip : it;
+const itOnPosix = itUnless(NOT_POSIX);
 
 itOnPosix('gives the same results and the same error codes as the operating system', () => {
   const real = new NodeFiles();

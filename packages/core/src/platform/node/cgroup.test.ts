@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { existsSync } from 'node:fs';
+import { itUnless, NOT_LINUX } from '../../../../../tests/support/skips.ts';
 import { nodePlatform } from './node-platform.ts';
 
 const MIB = 1024 ** 2;
-const onLinux = process.platform === 'linux' && existsSync('/dev/shm') ? it : it.skip;
+const onLinux = itUnless(NOT_LINUX ?? (existsSync('/dev/shm') ? undefined : 'the test needs /dev/shm'));
 
 afterEach(() => jest.restoreAllMocks());
 

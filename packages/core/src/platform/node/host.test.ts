@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
+import { itUnless, NOT_LINUX } from '../../../../../tests/support/skips.ts';
 import { NodeHost } from './host.ts';
 
 const calls = new Int32Array(new SharedArrayBuffer(4));
@@ -27,8 +28,7 @@ describe('NodeHost in a worker thread', () => {
     expect(calls[0]).toBe(2);
   });
 
-  const isLinux = process.platform === 'linux';
-  (isLinux ? it : it.skip)('has a thread id that other threads see end when the thread is terminated', async () => {
+  itUnless(NOT_LINUX)('has a thread id that other threads see end when the thread is terminated', async () => {
     const host = new NodeHost();
     const { worker, threadId } = await startThread();
     expect(threadId).not.toBe(host.threadId);

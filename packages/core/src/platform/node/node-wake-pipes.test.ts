@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { mkdtempSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
+import { describeUnless, NOT_LINUX } from '../../../../../tests/support/skips.ts';
 import type { Platform, WaitResult, WakePipe, WakePipes } from '../platform.ts';
 import { nodePlatform } from './node-platform.ts';
 
 const LONG_NS = 300e9;
 
-(process.platform === 'linux' ? describe : describe.skip)('real wake pipes', () => {
+describeUnless(NOT_LINUX)('real wake pipes', () => {
   let directory: string;
   let platform: Platform;
   let wakePipes: WakePipes;

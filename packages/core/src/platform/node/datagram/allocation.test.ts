@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+
+import { describeUnless, NOT_LINUX } from '../../../../../../tests/support/skips.ts';
 import { allocationPerCall } from '../../../testing/allocation.ts';
 import { pattern } from '../../conformance/subjects.ts';
 import type { SocketAddress } from '../../platform.ts';
@@ -9,7 +11,9 @@ const LOOPBACK: SocketAddress = { family: 'IPv4', address: '127.0.0.1', port: 0 
 const RUN = Int32Array.of(100, 100, 100, 60);
 const RUN_LENGTH = 360;
 
-const onLinux = process.platform === 'linux' && !(nativeSockets() instanceof Error) ? describe : describe.skip;
+const onLinux = describeUnless(
+  NOT_LINUX ?? (nativeSockets() instanceof Error ? 'the test needs native sockets' : undefined),
+);
 
 onLinux('sending and receiving', () => {
   it.each(['batch', 'offload'] as const)('allocate nothing (%s)', (kind) => {

@@ -2,6 +2,7 @@
 /** Properties that the conformance suite can't test: errors of the kernel, detached memory, file descriptors. */
 import { readdirSync } from 'node:fs';
 import { constants } from 'node:os';
+import { describeUnless, itUnless, NOT_LINUX } from '../../../../../../tests/support/skips.ts';
 import { codeOf, pattern } from '../../conformance/subjects.ts';
 import { type DatagramSocket, type SocketAddress, UNBOUNDED_BURST } from '../../platform.ts';
 import { type NativeSockets, nativeSockets } from '../native/native-sockets.ts';
@@ -70,7 +71,9 @@ function closeAll(sockets: readonly DatagramSocket[]): void {
 
 const openDescriptors = (): number => readdirSync('/proc/self/fd').length;
 
-const onLinux = process.platform === 'linux' && !(nativeSockets() instanceof Error) ? describe : describe.skip;
+const onLinux = describeUnless(
+  NOT_LINUX ?? (nativeSockets() instanceof Error ? 'the test needs native sockets' : undefined),
+);
 
 onLinux('a thread that waits for many sockets', () => {
   it('reads only those that have a datagram, also after a descriptor was reused', () => {
@@ -290,9 +293,12 @@ onLinux('a socket in a multicast group', () => {
   const there = listInterfaces().find(
     ({ family, address, supportsMulticast }) => family === 'IPv6' && supportsMulticast && !/^(fe80|::1$)/.test(address),
   );
-  (there === undefined ? it.skip : it)('receives no other IPv6 group on its port', () => {
-    expect(heardByGroups('IPv6', ['ff11::51', 'ff11::52'], there?.address ?? '')).toEqual([[8], [9]]);
-  });
+  itUnless(there === undefined ? 'the test needs an interface with IPv6' : undefined)(
+    'receives no other IPv6 group on its port',
+    () => {
+      expect(heardByGroups('IPv6', ['ff11::51', 'ff11::52'], there?.address ?? '')).toEqual([[8], [9]]);
+    },
+  );
 
   it('fails for an address that is not a multicast group', () => {
     const socket = new BatchTransport('batch').open({

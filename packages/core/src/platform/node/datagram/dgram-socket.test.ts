@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { networkInterfaces } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
+import { itUnless, NOT_LINUX } from '../../../../../../tests/support/skips.ts';
 import { pattern } from '../../conformance/subjects.ts';
 import type { DatagramSocket } from '../../platform.ts';
 import { type DgramLimits, DgramSocket } from './dgram-socket.ts';
@@ -22,7 +23,7 @@ async function open(): Promise<DatagramSocket> {
 }
 
 const hasIPv6 = networkInterfaces()['lo']?.some(({ address }) => address === '::1');
-const onLinuxWithIPv6 = process.platform === 'linux' && hasIPv6 ? it : it.skip;
+const onLinuxWithIPv6 = itUnless(NOT_LINUX ?? (hasIPv6 ? undefined : 'the test needs IPv6'));
 
 describe('DgramSocket', () => {
   // The loopback interface carries no IPv6 multicast. But only sockets that are bound to their groups can share a port
@@ -83,7 +84,7 @@ describe('DgramSocket', () => {
     receiver.close();
   });
 
-  const onLinux = process.platform === 'linux' ? it : it.skip;
+  const onLinux = itUnless(NOT_LINUX);
   onLinux('hears the group that it joined and no other on its port', async () => {
     const interfaceAddress = BIND.address;
     const groupAt = (address: string, port: number) => ({ family: 'IPv4', address, port }) as const;

@@ -10,6 +10,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { Worker } from 'node:worker_threads';
+import { itUnless, NOT_LINUX } from '../../../../../../tests/support/skips.ts';
 import { codeOf } from '../../conformance/subjects.ts';
 import type { FileMapper } from '../../platform.ts';
 import { chooseMapper } from './choose-mapper.ts';
@@ -17,8 +18,7 @@ import { loadMmapIo, MMAP_IO_LIMIT } from './mmap-io-mapper.ts';
 
 const GIB = 2 ** 30;
 const mmapIoModule = process.env['AERON_TEST_MMAP_IO'] ?? 'mmap-io';
-const hasMmapIo = !(loadMmapIo(mmapIoModule) instanceof Error);
-const isLinux = process.platform === 'linux';
+const NO_MMAP_IO = loadMmapIo(mmapIoModule) instanceof Error ? 'the test needs mmap-io' : undefined;
 
 const providers: [string, () => FileMapper][] = [
   ['koffi', () => chooseMapper({ provider: 'koffi' })],
@@ -50,7 +50,7 @@ async function collectUntil(condition: () => boolean): Promise<void> {
 
 describe.each(providers)('mapping by %s', (name, makeMapper) => {
   // Tests that can't run here are reported as skipped.
-  const onLinux = isLinux && (name === 'koffi' || hasMmapIo) ? it : it.skip;
+  const onLinux = itUnless(NOT_LINUX ?? (name === 'koffi' ? undefined : NO_MMAP_IO));
 
   onLinux('releases the file at once when it is unmapped, even if a view remains', () => {
     const path = join(directory, 'unmapped.dat');
@@ -126,7 +126,7 @@ describe('files beyond 2 GiB', () => {
     }
   });
 
-  (hasMmapIo ? it : it.skip)('are rejected by mmap-io alone, with its limit', () => {
+  itUnless(NO_MMAP_IO)('are rejected by mmap-io alone, with its limit', () => {
     const mapper = chooseMapper({ provider: 'mmap-io', mmapIoModule });
     const path = join(directory, 'large.dat');
     expect(codeOf(() => mapper.create(path, MMAP_IO_LIMIT, { sparse: true }))).toBe('MAPPING');
@@ -170,12 +170,12 @@ describe('the mapping provider', () => {
     expect(chooseMapper({ provider: 'koffi', mmapIoModule }).name).toBe('koffi');
   });
 
-  (hasMmapIo ? it : it.skip)('can be set to mmap-io', () => {
+  itUnless(NO_MMAP_IO)('can be set to mmap-io', () => {
     expect(chooseMapper({ provider: 'mmap-io', mmapIoModule }).name).toBe('mmap-io');
   });
 });
 
-(isLinux ? it : it.skip)('many long mappings share few ArrayBuffers, and each is released on its own', () => {
+itUnless(NOT_LINUX)('many long mappings share few ArrayBuffers, and each is released on its own', () => {
   const length = 48 * 2 ** 20 + 4096;
   const mapper = chooseMapper({ mmapIoModule });
   const files = Array.from({ length: 100 }, (_, index) =>

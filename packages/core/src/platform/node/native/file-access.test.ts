@@ -2,6 +2,7 @@
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { describeUnless, itUnless, NOT_POSIX, NOT_ROOT } from '../../../../../../tests/support/skips.ts';
 import { savedErrorsPath, saveErrorText } from '../../../counters/distinct-error-log.ts';
 import type { Platform } from '../../platform.ts';
 import { nodePlatform } from '../node-platform.ts';
@@ -27,7 +28,7 @@ const CHANGERS: typeof WRITERS = {
   map: ({ mapper }, path) => mapper.map(path, { access: 'read-write' }).unmap(),
 };
 
-(process.platform === 'win32' ? describe.skip : describe)('files of the operating system', () => {
+describeUnless(NOT_POSIX)('files of the operating system', () => {
   let folder: string;
   let victim: string;
 
@@ -78,22 +79,19 @@ const CHANGERS: typeof WRITERS = {
     },
   );
 
-  (process.geteuid?.() === 0 ? it : it.skip)(
-    'are not reached through a link that another user has put in public',
-    () => {
-      const { files } = nodePlatform();
-      const [own, foreign] = [join(folder, 'own'), join(folder, 'foreign')];
-      fs.chmodSync(folder, 0o1777);
-      fs.symlinkSync(folder, foreign);
-      fs.symlinkSync('foreign', own);
-      expect(files.canonical(join(own, 'data'))).toBe(join(folder, 'data'));
-      fs.lchownSync(foreign, OTHER_USER, OTHER_USER);
-      for (const path of [foreign, join(foreign, 'data'), join(own, 'data')]) {
-        expect(() => files.canonical(path)).toThrow(refusal);
-        expect(() => files.createDirectories(path)).toThrow(refusal);
-      }
-    },
-  );
+  itUnless(NOT_ROOT)('are not reached through a link that another user has put in public', () => {
+    const { files } = nodePlatform();
+    const [own, foreign] = [join(folder, 'own'), join(folder, 'foreign')];
+    fs.chmodSync(folder, 0o1777);
+    fs.symlinkSync(folder, foreign);
+    fs.symlinkSync('foreign', own);
+    expect(files.canonical(join(own, 'data'))).toBe(join(folder, 'data'));
+    fs.lchownSync(foreign, OTHER_USER, OTHER_USER);
+    for (const path of [foreign, join(foreign, 'data'), join(own, 'data')]) {
+      expect(() => files.canonical(path)).toThrow(refusal);
+      expect(() => files.createDirectories(path)).toThrow(refusal);
+    }
+  });
 
   it('never get saved errors if they exist, also as a link that leads nowhere', () => {
     const platform = { ...nodePlatform(), clock: { epochMs: () => 0, nanoTime: () => 0 } };
