@@ -43,12 +43,9 @@ const PROGRAMS = [
 export default defineConfig({
   ...programBuild({
     main: 'src/main.ts',
-    archives: 'src/archives.ts',
-    calls: 'src/calls.ts',
-    spinning: 'src/spinning.ts',
     peer: 'src/programs/peers/peer.ts',
     ...Object.fromEntries(PROGRAMS.map((name) => [name, `src/programs/${name}.ts`])),
   }),
   splitting: false,
-  external: ['esbuild', 'zeromq', /^@nats-io/, '@observablehq/plot', 'linkedom', 'hdr-histogram-js'],
+  external: ['esbuild', 'execa', 'zeromq', /^@nats-io/, '@observablehq/plot', 'linkedom', 'hdr-histogram-js'],
 });

@@ -3,7 +3,6 @@
  * The contenders: this implementation and Java Aeron, each with a driver and programs that have the same arguments.
  */
 
-import { cpSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -123,21 +122,6 @@ export function withOurProgram(java: Contender, ourProgram: ProgramName): Conten
   return { ...java, program: (name, ...rest) => (name === ourProgram ? ours : java).program(name, ...rest) };
 }
 
-/**
- * Runs the programs of this checkout with the packages of another, which is built. It copies them into its bench/dist.
- */
-export function otherCheckout(root: string | undefined): Pick<Contender, 'name' | 'program'> | undefined {
-  if (root === undefined) {
-    return undefined;
-  }
-  const folder = join(root, 'bench', 'dist', 'compared');
-  cpSync(DIST, folder, { recursive: true });
-  return {
-    name: 'before',
-    program: (name, args) => ({ command: process.execPath, args: [join(folder, `${name}.js`), ...pairs(args)] }),
-  };
-}
-
 /** Resolved at run time, because the packages can differ from those at build time. */
 function aeronmd(): string {
   return join(dirname(createRequire(import.meta.url).resolve('@aeron/driver')), 'bin', 'aeronmd.js');
@@ -162,6 +146,6 @@ function defines(properties: DriverProperties): string[] {
   return Object.entries(properties).map(([name, value]) => `-D${name}=${value}`);
 }
 
-export function pairs(args: ProgramArguments): string[] {
+function pairs(args: ProgramArguments): string[] {
   return Object.entries(args).map(([name, value]) => `${name}=${value}`);
 }
