@@ -2,9 +2,10 @@
 /** The page beside real drivers: ours, and Aeron's Java driver. */
 import { readFileSync } from 'node:fs';
 import { type InteropDriver, startDriver } from '../interop/support/drivers.ts';
-import { compilePeer, missingTools } from '../interop/support/java-jar.ts';
+import { compilePeer } from '../interop/support/java-jar.ts';
 import { JAVA_AERON_VERSIONS } from '../interop/support/java-versions.ts';
 import { LOSSES } from '../interop/support/losses.ts';
+import { missingTools } from '../support/maven.ts';
 import { freePort } from '../support/ports.ts';
 import { runTool } from '../support/tools.ts';
 import { variants } from '../support/variants.ts';

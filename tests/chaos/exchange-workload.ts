@@ -4,14 +4,14 @@
  * have moved to the disk, and is killed at random. SQLite must have each trade that a trader was told of, and no other.
  */
 import assert from 'node:assert/strict';
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { SeededRandom } from '@aeron/core/testing';
 import { CallError, type ClientOf, connect } from '@aeron/typed';
 import Database from 'libsql';
 import { CASH, v2 } from '../../samples/src/exchange/exchange.ts';
+import { Child } from '../support/child.ts';
 import { until } from '../support/until.ts';
 import { HEALTH_PORT, type Machine, timed } from './machine.ts';
 import { FAULT_CODES, type Workload } from './workload.ts';
@@ -166,9 +166,12 @@ export class ExchangeWorkload implements Workload {
     }
   }
 
-  #startRecorder(): ChildProcess {
-    const args = [join(ROOT, 'samples', 'dist', 'exchange-recorder.js'), 'trades.db', 'recorder.key', 'peers.txt'];
-    return spawn(process.execPath, [...args, ...this.#peers], { cwd: this.#directory, stdio: 'inherit' });
+  #startRecorder(): Child {
+    const args = ['trades.db', 'recorder.key', 'peers.txt', ...this.#peers];
+    return new Child(join(ROOT, 'samples', 'dist', 'exchange-recorder.js'), args, {
+      cwd: this.#directory,
+      stdio: 'inherit',
+    });
   }
 
   /** @returns NaN if a member does not answer, or has no such metric. */
@@ -194,10 +197,9 @@ async function repeatAfter<Result>(codes: readonly string[], call: () => Promise
   }
 }
 
-async function kill(child: ChildProcess): Promise<void> {
-  assert.equal(child.exitCode, null, 'the recorder has ended by itself');
-  child.kill('SIGKILL');
-  await once(child, 'exit');
+async function kill(child: Child): Promise<void> {
+  assert.equal(child.process.exitCode, null, 'the recorder has ended by itself');
+  await child.kill();
 }
 
 function sum(amounts: Iterable<number>): number {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The programs of `topics` as thin clients with a token. They reach the gateways of the members through nginx. */
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from '@aeron/topics';
+import { Subprocess } from '../support/child.ts';
 import { HOUR_MS, newKey } from '../support/gateway-http.ts';
 import type { WorkloadClient } from '../support/topics/program.ts';
 import { connectThroughTunnel } from '../support/topics/thin-clients.ts';
@@ -58,7 +58,7 @@ export class GatewaysWorkload extends TopicsWorkload {
 
   /** The proxy ends with the namespaces of the run. */
   override async start(): Promise<void> {
-    await once(spawn('nginx', ['-c', this.#proxyFile], { stdio: 'inherit' }), 'spawn');
+    await once(new Subprocess('nginx', ['-c', this.#proxyFile], { stdio: 'inherit' }).process, 'spawn');
     const operator = await connect({ peers: this.peers });
     await operator.admin.grant(CALLER, ['create'], '*');
     await operator.close();

@@ -95,7 +95,7 @@ describe('the samples on one node', () => {
   }
 
   async function pressCtrlC(node: Child, service: string): Promise<void> {
-    node.interruptGroup();
+    node.signalGroup('SIGINT');
     expect(await node.ended).toMatchObject({ code: 0 });
     // A node deletes the directory of its driver only if it ends in order.
     expect(readdirSync(join(folder, service, 'node0')).sort()).toEqual(['archive', 'cluster']);
@@ -104,7 +104,7 @@ describe('the samples on one node', () => {
   it('echo', async () => {
     const { node, options } = await startNode('echo-service');
     const client = new Sample('echo-client', [...options, '-m', '2']);
-    expect([await client.ended, client.output]).toEqual([0, expect.stringMatching(/<<Hello World! 1>> came back/)]);
+    expect([await client.status, client.output]).toEqual([0, expect.stringMatching(/<<Hello World! 1>> came back/)]);
     await pressCtrlC(node, 'echo-service');
   });
 
@@ -120,7 +120,7 @@ describe('the samples on one node', () => {
       LIMIT_MS,
     );
     const client = new Sample('auction-client', [...options, 'Ann']);
-    expect(await client.ended).toBe(0);
+    expect(await client.status).toBe(0);
     await until(() => listener.stdout.includes('"sold"') || !listener.isRunning, 'the news of the auction');
     expect(listener.stdout).toContain('"sold"');
     await listener.kill();
@@ -131,7 +131,7 @@ describe('the samples on one node', () => {
     const { node, options } = await startNode('auction-service');
     const clients = ['Ann', 'Bob'].map((name) => new Sample('auction-client', [...options, name]));
     for (const client of clients) {
-      expect([await client.ended, client.output]).toEqual([0, expect.stringMatching(/sold: (Ann|Bob) for \d+/)]);
+      expect([await client.status, client.output]).toEqual([0, expect.stringMatching(/sold: (Ann|Bob) for \d+/)]);
     }
     await pressCtrlC(node, 'auction-service');
   });

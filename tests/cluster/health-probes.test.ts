@@ -67,9 +67,9 @@ it('aeronmd and aeron-archive answer probes and metrics, and refuse a port that 
 
   const second = await start(programOf('driver', 'aeronmd'), [...settingsIn('second'), '--health', ofDriver]).ended;
   expect([second.code === 0, second.stderr]).toEqual([false, expect.stringContaining('EADDRINUSE')]);
-  archive.process.kill('SIGTERM');
+  archive.signal('SIGTERM');
   expect(await archive.ended).toMatchObject({ code: 0 });
-  driver.process.kill('SIGTERM');
+  driver.signal('SIGTERM');
   expect(await driver.ended).toMatchObject({ signal: null, stdout: expect.stringContaining('Shutting down driver') });
 });
 

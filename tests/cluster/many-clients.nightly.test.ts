@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Three members and 1,000 clients on real sockets. Only directories and addresses differ from the defaults.
 
-import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -9,6 +8,7 @@ import { Child } from '../support/child.ts';
 import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { heldByLogs } from '../support/held-memory.ts';
 import { freePort } from '../support/ports.ts';
+import { totalCpuMs } from '../support/proc.ts';
 import { itUnless, NOT_LINUX } from '../support/skips.ts';
 import { useShippedTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
@@ -20,7 +20,6 @@ const DRIVER_COUNT = 2;
 /** Longer than the session timeout. */
 const IDLE_MS = 11_000;
 const LIMIT_MS = 180_000;
-const MS_PER_TICK = 10;
 const MEMBER = join(__dirname, 'programs', 'typed-member.mjs');
 
 const children: Child[] = [];
@@ -42,11 +41,6 @@ async function timeUntil(what: string, condition: () => boolean | Promise<boolea
   };
   await until(check, describe, LIMIT_MS);
   return Date.now() - startMs;
-}
-
-function processorMs({ pid }: Child): number {
-  const [user, system] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ').slice(11) ?? [];
-  return (Number(user) + Number(system)) * MS_PER_TICK;
 }
 
 itUnless(NOT_LINUX)(
@@ -84,9 +78,9 @@ itUnless(NOT_LINUX)(
       };
       const connectMs = await timeUntil('the clients', () => groups.every((group) => linesOf(group).length > 0));
       const callMs = await callAll(1);
-      const busyMs = processorMs(leader);
+      const busyMs = totalCpuMs(leader.pid);
       await sleep(IDLE_MS);
-      const idleCores = (processorMs(leader) - busyMs) / IDLE_MS;
+      const idleCores = (totalCpuMs(leader.pid) - busyMs) / IDLE_MS;
       const sharedMemory = heldByLogs(nodes.directory(leaderId, 'driver')).reduce((sum, length) => sum + length, 0);
       const after = await stateOf(leaderId);
       await nodes.kill(leaderId);

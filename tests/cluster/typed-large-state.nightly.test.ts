@@ -2,7 +2,6 @@
 /** Typed services with millions of rows, in real processes with the default heap and timeouts. */
 
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ClusterTool } from '@aeron/cluster';
@@ -11,6 +10,7 @@ import { CASH, v2 } from '../../samples/src/exchange/exchange.ts';
 import type { Child } from '../support/child.ts';
 import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { freeAddress } from '../support/ports.ts';
+import { peakResidentBytes } from '../support/proc.ts';
 import { itUnless, NOT_LINUX } from '../support/skips.ts';
 import { useShippedTimeouts } from '../support/timeouts.ts';
 
@@ -43,7 +43,7 @@ async function snapshot(directory: string): Promise<boolean> {
 
 /** The most that was ever resident, with all threads and the shared memory of the driver. */
 function peakMiB({ pid }: Child): number {
-  return Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
+  return peakResidentBytes(pid) / 2 ** 20;
 }
 
 itUnless(NOT_LINUX)('a million resting orders take at most 500 MiB', async () => {

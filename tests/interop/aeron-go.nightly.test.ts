@@ -2,12 +2,12 @@
 // In CI, this feature is tested by interop/archive/operations and interop/cluster/consensus-module, with Java in place
 // of Go.
 /** aeron-go, unchanged, on our driver, archive and consensus module. Needs Go. */
-import { type ChildProcess, execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFile } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { ClusterClient } from '@aeron/cluster';
+import { Subprocess } from '../support/child.ts';
 import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { DriverView } from '../support/driver-view.ts';
 import { until } from '../support/until.ts';
@@ -20,34 +20,24 @@ const run = promisify(execFile);
 
 let nodes: ClusterNodes;
 let aeronDirectoryName: string;
-let service: ChildProcess | undefined;
-let serviceEnd: Promise<unknown> | undefined;
-let output = '';
+let service: Subprocess | undefined;
 
 /** Starts our node, with the echo service of aeron-go's examples. That counts its messages in its snapshots. */
 async function start(): Promise<void> {
   await nodes.runProgram(0, {}, ['--parts', 'driver,archive,module']);
-  service = spawn(join(PROGRAMS, 'cluster'), {
+  service = new Subprocess(join(PROGRAMS, 'cluster'), [], {
     env: { AERON_DIR: aeronDirectoryName, CLUSTER_DIR: nodes.directory(0, 'cluster') },
   });
-  serviceEnd = once(service, 'close');
-  output = '';
-  for (const stream of [service.stdout, service.stderr]) {
-    stream?.on('data', (chunk) => {
-      output += chunk;
-    });
-  }
-  await waitFor('the service to lead', () => output.includes('OnRoleChange'));
+  await waitFor('the service to lead', () => service?.output.includes('OnRoleChange'));
 }
 
 async function kill(): Promise<void> {
-  service?.kill('SIGKILL');
-  await Promise.all([nodes.kill(0), serviceEnd]);
+  await Promise.all([service?.kill(), nodes.kill(0)]);
   rmSync(aeronDirectoryName, { recursive: true, force: true });
 }
 
 function waitFor(what: string, isDone: () => boolean | undefined): Promise<unknown> {
-  return until(isDone, () => `${what}: ${output}${nodes.reports()}`);
+  return until(isDone, () => `${what}: ${service?.output}${nodes.reports()}`);
 }
 
 /** Sends one message before a snapshot, and one behind it. */
@@ -87,8 +77,7 @@ beforeAll(async () => {
 }, LIMIT_MS);
 
 afterAll(async () => {
-  service?.kill('SIGKILL');
-  await serviceEnd;
+  await service?.kill();
   await nodes?.close();
 });
 
@@ -104,9 +93,9 @@ it(
     await sendAroundSnapshot();
     await kill();
     await start();
-    expect(output).toMatch(/OnStart with image .* messageCount=1\n/);
+    expect(service?.output).toMatch(/OnStart with image .* messageCount=1\n/);
     await sendAroundSnapshot();
-    expect(output).toMatch(/OnTakeSnapshot .* messageCount=3\n/);
+    expect(service?.output).toMatch(/OnTakeSnapshot .* messageCount=3\n/);
   },
   LIMIT_MS,
 );

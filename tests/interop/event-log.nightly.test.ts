@@ -6,7 +6,6 @@
  * them.
  */
 
-import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -23,6 +22,7 @@ import {
 } from '@aeron/agent';
 import { EventFlag, EventMemory, maskOf } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
+import { Child, type Subprocess } from '../support/child.ts';
 import { readClassicRecord, writeClassicRecord } from '../support/classic-records.ts';
 import { freePort } from '../support/ports.ts';
 import { environmentOf, SHORT_TIMEOUTS } from '../support/timeouts.ts';
@@ -104,31 +104,29 @@ const gossip = (name: string, own: number, other: number) => ({
 
 /** Runs a program with a driver to its end. */
 async function runProgram(name: string, ...args: string[]): Promise<void> {
-  const child = spawn(process.execPath, [join(PROGRAMS, name), ...args], { stdio: ['ignore', 'ignore', 'inherit'] });
-  expect(await new Promise((resolve) => child.once('exit', resolve))).toBe(0);
+  const child = new Child(join(PROGRAMS, name), args, { stdio: ['ignore', 'ignore', 'inherit'] });
+  expect(await child.exited).toMatchObject({ code: 0 });
 }
 
 /** A client that ends without closing. */
 async function loseClient(aeronDirectoryName: string): Promise<void> {
   const options = JSON.stringify({ aeronDirectoryName });
-  const child = spawn(process.execPath, [join(PROGRAMS, 'client.mjs'), options], {
-    stdio: ['pipe', 'pipe', 'inherit'],
-  });
+  const child = new Child(join(PROGRAMS, 'client.mjs'), [options], { stderr: 'inherit' });
   for (const request of [
     { operation: 'connect' },
     // The driver learns about a client with its first command.
     { operation: 'addPublication', channel: 'aeron:ipc', streamId: 7 },
   ]) {
-    const answered = new Promise((resolve) => child.stdout.once('data', resolve));
-    child.stdin.write(`${JSON.stringify({ id: 0, ...request })}\n`);
+    const answered = new Promise((resolve) => child.process.stdout?.once('data', resolve));
+    child.process.stdin?.write(`${JSON.stringify({ id: 0, ...request })}\n`);
     await answered;
   }
-  child.kill('SIGKILL');
+  child.signal('SIGKILL');
 }
 
 /** Makes a driver log all events. @returns its records. */
 async function recordsOf(
-  start: (file: string, settings: Readonly<Record<string, string>>) => ChildProcess,
+  start: (file: string, settings: Readonly<Record<string, string>>) => Subprocess,
   { destinations, streams, names: [own, neighbor] }: Ports,
 ): Promise<ReadRecord[]> {
   const directory = freshDirectory();
@@ -147,7 +145,6 @@ async function recordsOf(
     'aeron.publication.linger.timeout': '2s',
     'aeron.ipc.term.buffer.length': '64k',
   });
-  const ended = new Promise((resolve) => driver.once('exit', resolve));
   const countOf = (name: string) =>
     (existsSync(file) ? readRecords(file) : []).filter((r) => nameOf(r) === name).length;
   const areAllClosed = () =>
@@ -164,8 +161,7 @@ async function recordsOf(
     await eventually('the end of all streams', areAllClosed);
     await eventually('all events', () => EXPECTED.every((name) => countOf(name) > 0));
   } finally {
-    driver.kill('SIGTERM');
-    await ended;
+    await driver.kill('SIGTERM');
     rmSync(directory, { recursive: true, force: true });
   }
   return readRecords(file);
@@ -173,10 +169,10 @@ async function recordsOf(
 
 const startJava = (file: string, settings: Readonly<Record<string, string>>) => spawnLoggingJava(file, settings);
 
-function startOurs(file: string, settings: Readonly<Record<string, string>>): ChildProcess {
+function startOurs(file: string, settings: Readonly<Record<string, string>>): Subprocess {
   const defines = Object.entries(settings).map(([name, value]) => `-D${name}=${value}`);
   const program = join(HERE, 'support', 'logging-driver.mjs');
-  return spawn(process.execPath, [program, file, ...defines], {
+  return new Child(program, [file, ...defines], {
     env: { ...process.env, ...environmentOf(settings) },
     stdio: ['ignore', 'ignore', 'inherit'],
   });

@@ -4,13 +4,13 @@
  * A run of the interop tests leaves nothing behind, also after a failure or a signal. Simple programs take the place of
  * drivers.
  */
-import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Child } from '../support/child.ts';
+import { isAlive } from '../support/proc.ts';
 import { DIRECTORY_PREFIX } from './support/driver-directories.ts';
 import { guardedRun, type RunResult } from './support/guarded-run.ts';
-import { isAlive } from './support/run-processes.ts';
 import { eventually } from './support/wait.ts';
 
 // Leaves behind a process and a directory with its process id in the name, and writes this id to a file.
@@ -55,26 +55,21 @@ describe('a guarded run', () => {
 
   it('cleans up after a signal', async () => {
     const program = join(__dirname, 'support', 'guard-program.ts');
-    const guard = spawn(process.execPath, ['--import', 'tsx', program, ...untidy('setInterval(() => {}, 1000)')], {
+    const guard = new Child(program, untidy('setInterval(() => {}, 1000)'), {
+      execArgv: ['--import', 'tsx'],
       stdio: ['ignore', 'pipe', 'ignore'],
       cwd: __dirname,
     });
-    let output = '';
-    guard.stdout.on('data', (chunk) => {
-      output += String(chunk);
-    });
-    const ended = new Promise((resolve) => guard.once('close', resolve));
     await eventually('the run', () => existsSync(pidFile) && readFileSync(pidFile, 'utf8') !== '');
-    guard.kill('SIGTERM');
-    await ended;
-    const { status, leftovers } = JSON.parse(output) as RunResult;
+    await guard.kill('SIGTERM');
+    const { status, leftovers } = JSON.parse(guard.stdout) as RunResult;
     expect(status).not.toBe(0);
     expectGone(leftovers);
   });
 
   it('removes leftovers of an earlier run that was killed with its guard', async () => {
-    const gone = spawn(process.execPath, ['-e', '']);
-    await new Promise((resolve) => gone.once('exit', resolve));
+    const gone = new Child('-e', ['']);
+    await gone.exited;
     const directory = `${DIRECTORY_PREFIX}${gone.pid}-0`;
     mkdirSync(directory);
     try {

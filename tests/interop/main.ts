@@ -8,8 +8,9 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
+import { missingTools } from '../support/maven.ts';
 import { guardedRun } from './support/guarded-run.ts';
-import { compilePeer, missingTools } from './support/java-jar.ts';
+import { compilePeer } from './support/java-jar.ts';
 import { ALL_VERSIONS_VARIABLE, JAVA_AERON_VERSIONS, NEWEST_VERSION } from './support/java-versions.ts';
 import { NODE_PROCESS_BUNDLE } from './support/node-process-client.ts';
 

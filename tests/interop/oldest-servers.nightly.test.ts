@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, this feature is tested by interop/older-java, with a later release.
 /** Our client and tools on the driver, archive and consensus module of the oldest release that we support. */
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ArchiveClient } from '@aeron/archive';
-import { Child } from '../support/child.ts';
+import { Child, Subprocess } from '../support/child.ts';
+import { runMaven } from '../support/maven.ts';
 import { freePort } from '../support/ports.ts';
 import { until } from '../support/until.ts';
 import { freshDirectory } from './support/driver-directories.ts';
@@ -17,16 +16,11 @@ const JAR = join(PROJECT, 'target', `aeron-all-${VERSION}.jar`);
 
 const aeronDirectoryName = freshDirectory();
 const directory = freshDirectory();
-let server: ReturnType<typeof spawn> | undefined;
-let ended: Promise<unknown> | undefined;
+let server: Subprocess | undefined;
 
 beforeAll(async () => {
   if (!existsSync(JAR)) {
-    execFileSync(
-      'mvn',
-      ['-q', '-B', 'dependency:copy', `-Dartifact=io.aeron:aeron-all:${VERSION}`, '-DoutputDirectory=target'],
-      { cwd: PROJECT },
-    );
+    runMaven(PROJECT, ['dependency:copy', `-Dartifact=io.aeron:aeron-all:${VERSION}`, '-DoutputDirectory=target']);
   }
   const endpoints: string[] = [];
   while (endpoints.length < 5) {
@@ -46,10 +40,9 @@ beforeAll(async () => {
     'cluster.replication.channel': 'aeron:udp?endpoint=localhost:0',
   }).map(([name, value]) => `-Daeron.${name}=${value}`);
   const machine = ['--add-opens=java.base/sun.nio.ch=ALL-UNNAMED', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
-  server = spawn('java', [...machine, ...defines, '-cp', JAR, 'io.aeron.cluster.ClusteredMediaDriver'], {
+  server = new Subprocess('java', [...machine, ...defines, '-cp', JAR, 'io.aeron.cluster.ClusteredMediaDriver'], {
     stdio: 'inherit',
   });
-  ended = once(server, 'exit');
   const mark = join(directory, 'cluster', 'cluster-mark.dat');
   await until(
     () => existsSync(mark) && readFileSync(mark).subarray(0, 4).some(Boolean),
@@ -58,8 +51,7 @@ beforeAll(async () => {
 }, 180_000);
 
 afterAll(async () => {
-  server?.kill('SIGKILL');
-  await ended;
+  await server?.kill();
   for (const path of [aeronDirectoryName, directory]) {
     rmSync(path, { recursive: true, force: true });
   }

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A real etcd, kube-apiserver and kube-controller-manager, in the network namespace of this process. */
-import { execFile, execFileSync, spawn } from 'node:child_process';
+
+import { execFile, execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { openSync, readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { Subprocess } from '../support/child.ts';
 import { until } from '../support/until.ts';
 
 export const API_ADDRESS = '10.78.0.1';
@@ -111,6 +114,7 @@ export class ControlPlane {
   #serve(program: string, options: Readonly<Record<string, unknown>>): void {
     const output = openSync(join(this.#directory, `${program}.log`), 'a');
     const args = Object.entries(options).map(([name, value]) => `--${name}=${value}`);
-    spawn(program, args, { stdio: ['ignore', output, output] });
+    // A program that can't start ends the run, as an unhandled rejection.
+    void once(new Subprocess(program, args, { stdio: ['ignore', output, output] }).process, 'spawn');
   }
 }

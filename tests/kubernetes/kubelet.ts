@@ -4,14 +4,13 @@
  * variables, volumes, probes and network policy, in a network namespace with a new address. This clone stands for the
  * files of the image.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { shell, timed } from '../chaos/machine.ts';
 import { environmentOf, parseDockerfile, type Stage } from '../packaging/support/dockerfile.ts';
+import { Subprocess } from '../support/child.ts';
 import { API_ADDRESS, API_PORT, type ControlPlane, ignoreIfGone } from './control-plane.ts';
 
 interface Probe {
@@ -67,7 +66,7 @@ export interface RunningPod {
   isReady: boolean;
   isDeleted: boolean;
   /** Of the container. It leads a process group. */
-  process?: ChildProcess;
+  process?: Subprocess;
 }
 
 export const NAMESPACE = 'shop';
@@ -141,7 +140,7 @@ export class Kubelet {
     await this.#applyPolicies(pod, space);
     const sources = await this.#prepareVolumes(pod, join(this.#directory, space));
     for (const container of pod.spec.initContainers ?? []) {
-      const [status] = await once(this.#spawn(pod, container, space, sources), 'exit');
+      const { code: status } = await this.#spawn(pod, container, space, sources).exited;
       if (status !== 0) {
         this.incidents.push(`an init container of ${name} has failed: status=${status}`);
       }
@@ -232,7 +231,7 @@ export class Kubelet {
     container: Container,
     space: string,
     sources: ReadonlyMap<string, string>,
-  ): ChildProcess {
+  ): Subprocess {
     // The sources lie below /tmp, so the volume that covers it comes last.
     const mounts = [...container.volumeMounts]
       .sort((a, b) => Number(a.mountPath === '/tmp') - Number(b.mountPath === '/tmp'))
@@ -264,11 +263,11 @@ export class Kubelet {
       ${readOnlyPaths.map((path) => `mount -o remount,bind,ro ${path}`).join('\n')}
       cd /opt/aeron; exec setpriv --reuid ${runAsUser} --regid ${runAsGroup} --groups ${fsGroup} "$@"`;
     const words = [...container.command, ...container.args].map(expand);
-    const child = spawn('ip', ['netns', 'exec', space, 'sh', '-ec', script, 'sh', ...words], {
+    const child = new Subprocess('ip', ['netns', 'exec', space, 'sh', '-ec', script, 'sh', ...words], {
       env: { ...env, ...defined },
       detached: true,
     });
-    for (const input of [child.stdout, child.stderr]) {
+    for (const input of [child.process.stdout, child.process.stderr].filter((each) => each !== null)) {
       createInterface({ input }).on('line', (line) => {
         this.lines.push(`${metadata.name}: ${line}`);
         appendFileSync(join(this.#directory, 'pods.log'), timed(`${metadata.name}: ${line}\n`));
@@ -277,22 +276,20 @@ export class Kubelet {
     return child;
   }
 
-  async #runContainer(running: RunningPod, child: ChildProcess): Promise<void> {
+  async #runContainer(running: RunningPod, child: Subprocess): Promise<void> {
     const { metadata, spec } = running.pod;
     running.process = child;
-    const ended = once(child, 'exit');
-    const isAlive = (): boolean => child.exitCode === null && child.signalCode === null;
-    const isWanted = (): boolean => isAlive() && !running.isDeleted;
+    const isWanted = (): boolean => !child.hasExited && !running.isDeleted;
     void this.#probe(running, isWanted);
     while (isWanted()) {
       await delay(100);
     }
     if (!running.isDeleted) {
-      this.incidents.push(`${metadata.name} has ended: status=${child.exitCode ?? child.signalCode}`);
+      this.incidents.push(`${metadata.name} has ended: status=${child.process.exitCode ?? child.process.signalCode}`);
       await delay(1000);
     }
-    child.kill('SIGTERM');
-    if ((await Promise.race([ended, delay(1000 * spec.terminationGracePeriodSeconds)])) === undefined) {
+    child.signal('SIGTERM');
+    if ((await Promise.race([child.exited, delay(1000 * spec.terminationGracePeriodSeconds)])) === undefined) {
       this.incidents.push(`${metadata.name} was killed after its grace period`);
     }
     killGroup(child);
@@ -314,7 +311,7 @@ export class Kubelet {
         }
       }
     };
-    const killUnless = (isSuccess: boolean): boolean => isSuccess || (running.process?.kill('SIGTERM') ?? false);
+    const killUnless = (isSuccess: boolean): boolean => isSuccess || (running.process?.signal('SIGTERM') ?? false);
     await repeat(startupProbe, (isSuccess) => !killUnless(isSuccess));
     void repeat(livenessProbe, killUnless);
     await repeat(readinessProbe, (isReady) => this.#showReadiness(running, isReady).then(() => true));
@@ -340,9 +337,9 @@ export class Kubelet {
   }
 }
 
-function killGroup(child: ChildProcess | undefined): void {
+function killGroup(child: Subprocess | undefined): void {
   try {
-    process.kill(-(child?.pid as number), 'SIGKILL');
+    child?.signalGroup('SIGKILL');
   } catch {
     // All of its processes have ended.
   }

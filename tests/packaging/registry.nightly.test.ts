@@ -4,15 +4,14 @@
  * Publishes the packages to a real registry on this machine. Then a user installs each one by its name, and follows its
  * README.
  */
-import { type ChildProcess, execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFile } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
+import { Child } from '../support/child.ts';
 import { readBlocks } from '../support/markdown.ts';
 import { PageRunner } from '../support/page-runner.ts';
-import { until } from '../support/until.ts';
+import { freePort } from '../support/ports.ts';
 import { MINUTE_MS, NPM_QUIET, PACKAGES, temporaryFolder } from './support/packages.ts';
 import { releaseCopy } from './support/release.ts';
 
@@ -27,7 +26,7 @@ const INSTALLED_BESIDE: Readonly<Record<string, readonly string[]>> = {
 };
 
 const folder = temporaryFolder();
-let registry: ChildProcess;
+let registry: Child;
 let npmSettings: string;
 
 async function npm(project: string, ...args: string[]): Promise<void> {
@@ -43,16 +42,8 @@ function createProject(name: string): string {
   return project;
 }
 
-async function freeTcpPort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as { readonly port: number };
-  await once(server.close(), 'close');
-  return port;
-}
-
 beforeAll(async () => {
-  const address = `127.0.0.1:${await freeTcpPort()}`;
+  const address = `127.0.0.1:${await freePort()}`;
   npmSettings = `@aeron:registry=http://${address}/\n//${address}/:_authToken=none\nignore-scripts=true\n`;
   const home = createProject('registry');
   await npm(home, 'install', '--prefer-offline', VERDACCIO);
@@ -60,23 +51,15 @@ beforeAll(async () => {
   const config = { storage: './storage', listen: address, max_body_size: '100mb', packages };
   writeFileSync(join(home, 'config.yaml'), JSON.stringify(config));
   const program = join(home, 'node_modules', '.bin', 'verdaccio');
-  registry = spawn(program, ['--config', 'config.yaml'], { cwd: home, stdio: ['ignore', 'pipe', 'inherit'] });
-  let output = '';
-  registry.stdout?.on('data', (chunk) => {
-    output += chunk;
-  });
-  await until(
-    () => output.includes(address),
-    () => `the registry listens; it has printed: ${output}`,
-    MINUTE_MS,
-  );
+  registry = new Child(program, ['--config', 'config.yaml'], { cwd: home, stdio: ['ignore', 'pipe', 'inherit'] });
+  await registry.untilPrinted(new RegExp(address));
   const release = releaseCopy(join(folder, 'repository'));
   release.create(address);
   await release.publish();
 }, 10 * MINUTE_MS);
 
 afterAll(() => {
-  registry?.kill();
+  registry?.signal('SIGTERM');
   rmSync(folder, { recursive: true, force: true });
 });
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, the same is proven by the step `simulation`.
 /** Simulated runs of a driver and its clients over IPC, and the program behind `npm run sim`. */
-import { spawn } from 'node:child_process';
 import { join } from 'node:path';
+import { Child } from '../support/child.ts';
 import { runSeed } from './run-seed.ts';
 import { runSeeds } from './run-seeds.ts';
 
@@ -12,17 +12,9 @@ const SEEDS_MIN = 100;
 const TSX = join(__dirname, '..', '..', 'node_modules', 'tsx', 'dist', 'cli.mjs');
 
 /** Runs the program. @returns its exit status and its output. */
-function simulate(...args: string[]): Promise<{ status: number | null; output: string }> {
-  const child = spawn(process.execPath, [TSX, join(__dirname, 'main.ts'), ...args], {
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
-  let output = '';
-  for (const stream of [child.stdout, child.stderr]) {
-    stream.on('data', (chunk) => {
-      output += chunk;
-    });
-  }
-  return new Promise((resolve) => child.on('close', (status) => resolve({ status, output })));
+async function simulate(...args: string[]): Promise<{ status: number | null; output: string }> {
+  const child = new Child(TSX, [join(__dirname, 'main.ts'), ...args], { stdin: 'ignore' });
+  return { status: (await child.ended).code, output: child.output };
 }
 
 describe('a driver and its clients over IPC', () => {

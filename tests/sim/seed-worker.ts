@@ -3,7 +3,8 @@
  * Runs seeds in another process. A seed that ends or blocks that process has failed, and the next one gets a new
  * process.
  */
-import { type ChildProcess, fork } from 'node:child_process';
+
+import { Child } from '../support/child.ts';
 import { type SeedOutcome, trySeed } from './run-seed.ts';
 
 const SEED_LIMIT_MS = 300_000;
@@ -13,29 +14,35 @@ const SIGN_INTERVAL_MS = 10_000;
 const MIN_CPU_MS = 10;
 
 export class SeedWorker {
-  #child: ChildProcess | undefined;
+  #child: Child | undefined;
 
   run(scenario: string, seed: number): Promise<SeedOutcome> {
-    this.#child ??= fork(process.argv[1] as string, ['--serve'], { serialization: 'advanced' });
+    this.#child ??= new Child(process.argv[1] as string, ['--serve'], {
+      execArgv: process.execArgv,
+      stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
+      serialization: 'advanced',
+    });
     const child = this.#child;
-    const timer = setTimeout(() => child.kill(), SEED_LIMIT_MS);
-    return new Promise<SeedOutcome>((resolve) => {
-      child.on('message', (message) => (message === SIGN_OF_LIFE ? timer.refresh() : resolve(message as SeedOutcome)));
-      child.on('exit', (status, signal) => {
+    const timer = setTimeout(() => child.signal('SIGTERM'), SEED_LIMIT_MS);
+    return new Promise<SeedOutcome>((resolve, reject) => {
+      child.process.on('message', (message) =>
+        message === SIGN_OF_LIFE ? timer.refresh() : resolve(message as SeedOutcome),
+      );
+      child.process.on('exit', (status, signal) => {
         this.#child = undefined;
         resolve({
           failure: `scenario=${scenario} seed=${seed} has ended or blocked its process: status=${status ?? signal}`,
         });
       });
-      child.send([scenario, seed]);
+      child.process.send([scenario, seed], (error) => error && reject(error));
     }).finally(() => {
       clearTimeout(timer);
-      child.removeAllListeners('message').removeAllListeners('exit');
+      child.process.removeAllListeners('message').removeAllListeners('exit');
     });
   }
 
   close(): void {
-    this.#child?.disconnect();
+    this.#child?.process.disconnect();
   }
 }
 

@@ -1,91 +1,149 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A child process of a test, with its output. It is killed by its process id. */
-import { type ChildProcess, spawn } from 'node:child_process';
+/**
+ * The child processes of tests and benchmarks.
+ *
+ * This is execa 5, which jest installs too. Later versions are ES modules, which jest's sandbox can't load, and they
+ * add 15 MB to processes whose memory the benchmarks measure.
+ */
+import type { ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import execa from 'execa';
+import { until } from './until.ts';
 
-export interface Ended {
+interface Exit {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
+}
+
+export interface Ended extends Exit {
   readonly stdout: string;
   readonly stderr: string;
 }
 
-export interface ChildOptions {
-  /** Replaces the environment of this process. */
-  readonly env?: NodeJS.ProcessEnv;
+/** `env` replaces the environment of this process. Each stream is a pipe by default. */
+type SubprocessOptions = Pick<
+  execa.Options,
+  'cwd' | 'detached' | 'env' | 'input' | 'serialization' | 'stdio' | 'stdin' | 'stdout' | 'stderr'
+>;
+
+export interface ChildOptions extends SubprocessOptions {
   /** Options of Node itself. */
   readonly execArgv?: readonly string[];
   /** Command that executes the program, such as `ip netns exec NAME`. It must replace itself by the program. */
   readonly command?: readonly string[];
-  /** In a process group of its own, as in a terminal. */
-  readonly detached?: boolean;
-  readonly cwd?: string;
 }
 
-export class Child {
-  readonly process: ChildProcess;
-  /** Settles when the process has ended and all of its output was received. */
+/** Tests check how programs end, so execa neither ends a process nor judges its exit status. */
+const DEFAULTS = { buffer: false, cleanup: false, extendEnv: false, reject: false };
+
+/** A running program of any kind, with its output. */
+export class Subprocess {
+  /** Settles when the process has exited. Rejects if it could not start. */
+  readonly exited: Promise<Exit>;
+  /** Also waits for the end of its output, which its own children may keep open. */
   readonly ended: Promise<Ended>;
-  #stdout = '';
-  #stderr = '';
+  readonly #process: execa.ExecaChildProcess;
+  readonly #printed = { stdout: '', stderr: '', both: '' };
   #isRunning = true;
 
-  constructor(
-    script: string,
-    args: readonly string[] = [],
-    { execArgv = [], command = [], env = process.env, detached = false, cwd }: ChildOptions = {},
-  ) {
-    const [program = process.execPath, ...all] = [...command, process.execPath, ...execArgv, script, ...args];
-    this.process = spawn(program, all, { env, detached, cwd, stdio: ['pipe', 'pipe', 'pipe'] });
-    this.process.stdout?.on('data', (chunk) => {
-      this.#stdout += chunk;
-    });
-    this.process.stderr?.on('data', (chunk) => {
-      this.#stderr += chunk;
-    });
-    this.process.stdin?.on('error', () => undefined); // the process may end during a write
-    this.ended = new Promise((resolve, reject) => {
-      this.process.once('error', reject);
-      this.process.once('close', (code, signal) => {
-        this.#isRunning = false;
-        resolve({ code, signal, stdout: this.#stdout, stderr: this.#stderr });
+  constructor(program: string, args: readonly string[] = [], options: SubprocessOptions = {}) {
+    const started = execa(program, args, { ...DEFAULTS, env: process.env, ...options });
+    this.#process = started;
+    for (const name of ['stdout', 'stderr'] as const) {
+      started[name]?.on('data', (chunk) => {
+        const text = String(chunk);
+        this.#printed[name] += text;
+        this.#printed.both += text;
       });
+    }
+    // The process may end during a write. The listener of execa would then discard the rest of its output.
+    started.stdin?.removeAllListeners('error').on('error', () => undefined);
+    started.once('close', () => {
+      this.#isRunning = false;
     });
-    this.ended.catch(() => undefined);
+    this.exited = started.then((result) =>
+      (result.exitCode ?? result.signal) === undefined
+        ? Promise.reject(result)
+        : { code: started.exitCode, signal: started.signalCode },
+    );
+    this.ended = Promise.all([this.exited, once(started, 'close')]).then(([exit]) => ({
+      ...exit,
+      stdout: this.stdout,
+      stderr: this.stderr,
+    }));
+    this.ended.catch(() => undefined); // callers that wait for it get the error
+  }
+
+  /** Use `signal` instead of its `kill`, in which execa follows SIGTERM with SIGKILL. */
+  get process(): Omit<ChildProcess, 'kill'> {
+    return this.#process;
   }
 
   get pid(): number {
-    const { pid } = this.process;
+    const { pid, spawnfile } = this.#process;
     if (pid === undefined) {
-      throw new Error('the child was not started');
+      throw new Error(`the child was not started: program=${spawnfile}`);
     }
     return pid;
   }
 
+  /** True until all of its output was received. */
   get isRunning(): boolean {
     return this.#isRunning;
   }
 
+  get hasExited(): boolean {
+    return this.#process.exitCode !== null || this.#process.signalCode !== null;
+  }
+
   /** Its output so far. */
   get stdout(): string {
-    return this.#stdout;
+    return this.#printed.stdout;
   }
 
   get stderr(): string {
-    return this.#stderr;
+    return this.#printed.stderr;
   }
 
-  signal(signal: NodeJS.Signals): void {
-    this.process.kill(signal);
+  /** Both streams, in the order of their arrival. */
+  get output(): string {
+    return this.#printed.both;
   }
 
-  /** Presses Ctrl-C in its terminal: all processes of its group get the signal. Only if it is detached. */
-  interruptGroup(): void {
-    process.kill(-this.pid, 'SIGINT');
+  /** @throws Error with its output if it ends first. */
+  async untilPrinted(pattern: RegExp): Promise<void> {
+    const describe = () => `the child has not printed ${pattern}: ${this.output}`;
+    await until(() => pattern.test(this.output) || !this.#isRunning, describe);
+    if (!pattern.test(this.output)) {
+      throw new Error(describe());
+    }
   }
 
-  /** Kills it (kill -9) and waits for its end. */
-  async kill(): Promise<Ended> {
-    this.process.kill('SIGKILL');
+  /** @returns false if the process has exited before. */
+  signal(signal: NodeJS.Signals): boolean {
+    return this.#process.kill(signal, { forceKillAfterTimeout: false });
+  }
+
+  /** Signals all processes of its group, as a terminal does. Only a detached process has a group of its own. */
+  signalGroup(signal: NodeJS.Signals): void {
+    process.kill(-this.pid, signal);
+  }
+
+  /** Sends the signal, and waits for the end. */
+  kill(signal: NodeJS.Signals = 'SIGKILL'): Promise<Ended> {
+    this.signal(signal);
     return this.ended;
+  }
+}
+
+/** A script on the same Node as this process. */
+export class Child extends Subprocess {
+  constructor(
+    script: string,
+    args: readonly string[] = [],
+    { execArgv = [], command = [], ...options }: ChildOptions = {},
+  ) {
+    const [program = process.execPath, ...all] = [...command, process.execPath, ...execArgv, script, ...args];
+    super(program, all, options);
   }
 }

@@ -3,10 +3,10 @@
  * Follows a page as a reader would: writes its files, runs its programs and commands, keeps the terminals running, and
  * compares the output.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
+import { type Ended, Subprocess } from './child.ts';
 import type { Block } from './markdown.ts';
 import { until } from './until.ts';
 
@@ -20,23 +20,12 @@ export interface PageRunnerOptions {
   readonly limitMs?: number;
 }
 
-interface Ended {
-  readonly status: number | NodeJS.Signals | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
-
-interface Running {
-  readonly process: ChildProcess;
-  readonly ended: Promise<Ended>;
-}
-
 export class PageRunner {
   readonly #folder: string;
   readonly #environment: NodeJS.ProcessEnv;
   readonly #shellVariables: NodeJS.ProcessEnv;
   readonly #limitMs: number;
-  readonly #terminals: Running[] = [];
+  readonly #terminals: Subprocess[] = [];
   #output = '';
 
   /** @param folder working directory of the reader. Created if it is missing. */
@@ -115,33 +104,26 @@ export class PageRunner {
   }
 
   /** In a process group of its own, as in a terminal. */
-  #spawn(command: string, args: readonly string[], variables: NodeJS.ProcessEnv = {}): Running {
-    const child = spawn(command, args, {
+  #spawn(command: string, args: readonly string[], variables: NodeJS.ProcessEnv = {}): Subprocess {
+    const child = new Subprocess(command, args, {
       cwd: this.#folder,
       env: { ...this.#environment, ...variables },
-      stdio: ['ignore', 'pipe', 'pipe'],
+      stdin: 'ignore',
       detached: true,
     });
-    const printed = { stdout: '', stderr: '' };
     for (const name of ['stdout', 'stderr'] as const) {
-      child[name]?.on('data', (chunk) => {
-        printed[name] += chunk;
+      child.process[name]?.on('data', (chunk) => {
         this.#output += chunk;
       });
     }
-    const ended = new Promise<Ended>((resolve, reject) => {
-      child.once('error', reject);
-      child.once('close', (code, killedBy) => resolve({ status: code ?? killedBy, ...printed }));
-    });
-    ended.catch(() => undefined); // callers that wait for it get the error
-    return { process: child, ended };
+    return child;
   }
 
-  async #end(running: Running, limitMs = this.#limitMs): Promise<Ended> {
+  async #end(running: Subprocess, limitMs = this.#limitMs): Promise<Ended> {
     const timer = setTimeout(() => signal(running, 'SIGKILL'), limitMs);
     const ended = await running.ended;
     clearTimeout(timer);
-    if (ended.status === 'SIGKILL') {
+    if (ended.signal === 'SIGKILL') {
       throw new Error(`no end within ${limitMs} ms: ${describe(ended)}`);
     }
     return ended;
@@ -153,20 +135,20 @@ function javaScriptOf(program: string): string {
   return ts.transpileModule(program, { compilerOptions }).outputText;
 }
 
-function signal({ process: { pid, exitCode, signalCode } }: Running, name: NodeJS.Signals): void {
-  if (pid !== undefined && exitCode === null && signalCode === null) {
-    process.kill(-pid, name);
+function signal(running: Subprocess, name: NodeJS.Signals): void {
+  if (!running.hasExited) {
+    running.signalGroup(name);
   }
 }
 
 function check(ended: Ended): void {
-  if (ended.status !== 0) {
+  if (ended.code !== 0) {
     throw new Error(describe(ended));
   }
 }
 
-function describe({ status, stdout, stderr }: Ended): string {
-  return `status=${status}\n${stdout}\n${stderr}`;
+function describe({ code, signal, stdout, stderr }: Ended): string {
+  return `status=${code ?? signal}\n${stdout}\n${stderr}`;
 }
 
 function escaped(text: string): string {

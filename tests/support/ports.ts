@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * UDP ports for the channels of tests. They are below the range from which the operating system assigns ports, so that
+ * Ports for tests and benchmarks. They are below the range from which the operating system assigns ports, so that
  * no other socket gets the port between the check here and its use.
  */
 import { createSocket } from 'node:dgram';
@@ -55,4 +55,13 @@ export async function freeAddress(): Promise<string> {
     ports.push(await freePort());
   }
   return `localhost:${ports.at(-PORTS_PER_MEMBER)}`;
+}
+
+/** Searches take turns, because two at once would never find ports in a row. */
+let search: Promise<string> = Promise.resolve('');
+
+/** @returns the port above that of `freeAddress`, which suits every row of tests/system/programs/starts.mjs. */
+export async function freePorts(): Promise<number> {
+  search = search.then(freeAddress);
+  return Number((await search).split(':')[1]) + 1;
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The rows of tests/system/programs/starts.mjs, and what the tests of their endings share. */
 
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { freeAddress } from './ports.ts';
+import { freePorts } from './ports.ts';
+import { isStopped } from './proc.ts';
 import { describeUnless, NOT_LINUX } from './skips.ts';
 import { PROGRAMS, type Stage } from './stage.ts';
 import { environmentOf } from './timeouts.ts';
@@ -33,19 +33,10 @@ export async function expectToSurvivePauses(
   const env = { ...process.env, ...environmentOf(properties), START_PROPERTIES: JSON.stringify(properties) };
   const program = stage.start(join(PROGRAMS, 'ending.mjs'), args, { env });
   await until(
-    () => !program.isRunning || / T /.test(readFileSync(`/proc/${program.pid}/stat`, 'utf8')),
+    () => !program.isRunning || isStopped(program.pid),
     () => `the stop: ${program.stderr}`,
   );
   await new Promise((resolve) => setTimeout(resolve, pauseMs));
   program.signal('SIGCONT');
   expect(await program.ended).toMatchObject({ code: 0, stderr: expect.not.stringMatching(/error|wall clock/i) });
-}
-
-/** Searches take turns, because two at once would never find ports in a row. */
-let search: Promise<string> = Promise.resolve('');
-
-/** @returns a port that suits every start, also a member. */
-export async function freePorts(): Promise<number> {
-  search = search.then(freeAddress);
-  return Number((await search).split(':')[1]) + 1;
 }

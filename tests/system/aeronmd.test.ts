@@ -2,13 +2,16 @@
 /**
  * Tests the driver as it is published: the program aeronmd, and the worker thread of an embedded driver, on real files.
  */
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { cncFilePath, isDriverActive, mapCncFile, requestDriverTermination } from '@aeron/codecs/internal';
 import { isAeronError, ManyToOneRingBuffer, nodePlatform, parseProperties } from '@aeron/core/internal';
 import { MediaDriver } from '@aeron/driver';
+import { Child, Subprocess } from '../support/child.ts';
+import { totalCpuMs } from '../support/proc.ts';
+import { until } from '../support/until.ts';
 
 const AERONMD = join(__dirname, '..', '..', 'packages', 'driver', 'dist', 'bin', 'aeronmd.js');
 const PRESETS = join(__dirname, '..', '..', 'packages', 'driver', 'presets');
@@ -19,12 +22,12 @@ jest.setTimeout(60_000);
 
 const platform = nodePlatform();
 const parent = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'aeron-test-'));
-const running = new Set<ChildProcess>();
+const running = new Set<Subprocess>();
 let directories = 0;
 
 afterAll(() => {
   for (const child of running) {
-    child.kill('SIGKILL');
+    child.signal('SIGKILL');
   }
   rmSync(parent, { recursive: true, force: true });
 });
@@ -33,45 +36,15 @@ function newDirectory(): string {
   return join(parent, `d${directories++}`);
 }
 
-interface Ended {
-  readonly code: number | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
-
-function start(...args: string[]): { child: ChildProcess; ended: Promise<Ended> } {
-  const child = spawn(process.execPath, [AERONMD, ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
+function start(...args: string[]): Child {
+  const child = new Child(AERONMD, args, { stdin: 'ignore' });
   running.add(child);
-  let stdout = '';
-  let stderr = '';
-  child.stdout?.on('data', (chunk) => {
-    stdout += chunk;
-  });
-  child.stderr?.on('data', (chunk) => {
-    stderr += chunk;
-  });
-  const ended = new Promise<Ended>((resolve) => {
-    child.on('close', (code) => {
-      running.delete(child);
-      resolve({ code, stdout, stderr });
-    });
-  });
-  return { child, ended };
-}
-
-async function until(condition: () => boolean, what: string): Promise<void> {
-  const deadlineMs = Date.now() + START_LIMIT_MS;
-  while (!condition()) {
-    if (Date.now() > deadlineMs) {
-      throw new Error(`timeout: ${what}`);
-    }
-    await new Promise((resolve) => setTimeout(resolve, 10));
-  }
+  return child;
 }
 
 async function startDriver(directory: string, ...args: string[]) {
   const started = start(`-Daeron.dir=${directory}`, ...args);
-  await until(() => servingPid(directory) === started.child.pid, 'the CnC file of the new driver');
+  await until(() => servingPid(directory) === started.pid, 'the CnC file of the new driver');
   return started;
 }
 
@@ -93,19 +66,18 @@ function servingPid(directory: string): number | undefined {
 describe('aeronmd', () => {
   it.each(['SIGINT', 'SIGTERM'] as const)('shuts down on %s, with the exit status 0', async (signal) => {
     const directory = newDirectory();
-    const { child, ended } = await startDriver(directory);
+    const child = await startDriver(directory);
     const ring = new ManyToOneRingBuffer(mapCncFile(platform, cncFilePath(directory)).toDriver);
-    child.kill(signal);
-    expect(await ended).toMatchObject({ code: 0, stderr: '', stdout: 'Shutting down driver...\n' });
+    child.signal(signal);
+    expect(await child.ended).toMatchObject({ code: 0, stderr: '', stdout: 'Shutting down driver...\n' });
     expect(ring.consumerHeartbeatTimeMs).toBe(-1);
     expect(existsSync(directory)).toBe(true);
   });
 
   it('deletes its directory on shutdown when told to @nightly', async () => {
     const directory = newDirectory();
-    const { child, ended } = await startDriver(directory, '-D', 'aeron.dir.delete.on.shutdown=true');
-    child.kill('SIGTERM');
-    await ended;
+    const child = await startDriver(directory, '-D', 'aeron.dir.delete.on.shutdown=true');
+    await child.kill('SIGTERM');
     expect(existsSync(directory)).toBe(false);
   });
 
@@ -113,22 +85,22 @@ describe('aeronmd', () => {
     const directory = newDirectory();
     const command = '"$0" "$@"; true'; // the last command would take the place of the shell
     const args = [process.execPath, AERONMD, `-Daeron.dir=${directory}`, '-Daeron.dir.delete.on.shutdown=true'];
-    const shell = spawn('sh', ['-c', command, ...args], {
+    const shell = new Subprocess('sh', ['-c', command, ...args], {
       stdio: 'ignore',
       env: { ...process.env, npm_command: 'exec' },
     });
     running.add(shell);
     await until(() => servingPid(directory) !== undefined, 'the driver behind the shell');
-    shell.kill('SIGTERM');
+    shell.signal('SIGTERM');
     await until(() => !existsSync(directory), 'the end of the driver');
     running.delete(shell);
   });
 
   it('exits with status 0 when a permitted client terminates it @nightly', async () => {
     const directory = newDirectory();
-    const { ended } = await startDriver(directory, '-Daeron.driver.termination.validator=allow');
+    const child = await startDriver(directory, '-Daeron.driver.termination.validator=allow');
     expect(requestDriverTermination(platform, directory)).toBe(true);
-    expect(await ended).toMatchObject({ code: 0 });
+    expect(await child.ended).toMatchObject({ code: 0 });
   });
 
   it('refuses a directory that is in use, and takes over that of a killed driver', async () => {
@@ -137,15 +109,14 @@ describe('aeronmd', () => {
     const refused = await start(`-Daeron.dir=${directory}`).ended;
     expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('ACTIVE_DRIVER') });
     const [, pid, signal] = /pid=(\d+).*send (\w+) to that process/.exec(refused.stderr) ?? [];
-    expect(Number(pid)).toBe(first.child.pid);
+    expect(Number(pid)).toBe(first.pid);
     process.kill(Number(pid), signal);
     await first.ended;
-    const { child, ended } = await startDriver(directory);
-    child.kill('SIGKILL');
-    await ended;
+    const child = await startDriver(directory);
+    await child.kill('SIGKILL');
     await new Promise((resolve) => setTimeout(resolve, 200)); // until the last heartbeat is too old
     const next = await startDriver(directory, '-Daeron.driver.timeout=100');
-    next.child.kill('SIGTERM');
+    next.signal('SIGTERM');
     expect(await next.ended).toMatchObject({ code: 0 });
   });
 
@@ -153,18 +124,18 @@ describe('aeronmd', () => {
     const directory = newDirectory();
     const file = join(parent, 'driver.properties');
     writeFileSync(file, `# test\naeron.dir=${directory}\naeron.client.liveness.timeout=11s\n`);
-    const { child, ended } = start('-Daeron.dir=/nonexistent/dir', file);
+    const child = start('-Daeron.dir=/nonexistent/dir', file);
     await until(() => servingPid(directory) === child.pid, 'the CnC file of the new driver');
     expect(mapCncFile(platform, cncFilePath(directory)).clientLivenessTimeoutNs).toBe(11e9);
-    child.kill('SIGTERM');
-    expect(await ended).toMatchObject({ code: 0, stderr: '' });
+    child.signal('SIGTERM');
+    expect(await child.ended).toMatchObject({ code: 0, stderr: '' });
   });
 
   it.each(readdirSync(PRESETS))('starts with the preset %s @nightly', async (name) => {
     const directory = newDirectory();
-    const { child, ended } = await startDriver(directory, '-Daeron.print.configuration=true', join(PRESETS, name));
-    child.kill('SIGTERM');
-    const { code, stdout, stderr } = await ended;
+    const child = await startDriver(directory, '-Daeron.print.configuration=true', join(PRESETS, name));
+    child.signal('SIGTERM');
+    const { code, stdout, stderr } = await child.ended;
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     const [[property = '', value = '']] = Object.entries(
       parseProperties(readFileSync(join(PRESETS, name), 'utf8')),
@@ -186,17 +157,15 @@ describe('aeronmd', () => {
 
   it('reports a truncated CnC file @nightly', async () => {
     const directory = newDirectory();
-    const { child, ended } = await startDriver(directory);
-    child.kill('SIGTERM');
-    await ended;
+    const child = await startDriver(directory);
+    await child.kill('SIGTERM');
     truncateSync(cncFilePath(directory), 1024 * 1024);
     expect(await start(`-Daeron.dir=${directory}`).ended).toMatchObject({
       code: 1,
       stderr: expect.stringMatching(/CNC_CORRUPT.*aeron.dir.delete.on.start/),
     });
     const next = await startDriver(directory, '-Daeron.dir.delete.on.start=true');
-    next.child.kill('SIGTERM');
-    await next.ended;
+    await next.kill('SIGTERM');
   });
 
   it.each([
@@ -229,17 +198,12 @@ describe('aeronmd', () => {
     if (process.platform !== 'linux') {
       return;
     }
-    const { child, ended } = await startDriver(newDirectory());
-    const cpuMs = () => {
-      const fields = readFileSync(`/proc/${child.pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? [];
-      return (Number(fields[11]) + Number(fields[12])) * 10;
-    };
-    const beforeMs = cpuMs();
+    const child = await startDriver(newDirectory());
+    const beforeMs = totalCpuMs(child.pid);
     const periodMs = 3000;
     await new Promise((resolve) => setTimeout(resolve, periodMs));
-    const share = (cpuMs() - beforeMs) / periodMs;
-    child.kill('SIGTERM');
-    await ended;
+    const share = (totalCpuMs(child.pid) - beforeMs) / periodMs;
+    await child.kill('SIGTERM');
     expect(share).toBeLessThan(0.15); // 3 to 4 per cent on an idle machine; a busy loop uses 100 per cent
   });
 });

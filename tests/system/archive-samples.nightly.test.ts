@@ -41,15 +41,15 @@ function start(name: string, ...args: string[]): Sample {
 
 it('recorded publisher and replayed subscriber', async () => {
   const publisher = start('recorded-basic-publisher', '-c', 'aeron:ipc', '-s', '3001', '-m', '3');
-  expect(await publisher.ended).toBe(0);
+  expect(await publisher.status).toBe(0);
   expect(publisher.output).toMatch(/Signal START of recording \d+ at position 0/);
   expect(publisher.output).toContain('Recorded 2/3 up to position');
   const subscriber = start('replayed-basic-subscriber', '-s', '3001');
-  expect(await subscriber.ended).toBe(0);
+  expect(await subscriber.status).toBe(0);
   expect(subscriber.output.match(/<<Hello World! \d>>/g)).toEqual([0, 1, 2].map((i) => `<<Hello World! ${i}>>`));
   const file = readdirSync(folder).find((name) => name.endsWith('.rec')) ?? '';
   const inspector = new Sample('segment-inspector', [join(folder, file)]);
-  expect(await inspector.ended).toBe(0);
+  expect(await inspector.status).toBe(0);
   expect(inspector.output.match(/position=\d+ data frameLength=46 .* streamId=3001/g)).toHaveLength(3);
 });
 
@@ -69,7 +69,7 @@ it('replay-merge subscriber', async () => {
   await publisher.untilPrinted(/Recorded 0/);
   const live = `aeron:udp?endpoint=localhost:0|${control}`;
   const subscriber = start('replay-merge-subscriber', '-c', live, '-s', '3003', '-m', '4');
-  expect(await subscriber.ended).toBe(0);
+  expect(await subscriber.status).toBe(0);
   // The subscriber always reads until the merge, which on a slow machine comes after the fourth message.
   const mergedCount = Number(/Merged with the live stream after (\d+) messages/.exec(subscriber.output)?.[1]);
   expect(subscriber.output).toContain(`Received ${Math.max(4, mergedCount)} messages`);
@@ -78,13 +78,13 @@ it('replay-merge subscriber', async () => {
 
 it('indexed recording', async () => {
   const sample = start('indexed-recording', '-s', '3004', '-m', '1000');
-  expect(await sample.ended).toBe(0);
+  expect(await sample.status).toBe(0);
   expect(sample.output).toContain('Number 500: message 500');
 });
 
 it.each(['recording', 'replay'])('throughput of %s', async (kind) => {
   const sample = new Sample(`embedded-${kind}-throughput`, ['-m', '20000']);
-  expect(await sample.ended).toBe(0);
+  expect(await sample.status).toBe(0);
   expect(sample.output).toMatch(/20000 messages of 256 bytes: [\d,]+ msgs\/sec, [\d.]+ MiB\/sec/);
 });
 

@@ -4,8 +4,7 @@
  * a subscriber can only disappear because its client has said so, or because the driver has noticed the end of its
  * thread.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { Child } from '../support/child.ts';
 import { Loopback, type LoopbackNode } from '../support/loopback.ts';
 import { describeUnless, NOT_POSIX } from '../support/skips.ts';
 import { until } from '../support/until.ts';
@@ -25,7 +24,7 @@ beforeAll(async () => {
 afterAll(() => loopback.close());
 
 /** Starts a program that subscribes, prints a line, and executes `end` when its standard input closes. */
-function startSubscriber(streamId: number, end: string): ChildProcess {
+function startSubscriber(streamId: number, end: string): Child {
   const subscribe = `
     const { Aeron } = await import('@aeron/client');
     const aeron = await Aeron.connect({ aeronDirectoryName: ${JSON.stringify(node.driver.aeronDirectoryName)} });
@@ -36,10 +35,7 @@ function startSubscriber(streamId: number, end: string): ChildProcess {
     const ready = () => console.log('ready');
     const ended = new Promise((resolve) => process.stdin.once('end', resolve).resume());
     ${end}`;
-  return spawn(process.execPath, ['--input-type=module', '-e', program], {
-    cwd: __dirname,
-    stdio: ['pipe', 'pipe', 'ignore'],
-  });
+  return new Child('-e', [program], { execArgv: ['--input-type=module'], cwd: __dirname, stderr: 'ignore' });
 }
 
 describeUnless(NOT_POSIX)('a subscriber disconnects at once when its program ends', () => {
@@ -81,11 +77,11 @@ describeUnless(NOT_POSIX)('a subscriber disconnects at once when its program end
     const streamId = name.length;
     const publication = await node.aeron.addPublication(CHANNEL, streamId);
     const child = startSubscriber(streamId, end);
-    await once(child.stdout as NodeJS.ReadableStream, 'data');
+    await child.untilPrinted(/ready/);
     await until(() => publication.isConnected, 'the subscriber');
-    child.stdin?.end();
+    child.process.stdin?.end();
     await until(() => !publication.isConnected, 'the end of the subscriber');
-    child.kill('SIGKILL');
+    child.signal('SIGKILL');
     publication.close();
   });
 });

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Tests `npm start` as users run it: to its end, with invalid files, and interrupted. */
 import { createHash, randomBytes } from 'node:crypto';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Child, type Ended } from '../support/child.ts';
+import { findProcesses } from '../support/proc.ts';
 import { itUnless, NOT_LINUX } from '../support/skips.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
 
 const SCRIPT = join(__dirname, '..', '..', 'samples', 'dist', 'file-transfer.js');
-const HAS_PROC = existsSync('/proc/self/cmdline');
 const onlyWithProc = itUnless(NOT_LINUX);
 /** Default size of a terminal. */
 const SCREEN_LINES = 24;
@@ -54,20 +54,8 @@ function directoryOf(child: Child): string {
 }
 
 /** Running receiver processes of the driver in this directory. */
-function receiversOf(directory: string): string[] {
-  if (!HAS_PROC) {
-    return [];
-  }
-  return readdirSync('/proc').filter((pid) => {
-    try {
-      return (
-        /^\d+$/.test(pid) &&
-        readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(`file-transfer-receiver.js\0${directory}`)
-      );
-    } catch {
-      return false; // it has ended
-    }
-  });
+function receiversOf(directory: string): number[] {
+  return findProcesses('cmdline', `file-transfer-receiver.js\0${directory}`);
 }
 
 async function expectNothingLeft(child: Child): Promise<void> {
@@ -147,7 +135,7 @@ describe('npm start', () => {
     await until(() => child.stdout.includes('MiB/s'), 'it is under way');
     const directory = directoryOf(child);
     expect(receiversOf(directory)).toHaveLength(1);
-    child.process.kill('SIGKILL');
+    child.signal('SIGKILL');
     await child.ended;
     await until(() => receiversOf(directory).length === 0, 'the receiver has gone');
     rmSync(directory, { recursive: true, force: true });

@@ -5,8 +5,9 @@
  */
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { freePorts } from '../support/ports.ts';
 import { onStage, type Stage } from '../support/stage.ts';
-import { describeOnLinux, freePorts, STARTS, type Start } from '../support/starts.ts';
+import { describeOnLinux, STARTS, type Start } from '../support/starts.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
 

@@ -48,7 +48,7 @@ describe('over UDP', () => {
     const subscriber = startFar('rate-subscriber', ...ends);
     for (const [index, name] of ['streaming-publisher', 'streaming-exclusive-publisher'].entries()) {
       const publisher = startNear(name, ...ends, '-m', '20000', '-L', '1k');
-      expect(await publisher.ended).toBe(0);
+      expect(await publisher.status).toBe(0);
       await subscriber.untilPrinted(new RegExp(`totals ${20000 * (index + 1)} messages`));
     }
     expect(await subscriber.interrupt()).toBe(0);
@@ -58,7 +58,7 @@ describe('over UDP', () => {
     const ends = ['-c', await endpoint(), '-C', await endpoint(), '-s', '3003', '-S', '3004'];
     const pong = startFar('pong', ...ends);
     const ping = startNear('ping', ...ends, '-m', '200', '-w', '50');
-    expect(await ping.ended).toBe(0);
+    expect(await ping.status).toBe(0);
     expect(ping.output).toMatch(/Total count +=\s+200\]/);
     expect(await pong.interrupt()).toBe(0);
   });
@@ -169,13 +169,13 @@ describe('file sender and receiver', () => {
 
   it('report invalid arguments @nightly', async () => {
     const missing = startNear('file-sender', join(folder, 'nothing'));
-    expect(await missing.ended).toBe(1);
+    expect(await missing.status).toBe(1);
     expect(missing.output).toMatch(/file-sender: .*ENOENT/);
     const none = startNear('file-sender');
-    expect(await none.ended).toBe(2);
+    expect(await none.status).toBe(2);
     expect(none.output).toMatch(/^file-sender: missing required argument 'file'$/m);
     const nowhere = startNear('file-receiver', join(folder, 'nothing'));
-    expect(await nowhere.ended).toBe(1);
+    expect(await nowhere.status).toBe(1);
     expect(nowhere.output).toContain('not a directory: ');
   });
 });

@@ -42,7 +42,7 @@ describe('basic publisher and subscriber', () => {
 
   it('report missing subscribers, and exit after the last message @nightly', async () => {
     const publisher = start('basic-publisher', '-c', 'aeron:ipc', '-s', '2002', '-m', '1', '-f', '-l', '20ms');
-    expect(await publisher.ended).toBe(0);
+    expect(await publisher.status).toBe(0);
     expect(publisher.output).toContain('Using message of 1376 bytes');
     expect(publisher.output).toContain(
       'Offering 0/1 - Offer failed because publisher is not connected to a subscriber',
@@ -56,7 +56,7 @@ describe.each(['streaming-publisher', 'streaming-exclusive-publisher'])('%s', (n
   it('sends the given number of messages to the rate subscriber @nightly', async () => {
     const subscriber = start('rate-subscriber', '-c', 'aeron:ipc', '-s', '2003', '-f', '50');
     const publisher = start(name, '-c', 'aeron:ipc', '-s', '2003', '-m', '20000', '-L', '2k');
-    expect(await publisher.ended).toBe(0);
+    expect(await publisher.status).toBe(0);
     expect(publisher.output).toContain(
       'Streaming 20000 messages of payload length 2048 bytes to aeron:ipc on stream id 2003',
     );
@@ -72,7 +72,7 @@ describe('ping and pong', () => {
     const pong = start('pong', '-c', 'aeron:ipc', '-C', 'aeron:ipc', '-s', '2004', '-S', '2005');
     const ends = ['-c', 'aeron:ipc', '-C', 'aeron:ipc', '-s', '2004', '-S', '2005'];
     const ping = start('ping', ...ends, '-m', '500', '-w', '100', '-e');
-    expect(await ping.ended).toBe(0);
+    expect(await ping.status).toBe(0);
     expect(ping.output).toContain('Warming up with 100 messages of length 32 bytes');
     expect(ping.output).toContain('Pinging 500 messages of length 32 bytes');
     expect(ping.output).toMatch(/#\[Max .*Total count +=\s+500\]/);
@@ -88,7 +88,7 @@ describe('embedded samples', () => {
     ['embedded-buffer-claim-ipc-throughput', []],
   ])('%s %j receives every message @nightly', async (name, more) => {
     const sample = new Sample(name, ['-m', '20000', ...more]);
-    expect(await sample.ended).toBe(0);
+    expect(await sample.status).toBe(0);
     expect(sample.output).toMatch(/Total: .* totals 20000 messages/);
     expect(sample.output).toContain('Publisher back pressure ratio: ');
   });
@@ -102,7 +102,7 @@ describe('embedded samples', () => {
 
   it('embedded-ping-pong measures round trips @nightly', async () => {
     const sample = new Sample('embedded-ping-pong', ['-m', '200', '-w', '100']);
-    expect(await sample.ended).toBe(0);
+    expect(await sample.status).toBe(0);
     expect(sample.output).toMatch(/Total count +=\s+200\]/);
   });
 });
@@ -114,7 +114,7 @@ describe('every sample', () => {
 
   it.each(variants(names, (_, index) => index === 0))('%s prints its help', async (name) => {
     const sample = new Sample(name, ['-h']);
-    expect(await sample.ended).toBe(0);
+    expect(await sample.status).toBe(0);
     expect(sample.output).toContain(`Usage: ${name} [options]`);
   });
 
@@ -122,13 +122,13 @@ describe('every sample', () => {
     const environment = { AERON_SAMPLE_CHANNEL: 'aeron:ipc?alias=env', AERON_SAMPLE_STREAMID: '2006' };
     const args = ['-p', driver.aeronDirectoryName, '-Daeron.sample.streamId=2007', '-m', '1'];
     const publisher = new Sample('basic-publisher', args, environment);
-    expect(await publisher.ended).toBe(0);
+    expect(await publisher.status).toBe(0);
     expect(publisher.output).toContain('Publishing to aeron:ipc?alias=env on stream id 2007');
   });
 
   it('reports invalid options @nightly', async () => {
     const sample = start('streaming-publisher', '-L', '4', '-m', 'many');
-    expect(await sample.ended).toBe(1);
+    expect(await sample.status).toBe(1);
     expect(sample.output).toContain('streaming-publisher: CONFIGURATION: 2 invalid settings');
     expect(sample.output).toContain('--length=4: less than 8');
   });
@@ -136,7 +136,7 @@ describe('every sample', () => {
   it('reports a missing driver @nightly', async () => {
     const args = ['-p', join(driver.aeronDirectoryName, 'nobody'), '-Daeron.driver.timeout=100'];
     const sample = new Sample('rate-subscriber', args);
-    expect(await sample.ended).toBe(1);
+    expect(await sample.status).toBe(1);
     expect(sample.output).toContain('rate-subscriber: DRIVER_TIMEOUT: ');
   });
 
@@ -145,7 +145,7 @@ describe('every sample', () => {
     const sample = new Sample('rate-subscriber', ['-p', own.aeronDirectoryName, '-c', 'aeron:ipc']);
     await sample.untilPrinted(/totals 0 messages/);
     await own.close();
-    expect(await sample.ended).toBe(1);
+    expect(await sample.status).toBe(1);
     expect(sample.output).toContain('rate-subscriber: ');
   });
 });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The thin client's link and a real listener, with proxies, slow networks and identity providers. */
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer as createHttpServer, request } from 'node:http';
@@ -21,6 +21,7 @@ import { Tokens } from '../../packages/typed/src/gateway/access/tokens.ts';
 import { listen } from '../../packages/typed/src/gateway/listener/listen.ts';
 import type { GatewayOptions } from '../../packages/typed/src/gateway/plan/options.ts';
 import { planGateway } from '../../packages/typed/src/gateway/plan/plan.ts';
+import { Child } from '../support/child.ts';
 import { http } from '../support/gateway-http.ts';
 import { itUnless, NOT_LINUX } from '../support/skips.ts';
 import { until } from '../support/until.ts';
@@ -78,9 +79,9 @@ async function tunnelTo(port: number, pauseMs: number): Promise<string> {
 /** A client in a process of its own. It prints why it can't connect. */
 function startClient(options: object, env: Record<string, string> = {}) {
   const script = `require('@aeron/services').connect(${JSON.stringify(options)}).catch((error) => console.log(error.message))`;
-  const child = spawn(process.execPath, ['--eval', script], { cwd: __dirname, env });
-  closers.push(() => child.kill('SIGKILL'));
-  return { child, output: child.stdout.toArray().then(String) };
+  const child = new Child('--eval', [script], { cwd: __dirname, env });
+  closers.push(() => child.signal('SIGKILL'));
+  return { child, output: child.ended.then(({ stdout }) => stdout) };
 }
 
 async function newSigner(kid?: string) {
@@ -310,7 +311,7 @@ onLinux('a stopped process keeps its session only while its own kernel reaches t
   const freeze = async (url: string, sessions: Set<unknown>): Promise<number> => {
     const { child } = startClient({ url });
     await until(() => sessions.size === 1, 'a session');
-    child.kill('SIGSTOP');
+    child.signal('SIGSTOP');
     return performance.now();
   };
   await freeze(direct.url, direct.sessions);

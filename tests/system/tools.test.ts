@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Runs the operator tools as published, on the directory of a driver process that has an IPC client. */
-import { execFile, spawn } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import {
   chmodSync,
   existsSync,
@@ -16,7 +16,7 @@ import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { Aeron, type ExclusivePublication, type Publication, type Subscription } from '@aeron/client';
 import { cncFilePath } from '@aeron/codecs/internal';
-import { Child, type Ended } from '../support/child.ts';
+import { Child, type Ended, Subprocess } from '../support/child.ts';
 import { describeUnless, itUnless, NOT_LINUX } from '../support/skips.ts';
 import { onStage } from '../support/stage.ts';
 import { runTool } from '../support/tools.ts';
@@ -304,21 +304,20 @@ function onScreen(
   return new Promise((resolve, reject) => {
     const stat = `exec "${process.execPath}" "${join(BIN, 'aeron-stat.js')}" -u 50`;
     const command = `stty ${size}; sh -c 'echo pid=$$; ${stat}'; echo status=$?; stty -a`;
-    const child = spawn(SCRIPT, ['-qec', command, '/dev/null'], {
+    const child = new Subprocess(SCRIPT, ['-qec', command, '/dev/null'], {
       env: { ...process.env, AERON_DIR: directory, TERM: 'xterm-256color' },
       stdio: ['pipe', 'pipe', 'inherit'],
     });
-    let screen = '';
-    child.stdout.on('data', (chunk) => {
-      screen += chunk;
-    });
-    child.on('close', () => resolve({ status: Number(/status=(\d+)/.exec(screen)?.[1]), screen }));
+    child.ended.then(
+      ({ stdout: screen }) => resolve({ status: Number(/status=(\d+)/.exec(screen)?.[1]), screen }),
+      reject,
+    );
     use({
-      shown: () => screen,
-      press: (key) => child.stdin.write(key),
-      signal: (signal) => process.kill(Number(/pid=(\d+)/.exec(screen)?.[1]), signal),
+      shown: () => child.stdout,
+      press: (key) => child.process.stdin?.write(key),
+      signal: (signal) => process.kill(Number(/pid=(\d+)/.exec(child.stdout)?.[1]), signal),
     }).catch((error: unknown) => {
-      child.kill();
+      child.signal('SIGTERM');
       reject(error);
     });
   });

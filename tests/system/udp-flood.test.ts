@@ -4,9 +4,9 @@
  * what it stores and sends in response, and keeps serving an unrelated stream.
  */
 
-import { readFileSync } from 'node:fs';
 import type { DriverView } from '../support/driver-view.ts';
 import { freePort } from '../support/ports.ts';
+import { processFootprint } from '../support/proc.ts';
 import {
   dataFrame,
   fieldsOf,
@@ -132,9 +132,7 @@ class Attack {
 
   /** Resident memory of the driver process in bytes; 0 where the platform doesn't tell. */
   get memoryLength(): number {
-    return process.platform === 'linux'
-      ? Number(readFileSync(`/proc/${this.peer.driver.pid}/statm`, 'utf8').split(' ')[1]) * 4096
-      : 0;
+    return process.platform === 'linux' ? processFootprint(this.peer.driver.pid).residentBytes : 0;
   }
 
   /** Sends messages over the unrelated stream and checks that they arrive. */

@@ -6,8 +6,8 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { freePort } from '../../../tests/support/ports.ts';
 import type { Scale } from '../workloads/scale.ts';
-import { freePort } from './places.ts';
 import { Program, type Values } from './program.ts';
 
 export interface PeerRun {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A process that prints its result as one line of JSON, at the end of its output. */
-import { type ChildProcess, spawn } from 'node:child_process';
 import { basename } from 'node:path';
+import { Subprocess } from '../../../tests/support/child.ts';
 
 /** Much longer than any program needs, even on a busy machine. */
 const END_LIMIT_MS = 120_000;
@@ -20,50 +20,34 @@ export interface Command {
 }
 
 /** Running programs. They are stopped when this process exits. */
-const running = new Set<ChildProcess>();
+const running = new Set<Subprocess>();
 process.once('exit', () => {
   for (const child of running) {
-    child.kill('SIGKILL');
+    child.signal('SIGKILL');
   }
 });
 
 export class Program {
-  readonly #child: ChildProcess;
+  readonly #child: Subprocess;
   readonly #endsBySignal: boolean;
   readonly #limitMs: number;
-  readonly #ended: Promise<void>;
-  #output = '';
-  #errors = '';
+  #timeoutNotice = '';
 
   constructor({ command, args, endsBySignal = false, plannedMs = 0 }: Command) {
-    const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'pipe'] });
+    const child = new Subprocess(command, args);
     this.#child = child;
     this.#endsBySignal = endsBySignal;
     this.#limitMs = plannedMs + END_LIMIT_MS;
     running.add(child);
-    child.stdout.on('data', (chunk) => {
-      this.#output += chunk;
-    });
-    child.stderr.on('data', (chunk) => {
-      this.#errors += chunk;
-    });
-    child.stdin.on('error', () => undefined); // it exited before it was told to
-    this.#ended = new Promise((resolve, reject) => {
-      child.once('error', reject);
-      child.once('close', () => {
-        running.delete(child);
-        resolve();
-      });
-    });
-    this.#ended.catch(() => undefined);
+    child.process.once('close', () => running.delete(child));
   }
 
   get pid(): number {
-    return this.#child.pid ?? -1;
+    return this.#child.process.pid ?? -1;
   }
 
   get hasEnded(): boolean {
-    return this.#child.exitCode !== null || this.#child.signalCode !== null;
+    return this.#child.hasExited;
   }
 
   get lastErrorLine(): string {
@@ -73,18 +57,17 @@ export class Program {
   /** Waits until it exits. @returns its result. @throws Error with its standard error. */
   async result(): Promise<Values> {
     await this.#untilEnd();
-    if (this.#child.exitCode !== 0) {
+    if (this.#child.process.exitCode !== 0) {
       throw new Error(this.complaint());
     }
-    const last = this.#output.trim().split('\n').at(-1) ?? '';
-    return last.startsWith('{') ? (JSON.parse(last) as Values) : {};
+    return this.#values;
   }
 
   /** The exit status and the start of its standard error. */
   complaint(): string {
-    const end = this.#child.signalCode ?? this.#child.exitCode;
+    const end = this.#child.process.signalCode ?? this.#child.process.exitCode;
     // Without the directory, because the text is stored in results for other people.
-    const words = this.#child.spawnargs
+    const words = this.#child.process.spawnargs
       .filter((word) => !word.startsWith('directory='))
       .slice(-WORDS_SHOWN)
       .map((word) => basename(word))
@@ -95,22 +78,30 @@ export class Program {
   /** Stops it and waits until it has exited. @returns its result. */
   async stop(): Promise<Values> {
     if (this.#endsBySignal) {
-      this.#child.kill('SIGTERM');
+      this.#child.signal('SIGTERM');
     } else {
-      this.#child.stdin?.end('\n');
+      this.#child.process.stdin?.end('\n');
     }
     await this.#untilEnd().catch(() => undefined);
-    const last = this.#output.trim().split('\n').at(-1) ?? '';
+    return this.#values;
+  }
+
+  get #errors(): string {
+    return this.#child.stderr + this.#timeoutNotice;
+  }
+
+  get #values(): Values {
+    const last = this.#child.stdout.trim().split('\n').at(-1) ?? '';
     return last.startsWith('{') ? (JSON.parse(last) as Values) : {};
   }
 
   async #untilEnd(): Promise<void> {
     const timer = setTimeout(() => {
-      this.#errors += `the program was killed, because it has not ended in time: limitMs=${this.#limitMs}`;
-      this.#child.kill('SIGKILL');
+      this.#timeoutNotice = `the program was killed, because it has not ended in time: limitMs=${this.#limitMs}`;
+      this.#child.signal('SIGKILL');
     }, this.#limitMs);
     try {
-      await this.#ended;
+      await this.#child.ended;
     } finally {
       clearTimeout(timer);
     }

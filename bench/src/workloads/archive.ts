@@ -5,7 +5,7 @@
  */
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { processFootprint } from '../contenders/footprint.ts';
+import { processFootprint } from '../../../tests/support/proc.ts';
 import { newDirectory } from '../contenders/places.ts';
 import type { Program, Values } from '../contenders/program.ts';
 import {

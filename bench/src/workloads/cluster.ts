@@ -7,9 +7,10 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { freePort } from '../../../tests/support/ports.ts';
+import { processFootprint } from '../../../tests/support/proc.ts';
 import type { DriverProperties } from '../contenders/contender.ts';
-import { processFootprint } from '../contenders/footprint.ts';
-import { freePort, newDirectory } from '../contenders/places.ts';
+import { newDirectory } from '../contenders/places.ts';
 import { type Command, Program, type Values } from '../contenders/program.ts';
 import { latencyMetrics, latencyValues, namedValue, type Stage, type Workload } from './workload.ts';
 

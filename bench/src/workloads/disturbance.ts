@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Round trips of one stream while other streams start and stop on the same driver. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePort } from '../contenders/places.ts';
+import { freePort } from '../../../tests/support/ports.ts';
 import type { Values } from '../contenders/program.ts';
 import { TRANSPORTS } from './transports.ts';
 import { latencyMetrics, latencyValues, namedValue, type Stage, type Workload } from './workload.ts';

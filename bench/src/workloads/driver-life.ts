@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The driver itself: its start-up time, and its resources while idle. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { processFootprint } from '../contenders/footprint.ts';
-import { freePort } from '../contenders/places.ts';
+import { freePort } from '../../../tests/support/ports.ts';
+import { processFootprint } from '../../../tests/support/proc.ts';
 import type { Values } from '../contenders/program.ts';
 import { TRANSPORTS } from './transports.ts';
 import { namedValue, type RunningDriver, type Stage, type Workload } from './workload.ts';

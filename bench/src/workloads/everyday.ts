@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a program gets that uses `await` and default settings, beside NATS doing the same job. */
 import { Agent, get } from 'node:http';
+import { freePort } from '../../../tests/support/ports.ts';
 import { ours } from '../contenders/contender.ts';
-import { freePort } from '../contenders/places.ts';
 import { Program, type Values } from '../contenders/program.ts';
 import { onceStarted } from '../programs/everyday/site.ts';
 import { loadOf } from './cluster.ts';

@@ -3,7 +3,8 @@
  * One publication to several receivers: multi-destination-cast and multicast. The result is the rate of the slowest
  * receiver.
  */
-import { freePort } from '../contenders/places.ts';
+
+import { freePort } from '../../../tests/support/ports.ts';
 import { TRANSPORTS } from './transports.ts';
 import { kiloRate, type Workload } from './workload.ts';
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Memory of a driver under load, and the time of garbage collection in the driver and its client. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Footprint, processFootprint } from '../contenders/footprint.ts';
-import { freePort } from '../contenders/places.ts';
+import { freePort } from '../../../tests/support/ports.ts';
+import { type Footprint, processFootprint } from '../../../tests/support/proc.ts';
 import type { Program, Values } from '../contenders/program.ts';
 import { TRANSPORTS } from './transports.ts';
 import { type Metric, namedValue, type Stage, type Workload } from './workload.ts';

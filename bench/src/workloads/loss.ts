@@ -3,8 +3,9 @@
  * The driver's sending endpoints drop datagrams on purpose, in the same way on both sides. Measures the remaining rate,
  * and its share of the rate without loss.
  */
+
+import { freePort } from '../../../tests/support/ports.ts';
 import type { DriverProperties } from '../contenders/contender.ts';
-import { freePort } from '../contenders/places.ts';
 import type { Values } from '../contenders/program.ts';
 import { TRANSPORTS } from './transports.ts';
 import { kiloRate, type Metric, type Stage, type Workload } from './workload.ts';

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The cost of idle streams in the driver, and how fast streams are added and removed. */
-import { freePort } from '../contenders/places.ts';
+
+import { freePort } from '../../../tests/support/ports.ts';
 import type { Values } from '../contenders/program.ts';
 import { type Metric, namedValue, type Stage, type Workload } from './workload.ts';
 

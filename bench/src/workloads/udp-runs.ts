@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One measurement over UDP, with the given driver settings and the driver's MTU. */
+
+import { freePort } from '../../../tests/support/ports.ts';
 import type { DriverProperties } from '../contenders/contender.ts';
-import { freePort } from '../contenders/places.ts';
 import type { Values } from '../contenders/program.ts';
 import { type DriverExtras, kiloRate, type Stage } from './workload.ts';
 

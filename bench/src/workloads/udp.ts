@@ -4,8 +4,8 @@
  * there are only as many busy threads as the smallest machine has cores, and the scheduler has no influence.
  */
 
+import { freePort } from '../../../tests/support/ports.ts';
 import type { PeerRun } from '../contenders/peers.ts';
-import { freePort } from '../contenders/places.ts';
 import { TRANSPORTS } from './transports.ts';
 import { kiloRate, latencyMetrics, latencyValues, type Metric, type Workload } from './workload.ts';
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Lets Schemathesis try the OpenAPI document of a real member. It needs Python, and installs Schemathesis itself. */
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -29,6 +28,8 @@ def before_call(context, case, kwargs):
             part.update({name: "known" for name in ("topic", "consumer") if name in part})
 `;
 
+import { Subprocess } from '../../support/child.ts';
+
 if (!existsSync(PROGRAM)) {
   execFileSync('python3', ['-m', 'venv', TOOLS], { stdio: 'inherit' });
   execFileSync(join(TOOLS, 'bin', 'pip'), ['install', '--quiet', 'schemathesis>=4,<5'], { stdio: 'inherit' });
@@ -45,13 +46,17 @@ const member = await serve(
 await http(`${member.gatewayUrl}/topics/known/messages`, { token, json: 1 });
 await http(`${member.gatewayUrl}/topics/known/consumers/known/take`, { token, json: {} });
 const options = ['--checks', CHECKS, '--header', `Authorization: Bearer ${token}`, '--request-timeout', '60'];
-const run = spawn(PROGRAM, ['run', `${member.gatewayUrl}/openapi.json`, ...options, ...process.argv.slice(2)], {
-  cwd: directory,
-  env: { ...process.env, SCHEMATHESIS_HOOKS: 'hooks', PYTHONPATH: directory },
-  stdio: 'inherit',
-});
-const [status] = await once(run, 'exit');
+const run = new Subprocess(
+  PROGRAM,
+  ['run', `${member.gatewayUrl}/openapi.json`, ...options, ...process.argv.slice(2)],
+  {
+    cwd: directory,
+    env: { ...process.env, SCHEMATHESIS_HOOKS: 'hooks', PYTHONPATH: directory },
+    stdio: 'inherit',
+  },
+);
+const { code } = await run.exited;
 await member.close();
 rmSync(directory, { recursive: true });
-console.log(status === 0 ? '1 passed, 0 failed' : '0 passed, 1 failed');
-process.exitCode = status === 0 ? 0 : 1;
+console.log(code === 0 ? '1 passed, 0 failed' : '0 passed, 1 failed');
+process.exitCode = code === 0 ? 0 : 1;

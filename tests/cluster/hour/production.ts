@@ -9,13 +9,13 @@
 import { strictEqual } from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from '@aeron/topics';
-import { processFootprint } from '../../../bench/src/contenders/footprint.ts';
 import { Child } from '../../support/child.ts';
+import { descriptorCount, processFootprint } from '../../support/proc.ts';
 import { until } from '../../support/until.ts';
 import { LongRun, OUTPUT, ROOT, SETTINGS } from './long-run.ts';
 import { plot } from './plot.ts';
@@ -177,7 +177,7 @@ async function sample(): Promise<void> {
     const { privateBytes, proportionalBytes } = processFootprint(child.pid);
     add('memory', name, privateBytes / MIB);
     add('resident', name, proportionalBytes / MIB);
-    add('descriptors', name, readdirSync(`/proc/${child.pid}/fd`).length);
+    add('descriptors', name, descriptorCount(child.pid));
   }
   for (const folder of [...peers.keys(), 'backup']) {
     const path = typeof folder === 'number' ? nodes.directory(folder) : join(directory, folder);

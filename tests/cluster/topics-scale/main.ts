@@ -5,13 +5,13 @@
  * `npm run topics-scale -- [GIB]`.
  */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClusterTool } from '@aeron/cluster';
 import { MediaDriver } from '@aeron/driver';
 import { connect } from '@aeron/topics';
 import { ClusterNodes } from '../../support/cluster-nodes.ts';
+import { processFootprint } from '../../support/proc.ts';
 import { until } from '../../support/until.ts';
 
 const [TOPIC_COUNT, PRODUCER_COUNT, CONSUMER_COUNT, MESSAGES_EACH] = [1000, 200, 100, 20];
@@ -52,9 +52,8 @@ async function timed(work: () => Promise<unknown>): Promise<number> {
 
 /** @returns what the member has in MiB: all, and without the mapped files. */
 function residentOf(memberId: number): { all: number; own: number } {
-  const status = readFileSync(`/proc/${nodes.node(memberId).pid}/status`, 'utf8');
-  const field = (name: string): number => Math.round(Number(new RegExp(`${name}:\\s+(\\d+)`).exec(status)?.[1]) / 1024);
-  return { all: field('VmRSS'), own: field('RssAnon') };
+  const { residentBytes, privateBytes } = processFootprint(nodes.node(memberId).pid);
+  return { all: Math.round(residentBytes / 2 ** 20), own: Math.round(privateBytes / 2 ** 20) };
 }
 
 async function run(): Promise<void> {

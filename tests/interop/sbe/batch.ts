@@ -13,6 +13,7 @@ import { decodeMessages } from '../../../packages/sbe/src/commands/decode.ts';
 import { generateSbe } from '../../../packages/sbe/src/commands/generate.ts';
 import { type ReadSchema, readSchema } from '../../../packages/sbe/src/schema/schema.ts';
 import { valuesOf } from '../../../tools/codegen/sbe-values.ts';
+import { runMaven } from '../../support/maven.ts';
 import { compareValues } from './compare.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
@@ -143,7 +144,7 @@ function runJava(paths: readonly string[], folder: string): void {
   const list = join(target, 'classpath.txt');
   const run = (command: string, args: string[]) => execFileSync(command, args, { cwd: PROJECT, stdio: 'pipe' });
   if (isStale(list, ['pom.xml'])) {
-    run('mvn', ['-q', '-B', 'dependency:build-classpath', '-Dmdep.regenerateFile', `-Dmdep.outputFile=${list}`]);
+    runMaven(PROJECT, ['dependency:build-classpath', '-Dmdep.regenerateFile', `-Dmdep.outputFile=${list}`]);
   }
   const classpath = ['-cp', [readFileSync(list, 'utf8').trim(), target, folder].join(delimiter)];
   const sources = ['Exchange.java', 'Codecs.java'];

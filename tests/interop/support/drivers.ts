@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A media driver of either implementation, in a directory of its own. */
 
-import { type ChildProcess, spawn } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { MediaDriver } from '@aeron/driver';
+import { Child } from '../../support/child.ts';
 import { servingPid } from '../../support/driver-view.ts';
 import { environmentOf, LONG_TIMEOUTS } from '../../support/timeouts.ts';
 import { freshDirectory } from './driver-directories.ts';
@@ -73,18 +73,20 @@ async function startDaemon(directory: string, settings: Readonly<Record<string, 
     ...settings,
   };
   const options = Object.entries(all).flatMap(([name, value]) => ['-D', `${name}=${value}`]);
-  const child = spawn(process.execPath, [script, ...options], { stdio: ['ignore', 'ignore', 'inherit'] });
+  const child = new Child(script, options, { stdio: ['ignore', 'ignore', 'inherit'] });
   await eventually('aeronmd serves', () => {
-    if (child.exitCode !== null) {
-      throw new Error(`aeronmd exited with status ${child.exitCode}`);
+    if (child.process.exitCode !== null) {
+      throw new Error(`aeronmd exited with status ${child.process.exitCode}`);
     }
     return servingPid(directory) === child.pid;
   });
   return {
     directory,
-    close: () => endProcess(child, 'SIGTERM'),
+    close: async () => {
+      await child.kill('SIGTERM');
+    },
     kill: async () => {
-      await endProcess(child, 'SIGKILL');
+      await child.kill();
       rmSync(directory, { recursive: true, force: true });
     },
   };
@@ -105,23 +107,15 @@ async function startJava(
   return {
     directory,
     close: async () => {
-      if (peer.process.exitCode !== null || peer.process.signalCode !== null) {
+      if (peer.process.hasExited) {
         return; // killed before
       }
       await peer.call('stop-driver');
       await peer.stop();
     },
     kill: async () => {
-      await endProcess(peer.process, 'SIGKILL');
+      await peer.kill();
       rmSync(directory, { recursive: true, force: true });
     },
   };
-}
-
-async function endProcess(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
-  if (child.exitCode === null && child.signalCode === null) {
-    const exited = new Promise((resolve) => child.once('exit', resolve));
-    child.kill(signal);
-    await exited;
-  }
 }

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Runs a command, and removes all processes and driver directories that it leaves behind, however it ends. */
-import { spawn } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { constants } from 'node:os';
+import { Subprocess } from '../../support/child.ts';
+import { findProcesses, isAlive } from '../../support/proc.ts';
 import { driverDirectories, staleDriverDirectories } from './driver-directories.ts';
-import { isAlive, processesOf, RUN_MARK } from './run-processes.ts';
 
+/** All processes of a run inherit this variable, so those that outlive the run are found whoever their parent is. */
+const RUN_MARK = 'AERON_INTEROP_RUN';
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 /** How long a process that is ending anyway may take. */
 const GRACE_MS = 5000;
@@ -26,21 +28,17 @@ export async function guardedRun(
     rmSync(directory, { recursive: true, force: true }); // of a run that was killed together with its guard
   }
   const mark = `${process.pid}-${Date.now()}`;
-  const child = spawn(command, args, {
-    stdio: options.stdio ?? 'inherit',
+  const child = new Subprocess(command, args, {
+    stdio: 'inherit',
+    ...options,
     env: { ...process.env, ...options.env, [RUN_MARK]: mark },
-    ...(options.cwd === undefined ? {} : { cwd: options.cwd }),
   });
-  const forward = (signal: NodeJS.Signals): void => {
-    child.kill(signal);
-  };
+  const forward = (signal: NodeJS.Signals): boolean => child.signal(signal);
   for (const signal of SIGNALS) {
     process.on(signal, forward);
   }
-  const status = await new Promise<number>((resolve, reject) => {
-    child.once('error', reject);
-    child.once('exit', (code, signal) => resolve(code ?? (signal === null ? 1 : 128 + constants.signals[signal])));
-  });
+  const exit = await child.exited;
+  const status = exit.code ?? (exit.signal === null ? 1 : 128 + constants.signals[exit.signal]);
   const leftovers = [...(await endProcesses(mark)), ...removeDirectories(child.pid)];
   for (const signal of SIGNALS) {
     process.off(signal, forward);
@@ -49,11 +47,12 @@ export async function guardedRun(
 }
 
 async function endProcesses(mark: string): Promise<string[]> {
+  const findLeft = () => findProcesses('environ', `${RUN_MARK}=${mark}\0`);
   const deadlineMs = Date.now() + GRACE_MS;
-  let left = processesOf(mark);
+  let left = findLeft();
   while (left.length > 0 && Date.now() < deadlineMs) {
     await new Promise((resolve) => setTimeout(resolve, 50));
-    left = processesOf(mark);
+    left = findLeft();
   }
   const named = left.map((pid) => `process ${pid}`);
   while (left.length > 0) {
@@ -61,7 +60,7 @@ async function endProcesses(mark: string): Promise<string[]> {
       killQuietly(pid);
     }
     await new Promise((resolve) => setTimeout(resolve, 10));
-    left = processesOf(mark);
+    left = findLeft();
   }
   return named;
 }
@@ -75,8 +74,8 @@ function killQuietly(pid: number): void {
 }
 
 /** The process of the tests names the directories after itself. */
-function removeDirectories(pid: number | undefined): string[] {
-  const directories = pid === undefined ? [] : driverDirectories(pid);
+function removeDirectories(pid: number): string[] {
+  const directories = driverDirectories(pid);
   for (const directory of directories) {
     rmSync(directory, { recursive: true, force: true });
   }

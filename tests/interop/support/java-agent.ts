@@ -3,10 +3,12 @@
  * Java Aeron's event logging, as the agent that it was up to 1.52, and its records with the lines that it makes of
  * them.
  */
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { Subprocess } from '../../support/child.ts';
+import { compileJava } from '../../support/maven.ts';
 
 /** The last release whose agent is in Maven Central. */
 export const AGENT_VERSION = '1.44.1';
@@ -28,11 +30,7 @@ export interface ReadRecord extends EventRecord {
 
 /** Throws with Maven's output if it fails. */
 export function compileEventRecords(): void {
-  const args = ['-q', '-B', `-Daeron.version=${AGENT_VERSION}`, 'compile', 'dependency:build-classpath'];
-  const result = spawnSync('mvn', [...args, `-Dmdep.outputFile=${classpathFile}`], { cwd: project, encoding: 'utf8' });
-  if (result.status !== 0) {
-    throw new Error(`mvn failed for the agent ${AGENT_VERSION}: ${result.stdout}${result.stderr}`);
-  }
+  compileJava(project, AGENT_VERSION, classpathFile);
 }
 
 /** The path of aeron-agent, which `compileEventRecords` has fetched. */
@@ -65,9 +63,13 @@ export function spawnLoggingJava(file: string, settings: Readonly<Record<string,
   };
   const agent = agentJar();
   const defines = Object.entries(all).map(([name, value]) => `-D${name}=${value}`);
-  return spawn('java', [`-javaagent:${agent}`, ...javaArguments(), ...defines, 'io.aeron.driver.MediaDriver'], {
-    stdio: ['ignore', 'ignore', 'inherit'],
-  });
+  return new Subprocess(
+    'java',
+    [`-javaagent:${agent}`, ...javaArguments(), ...defines, 'io.aeron.driver.MediaDriver'],
+    {
+      stdio: ['ignore', 'ignore', 'inherit'],
+    },
+  );
 }
 
 /** Has Java Aeron read records. @param file scratch space. */

@@ -244,11 +244,11 @@ export class JavaClient implements InteropClient {
   }
 
   async suspend(): Promise<void> {
-    this.#peer.process.kill('SIGSTOP');
+    this.#peer.process.signal('SIGSTOP');
   }
 
   async resume(): Promise<void> {
-    this.#peer.process.kill('SIGCONT');
+    this.#peer.process.signal('SIGCONT');
   }
 
   close(): Promise<void> {

@@ -1,52 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Finds Java and Maven, compiles the Java side of the tests and says how to run it. */
-import { spawnSync } from 'node:child_process';
+/** Compiles the Java side of the tests and says how to run it. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { compileJava } from '../../support/maven.ts';
 import { isKnown, NEWEST_VERSION } from './java-versions.ts';
 
-const JAVA_MINIMUM = 17;
 /** The sides of archive and cluster need classes that older versions lack. */
 const VERSIONS_WITHOUT_ARCHIVE_TESTS: readonly string[] = ['1.46.9'];
 const project = fileURLToPath(new URL('../java', import.meta.url));
 
-/** What is missing to run the tests, or undefined. */
-export function missingTools(): string | undefined {
-  const java = spawnSync('java', ['-version'], { encoding: 'utf8' });
-  const version = Number(/version "(\d+)/.exec(java.stderr ?? '')?.[1] ?? 0);
-  if (version < JAVA_MINIMUM) {
-    return `Java ${JAVA_MINIMUM} or later is needed (found: ${version === 0 ? 'none' : version})`;
-  }
-  if (spawnSync('mvn', ['--version']).status !== 0) {
-    return 'Maven is needed (found: none)';
-  }
-  return undefined;
-}
-
 /** Compiles against that version of Java Aeron; throws with Maven's output if that fails. */
 export function compilePeer(aeronVersion: string): void {
-  const result = spawnSync(
-    'mvn',
-    [
-      '-q',
-      '-B',
-      `-Daeron.version=${aeronVersion}`,
-      `-DbuildDirectory=${buildFolder(aeronVersion)}`,
-      ...(VERSIONS_WITHOUT_ARCHIVE_TESTS.includes(aeronVersion)
-        ? ['-DexcludedSources=interop/Archive*', '-DexcludedClusterSources=interop/Cluster*']
-        : isKnown('persistent-subscription', aeronVersion, 'java')
-          ? []
-          : ['-DexcludedSources=interop/ArchivePersistent*']),
-      'compile',
-      'dependency:build-classpath',
-      `-Dmdep.outputFile=${classpathFile(aeronVersion)}`,
-    ],
-    { cwd: project, encoding: 'utf8' },
-  );
-  if (result.status !== 0) {
-    throw new Error(`mvn failed for Java Aeron ${aeronVersion}: ${result.stdout}${result.stderr}`);
-  }
+  compileJava(project, aeronVersion, classpathFile(aeronVersion), [
+    `-DbuildDirectory=${buildFolder(aeronVersion)}`,
+    ...(VERSIONS_WITHOUT_ARCHIVE_TESTS.includes(aeronVersion)
+      ? ['-DexcludedSources=interop/Archive*', '-DexcludedClusterSources=interop/Cluster*']
+      : isKnown('persistent-subscription', aeronVersion, 'java')
+        ? []
+        : ['-DexcludedSources=interop/ArchivePersistent*']),
+  ]);
 }
 
 /** What a peer can run: driver and clients; many of them, with archives; nodes of a cluster. */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A process with the Java side of a test. It executes one command per line. */
-import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
+import { Subprocess } from '../../support/child.ts';
 import { type PeerClass, peerArguments } from './java-jar.ts';
 
 const ANSWER_LIMIT_MS = 90_000;
@@ -22,13 +22,11 @@ export class RefusalByJava extends Error {
 /** Where a peer runs and how it is reached. */
 export interface PeerConnection {
   /** It may have other peers, too. */
-  readonly process: ChildProcess;
+  readonly process: Subprocess;
   readonly commands: Writable;
   readonly answers: Readable;
   /** Settles when the peer has ended. */
   readonly ended: Promise<unknown>;
-  /** What its process has printed. */
-  readonly errorOutput: () => string;
 }
 
 interface Waiting {
@@ -37,7 +35,7 @@ interface Waiting {
 }
 
 export class JavaPeer {
-  readonly process: ChildProcess;
+  readonly process: Subprocess;
   readonly #connection: PeerConnection;
   #waiting: Waiting[] = [];
   #hasEnded = false;
@@ -59,13 +57,12 @@ export class JavaPeer {
 
   /** Starts a process for a peer. */
   static start(aeronVersion: string, mainClass?: PeerClass): Promise<JavaPeer> {
-    const child = spawn('java', peerArguments(aeronVersion, mainClass), { stdio: ['pipe', 'pipe', 'pipe'] });
+    const child = new Subprocess('java', peerArguments(aeronVersion, mainClass));
     return JavaPeer.over({
       process: child,
-      commands: child.stdin,
-      answers: child.stdout,
-      ended: new Promise((resolve) => child.once('exit', resolve)),
-      errorOutput: collect(child.stderr),
+      commands: child.process.stdin as Writable,
+      answers: child.process.stdout as Readable,
+      ended: child.exited,
     });
   }
 
@@ -74,7 +71,7 @@ export class JavaPeer {
     const peer = new JavaPeer(connection);
     const first = await peer.#nextLine('start');
     if (first !== 'ready') {
-      throw new Error(`the Java peer said: ${first} ${connection.errorOutput()}`);
+      throw new Error(`the Java peer said: ${first} ${peer.process.stderr}`);
     }
     return peer;
   }
@@ -94,14 +91,14 @@ export class JavaPeer {
   async stop(): Promise<void> {
     const { commands, ended } = this.#connection;
     commands.end();
-    const timer = setTimeout(() => this.process.kill('SIGKILL'), END_LIMIT_MS);
+    const timer = setTimeout(() => this.process.signal('SIGKILL'), END_LIMIT_MS);
     await ended;
     clearTimeout(timer);
   }
 
   /** Ends the process without a word. */
   async kill(): Promise<void> {
-    this.process.kill('SIGKILL');
+    this.process.signal('SIGKILL');
     await this.#connection.ended;
   }
 
@@ -109,7 +106,7 @@ export class JavaPeer {
     return new Promise((resolve, reject) => {
       const fail = (why: string): void => {
         clearTimeout(timer);
-        const output = this.#connection.errorOutput().slice(-2000);
+        const output = this.process.stderr.slice(-2000);
         reject(new Error(`${command}: the Java peer ${why} ${output}`));
       };
       const timer = setTimeout(() => fail(`gave no answer within ${ANSWER_LIMIT_MS} ms`), ANSWER_LIMIT_MS);
@@ -126,13 +123,4 @@ export class JavaPeer {
       });
     });
   }
-}
-
-/** @returns what the stream has said up to each call. */
-export function collect(stream: Readable): () => string {
-  let text = '';
-  stream.on('data', (chunk) => {
-    text += String(chunk);
-  });
-  return () => text;
 }

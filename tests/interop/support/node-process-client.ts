@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Our client in a process of its own, so that it runs beside the others and can be killed. */
-import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import { Child } from '../../support/child.ts';
 import type { InteropClient } from './interop-client.ts';
 
 /** node-process.ts with its helpers, which tests/interop/main.ts bundles. A bundle starts five times as fast. */
@@ -25,8 +25,8 @@ interface Waiting {
 }
 
 export async function connectNodeProcess(directory: string, driverTimeoutMs: number): Promise<InteropClient> {
-  const child = fork(NODE_PROCESS_BUNDLE, [], {
-    execArgv: [],
+  const child = new Child(NODE_PROCESS_BUNDLE, [], {
+    stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
     serialization: 'advanced',
     cwd: __dirname,
   });
@@ -34,13 +34,13 @@ export async function connectNodeProcess(directory: string, driverTimeoutMs: num
   await call('connect', [directory, driverTimeoutMs]);
   const own: Readonly<Record<string, unknown>> = {
     kind: 'node-process',
-    kill: () => end(child),
-    suspend: async () => child.kill('SIGSTOP'),
-    resume: async () => child.kill('SIGCONT'),
+    kill: () => child.kill(),
+    suspend: async () => child.signal('SIGSTOP'),
+    resume: async () => child.signal('SIGCONT'),
     close: async () => {
-      if (child.exitCode === null && child.signalCode === null) {
+      if (!child.hasExited) {
         await call('close', []);
-        await end(child);
+        await child.kill();
       }
     },
   };
@@ -51,10 +51,10 @@ export async function connectNodeProcess(directory: string, driverTimeoutMs: num
   }) as unknown as InteropClient;
 }
 
-function caller(child: ChildProcess): (method: string, args: readonly unknown[]) => Promise<unknown> {
+function caller(child: Child): (method: string, args: readonly unknown[]) => Promise<unknown> {
   const waiting = new Map<number, Waiting>();
   let calls = 0;
-  child.on('message', (answer: NodeProcessAnswer) => {
+  child.process.on('message', (answer: NodeProcessAnswer) => {
     const call = waiting.get(answer.id);
     waiting.delete(answer.id);
     if ('error' in answer) {
@@ -63,7 +63,7 @@ function caller(child: ChildProcess): (method: string, args: readonly unknown[])
       call?.resolve(answer.value);
     }
   });
-  child.on('exit', (code, signal) => {
+  child.process.on('exit', (code, signal) => {
     for (const call of waiting.values()) {
       call.reject(new Error(`the process of our client ended: code=${code} signal=${signal}`));
     }
@@ -73,14 +73,6 @@ function caller(child: ChildProcess): (method: string, args: readonly unknown[])
     new Promise((resolve, reject) => {
       const id = calls++;
       waiting.set(id, { resolve, reject });
-      child.send({ id, method, args } satisfies NodeProcessCall);
+      child.process.send({ id, method, args } satisfies NodeProcessCall, (error) => error && reject(error));
     });
-}
-
-async function end(child: ChildProcess): Promise<void> {
-  if (child.exitCode === null && child.signalCode === null) {
-    const exited = new Promise((resolve) => child.once('exit', resolve));
-    child.kill('SIGKILL');
-    await exited;
-  }
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The tools of both implementations without a driver, and when they terminate one. */
-import { spawn } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { Subprocess } from '../../support/child.ts';
 import { freshDirectory } from '../support/driver-directories.ts';
 import { peerArguments } from '../support/java-jar.ts';
 import { failureOf, javaTool, ownTool } from '../support/java-tools.ts';
@@ -36,7 +36,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
 
   it('driver-tool terminates a Java driver', async () => {
     const directory = freshDirectory();
-    const java = spawn(
+    const java = new Subprocess(
       'java',
       [
         ...peerArguments(version).slice(0, -1),
@@ -46,14 +46,13 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
       ],
       { stdio: 'ignore' },
     );
-    const ended = new Promise((resolve) => java.once('exit', resolve));
     try {
       await eventually('the driver', () => existsSync(join(directory, 'cnc.dat')));
       expect(await ownTool(directory, ['driver-tool', 'pid', '-t', '10000'])).toBe(`${java.pid}\n`);
       await ownTool(directory, ['driver-tool', 'terminate']);
-      expect(await ended).toBe(0);
+      expect(await java.exited).toMatchObject({ code: 0 });
     } finally {
-      java.kill('SIGKILL');
+      java.signal('SIGKILL');
       rmSync(directory, { recursive: true, force: true });
     }
   });

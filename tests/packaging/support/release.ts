@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A copy of the repository, from which Lerna publishes as the release workflow does. */
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { cpSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Child } from '../../support/child.ts';
 import { PACKAGES, root } from './packages.ts';
 
 export const REPOSITORY_URL = 'https://example.com/owner/name';
@@ -47,7 +48,7 @@ export function releaseCopy(copy: string) {
   }
 
   /** Runs Lerna asynchronously, because the registry may run in this process. @returns its output. */
-  function lerna(...args: string[]): Promise<string> {
+  async function lerna(...args: string[]): Promise<string> {
     const cli = join(copy, 'node_modules', 'lerna', 'dist', 'cli.js');
     const environment = {
       ...process.env,
@@ -57,22 +58,12 @@ export function releaseCopy(copy: string) {
       GIT_COMMITTER_EMAIL: 'release@localhost',
       NX_DAEMON: 'false',
     };
-    return new Promise((resolve, reject) => {
-      const child = spawn(process.execPath, [cli, ...args], { cwd: copy, env: environment });
-      let said = '';
-      const keep = (chunk: Buffer): void => {
-        said += chunk.toString('utf8');
-      };
-      child.stdout.on('data', keep);
-      child.stderr.on('data', keep);
-      child.on('close', (status) => {
-        if (status === 0) {
-          resolve(said);
-        } else {
-          reject(new Error(`lerna ${args.join(' ')}: status=${status}\n${said}`));
-        }
-      });
-    });
+    const child = new Child(cli, args, { cwd: copy, env: environment });
+    const { code } = await child.ended;
+    if (code !== 0) {
+      throw new Error(`lerna ${args.join(' ')}: status=${code}\n${child.output}`);
+    }
+    return child.output;
   }
 
   function publish(): Promise<string> {

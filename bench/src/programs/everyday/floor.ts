@@ -7,7 +7,7 @@
 import { once } from 'node:events';
 import { fdatasync, openSync, writevSync } from 'node:fs';
 import { createConnection, createServer, type Socket } from 'node:net';
-import { freePort } from '../../contenders/places.ts';
+import { freePort } from '../../../../tests/support/ports.ts';
 import { integer, text } from '../arguments.ts';
 import { type Call, onceStarted, type Site } from './site.ts';
 

@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { jetstream, jetstreamManager } from '@nats-io/jetstream';
 import { connect, type NatsConnection } from '@nats-io/transport-node';
-import { freePort } from '../../contenders/places.ts';
+import { freePort } from '../../../../tests/support/ports.ts';
 import { text } from '../arguments.ts';
 import { type Call, onceStarted, type Site } from './site.ts';
 

@@ -5,8 +5,8 @@ import { Aeron } from '@aeron/client';
 import { ClusterClient } from '@aeron/cluster';
 import * as typedCluster from '@aeron/typed';
 import * as v from 'valibot';
+import { freePort } from '../../../../tests/support/ports.ts';
 import { aeronArchive, type Contender, type DriverProperties, ours } from '../../contenders/contender.ts';
-import { freePort } from '../../contenders/places.ts';
 import { connect, text } from '../arguments.ts';
 import { type Call, onceStarted, type Site } from './site.ts';
 

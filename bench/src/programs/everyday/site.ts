@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { type Footprint, processFootprint } from '../../../../tests/support/proc.ts';
 import { type Contender, ours, type ProgramArguments } from '../../contenders/contender.ts';
-import { type Footprint, processFootprint } from '../../contenders/footprint.ts';
 import { newDirectory } from '../../contenders/places.ts';
 import { type Command, Program } from '../../contenders/program.ts';
 

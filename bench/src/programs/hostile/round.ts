@@ -6,11 +6,11 @@ import * as https from 'node:https';
 import { constants, setPriority } from 'node:os';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { processFootprint } from '../../contenders/footprint.ts';
+import { processFootprint } from '../../../../tests/support/proc.ts';
 import { onceStarted, Site } from '../everyday/site.ts';
 import { Attacker } from './attacker.ts';
 import { ATTACKS, type AttackName, type Choices } from './attacks.ts';
-import { Child, planMembers, ROOM_COUNT, type Target, tokenOf } from './victim.ts';
+import { planMembers, ROOM_COUNT, RoleProcess, type Target, tokenOf } from './victim.ts';
 
 const CALL_INTERVAL_MS = 20;
 const CALL_TIMEOUT_MS = 15_000;
@@ -130,23 +130,23 @@ export function runRound(plan: RoundPlan, windowMs: number) {
 
 async function measure(site: Site, plan: RoundPlan, windowMs: number) {
   const planned = planMembers(site, plan.hasFailover ? 3 : 1, plan.hasTls ?? false);
-  const start = (each: (typeof planned)[0]) => ({ ...each, child: site.own(new Child('member', each.options)) });
+  const start = (each: (typeof planned)[0]) => ({ ...each, child: site.own(new RoleProcess('member', each.options)) });
   const members = planned.map(start);
   const at = (id: number) => members[id % members.length] as (typeof members)[0];
   const leaderId = Number(await at(0).child.ask(plan.attack === 'reads' ? ROOM_COUNT : 1));
   const { target, child } = at(leaderId + 1);
   const alice = new HonestCaller(target);
   await alice.follow();
-  const attacker = site.own(new Child('attacker', { ...plan, target }));
+  const attacker = site.own(new RoleProcess('attacker', { ...plan, target }));
   await attacker.ask('prepare');
   for (const endMs = performance.now() + WARM_UP_MS; performance.now() < endMs; ) {
     await alice.call();
   }
   const quietP99Ms = await alice.p99Ms(sleep(windowMs));
-  const before = processFootprint(child.process.pid as number);
+  const before = processFootprint(child.pid);
   let [growthMiB, cpuMs] = [0, 0];
   const sampling = setInterval(() => {
-    const now = processFootprint(child.process.pid as number);
+    const now = processFootprint(child.pid);
     growthMiB = Math.max(growthMiB, (now.residentBytes - before.residentBytes) / MIB || 0);
     cpuMs = now.cpuMs - before.cpuMs || cpuMs;
   }, 100).unref();
@@ -167,9 +167,9 @@ async function measure(site: Site, plan: RoundPlan, windowMs: number) {
     members[leaderId] = start(at(leaderId));
     await new HonestCaller(at(leaderId).target).follow().catch((error) => faults.push(`after a restart: ${error}`));
   }
-  for (const { hasEnded, errors } of members.map((member) => member.child)) {
-    faults.push(...(errors.match(/the gateway has failed.*/) ?? []));
-    faults.push(...(hasEnded ? [`a member has ended: ${/FATAL.*/.exec(errors) ?? errors.slice(-500)}`] : []));
+  for (const { hasExited, stderr } of members.map((member) => member.child)) {
+    faults.push(...(stderr.match(/the gateway has failed.*/) ?? []));
+    faults.push(...(hasExited ? [`a member has ended: ${/FATAL.*/.exec(stderr) ?? stderr.slice(-500)}`] : []));
   }
   return { figures: { growthMiB, cpuMs, quietP99Ms, p99Ms, sentBytes }, faults };
 }

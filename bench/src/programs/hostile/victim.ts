@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The members under attack. They have keys, gateways, an identity provider, and the heap that the Helm chart gives. */
-import { type ChildProcess, execFileSync, fork } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { generateKeyPairSync, randomBytes, sign } from 'node:crypto';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defineService, type Schema, type ServeOptions, serve } from '@aeron/typed';
 import * as v from 'valibot';
+import { Child } from '../../../../tests/support/child.ts';
 import type { Site } from '../everyday/site.ts';
 
 const FIRST_PORT = 19_600;
@@ -63,38 +64,25 @@ export async function runMember(options: ServeOptions): Promise<void> {
 }
 
 /** This program in another process and role. */
-export class Child {
-  readonly process: ChildProcess;
-  readonly ended: Promise<unknown>;
-  errors = '';
-
+export class RoleProcess extends Child {
   constructor(role: 'member' | 'attacker', plan: object) {
-    this.process = fork(process.argv[1] as string, [`--${role}`, JSON.stringify(plan)], {
+    super(process.argv[1] as string, [`--${role}`, JSON.stringify(plan)], {
       execArgv: ['--max-old-space-size=1280'],
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     });
-    this.process.stderr?.on('data', (text) => (this.errors += text));
-    this.ended = once(this.process, 'close');
-  }
-
-  get hasEnded(): boolean {
-    return this.process.exitCode !== null || this.process.signalCode !== null;
   }
 
   /** Sends a message, and waits for the next one from the process. */
   async ask(message: number | string): Promise<unknown> {
     this.process.send(message);
     const failed = this.ended.then(() =>
-      Promise.reject(
-        new Error(`a child process has ended before it answered: pid=${this.process.pid}: ${this.errors}`),
-      ),
+      Promise.reject(new Error(`a child process has ended before it answered: pid=${this.pid}: ${this.stderr}`)),
     );
     return (await Promise.race([once(this.process, 'message'), failed]))[0];
   }
 
   async close(): Promise<void> {
-    this.process.kill('SIGKILL');
-    await this.ended;
+    await this.kill();
   }
 }
 

@@ -3,9 +3,9 @@
  * The same measurements with alternatives to Aeron: the message rate, or the round-trip
  * time. Starts the other side itself.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { isMainThread, Worker } from 'node:worker_threads';
+import { Child } from '../../../../tests/support/child.ts';
 import { integer, text } from '../arguments.ts';
 import { Latencies } from '../latencies.ts';
 import { MeasuredWindow, report, Stopwatch } from '../window.ts';
@@ -50,8 +50,8 @@ function startOther(link: LinkKind): () => void {
     useWorker(worker);
     return () => undefined; // the thread ends with the process
   }
-  const child: ChildProcess = spawn(process.execPath, [file, ...argv], { stdio: ['pipe', 'ignore', 'inherit'] });
-  return () => child.kill('SIGKILL');
+  const child = new Child(file, argv, { stdio: ['pipe', 'ignore', 'inherit'] });
+  return () => child.signal('SIGKILL');
 }
 
 async function rate({ open }: LinkKind): Promise<object> {

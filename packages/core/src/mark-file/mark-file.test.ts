@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Child } from '../../../../tests/support/child.ts';
 import { itUnless, NOT_LINUX } from '../../../../tests/support/skips.ts';
+import { until } from '../../../../tests/support/until.ts';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { DistinctErrorLog, readErrorLog } from '../counters/distinct-error-log.ts';
 import { codeOf } from '../platform/conformance/subjects.ts';
@@ -418,22 +418,23 @@ const ownsLocks = itUnless(NOT_LINUX);
 
 ownsLocks('a mark file can be claimed at once after its owner was killed with SIGKILL', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'aeron-mark-'));
-  const owner = spawn(process.execPath, [
-    ...['--import', 'tsx', join(__dirname, '..', 'testing', 'mark-file-owner.ts')],
-    JSON.stringify(optionsIn(directory)),
-  ]);
+  const script = join(__dirname, '..', 'testing', 'mark-file-owner.ts');
+  const owner = new Child(script, [JSON.stringify(optionsIn(directory))], { execArgv: ['--import', 'tsx'] });
   try {
-    await once(owner.stdout, 'data');
+    await until(
+      () => owner.stdout !== '',
+      () => `the claim of the owner: ${owner.stderr}`,
+    );
     await expect(claimMarkFile(nodePlatform(), optionsIn(directory))).rejects.toMatchObject({
       code: 'ACTIVE_MARK_FILE',
     });
-    owner.kill('SIGKILL');
-    await once(owner, 'exit');
+    owner.signal('SIGKILL');
+    await owner.exited;
     const notices: string[] = [];
     (await claimMarkFile(nodePlatform(), optionsIn(directory, notices))).close();
     expect(notices).toEqual([]); // it did not have to wait
   } finally {
-    owner.kill('SIGKILL');
+    owner.signal('SIGKILL');
     rmSync(directory, { recursive: true, force: true });
   }
 });

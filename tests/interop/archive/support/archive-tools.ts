@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Runs archive-tool as it ships and the Java ArchiveTool. */
-import { spawn } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
-import { text } from 'node:stream/consumers';
+import { Subprocess } from '../../../support/child.ts';
 import { peerArguments } from '../../support/java-jar.ts';
 import { ARCHIVE_VERSION, sharedHost } from './java-host.ts';
 
@@ -39,10 +38,6 @@ export const javaToolAlone: ArchiveTool = (directory, command) => {
 };
 
 async function run(program: string, args: readonly string[]): Promise<ToolResult> {
-  const tool = spawn(program, args, { stdio: ['pipe', 'pipe', 'inherit'] });
-  const exited = new Promise<number | null>((resolve) => tool.once('close', resolve));
-  tool.stdin.on('error', () => undefined); // it may end without having read
-  tool.stdin.end('yes\n'.repeat(200));
-  const output = await text(tool.stdout);
-  return { status: await exited, lines: output.split('\n') };
+  const { code, stdout } = await new Subprocess(program, args, { input: 'yes\n'.repeat(200), stderr: 'inherit' }).ended;
+  return { status: code, lines: stdout.split('\n') };
 }

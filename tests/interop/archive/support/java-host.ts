@@ -4,36 +4,29 @@
  * since it takes long to start.
  */
 
-import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { createInterface } from 'node:readline';
+import { Subprocess } from '../../../support/child.ts';
 import { peerArguments } from '../../support/java-jar.ts';
-import { collect, JavaPeer } from '../../support/java-peer.ts';
+import { JavaPeer } from '../../support/java-peer.ts';
 import { JAVA_AERON_VERSION } from '../../support/java-versions.ts';
 
 /** The version of Java Aeron whose archive is tested. */
 export const ARCHIVE_VERSION = JAVA_AERON_VERSION;
 
 export class JavaHost {
-  readonly #process: ChildProcess;
+  readonly #process: Subprocess;
   readonly #port: number;
-  readonly #errorOutput: () => string;
 
-  private constructor(process: ChildProcess, port: number, errorOutput: () => string) {
+  private constructor(process: Subprocess, port: number) {
     this.#process = process;
     this.#port = port;
-    this.#errorOutput = errorOutput;
   }
 
   static async start(): Promise<JavaHost> {
-    const child = spawn('java', peerArguments(ARCHIVE_VERSION, 'ArchivePeers'), { stdio: ['pipe', 'pipe', 'pipe'] });
-    const errorOutput = collect(child.stderr);
-    const [port] = await Promise.race([once(createInterface({ input: child.stdout }), 'line'), once(child, 'exit')]);
-    if (child.exitCode !== null) {
-      throw new Error(`the Java process has ended: ${errorOutput()}`);
-    }
-    return new JavaHost(child, Number(port), errorOutput);
+    const child = new Subprocess('java', peerArguments(ARCHIVE_VERSION, 'ArchivePeers'));
+    await child.untilPrinted(/^\d+\r?\n/m);
+    return new JavaHost(child, Number.parseInt(child.stdout, 10));
   }
 
   /** A thread with archives and clients of its own. */
@@ -45,17 +38,12 @@ export class JavaHost {
       commands: socket,
       answers: socket,
       ended: new Promise((resolve) => socket.once('close', resolve)),
-      errorOutput: this.#errorOutput,
     });
   }
 
   /** Kills the process. */
   async kill(): Promise<void> {
-    if (this.#process.exitCode === null && this.#process.signalCode === null) {
-      const exited = once(this.#process, 'exit');
-      this.#process.kill('SIGKILL');
-      await exited;
-    }
+    await this.#process.kill();
   }
 }
 

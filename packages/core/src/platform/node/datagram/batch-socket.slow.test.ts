@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Properties that the conformance suite can't test: errors of the kernel, detached memory, file descriptors. */
-import { readdirSync } from 'node:fs';
 import { constants } from 'node:os';
+import { descriptorCount } from '../../../../../../tests/support/proc.ts';
 import { describeUnless, itUnless, NOT_LINUX } from '../../../../../../tests/support/skips.ts';
 import { codeOf, pattern } from '../../conformance/subjects.ts';
 import { type DatagramSocket, type SocketAddress, UNBOUNDED_BURST } from '../../platform.ts';
@@ -69,7 +69,7 @@ function closeAll(sockets: readonly DatagramSocket[]): void {
   }
 }
 
-const openDescriptors = (): number => readdirSync('/proc/self/fd').length;
+const openDescriptors = (): number => descriptorCount(process.pid);
 
 const onLinux = describeUnless(
   NOT_LINUX ?? (nativeSockets() instanceof Error ? 'the test needs native sockets' : undefined),

@@ -10,6 +10,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { Worker } from 'node:worker_threads';
+import { hasMapped } from '../../../../../../tests/support/proc.ts';
 import { itUnless, NOT_LINUX } from '../../../../../../tests/support/skips.ts';
 import { codeOf } from '../../conformance/subjects.ts';
 import type { FileMapper } from '../../platform.ts';
@@ -37,7 +38,7 @@ setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
 
 function isMapped(path: string): boolean {
-  return readFileSync('/proc/self/maps', 'latin1').includes(path);
+  return hasMapped(process.pid, path);
 }
 
 async function collectUntil(condition: () => boolean): Promise<void> {

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Runs Maven for the Java side of tests and benchmarks. */
+import execa from 'execa';
+
+const JAVA_MINIMUM = 17;
+
+/** @returns what this machine lacks to build and run Java programs, or undefined. */
+export function missingTools(): string | undefined {
+  const { stderr } = execa.sync('java', ['-version'], { reject: false });
+  const version = Number(/version "(\d+)/.exec(stderr)?.[1] ?? 0);
+  if (version < JAVA_MINIMUM) {
+    return `Java ${JAVA_MINIMUM} or later is needed (found: ${version === 0 ? 'none' : version})`;
+  }
+  return execa.sync('mvn', ['--version'], { reject: false }).failed ? 'Maven is needed (found: none)' : undefined;
+}
+
+/** @param project the folder of a pom.xml. @throws Error with Maven's output if it fails. */
+export function runMaven(project: string, args: readonly string[]): void {
+  execa.sync('mvn', ['-q', '-B', ...args], { cwd: project });
+}
+
+/** Compiles a project against a version of Java Aeron, and writes the paths of its libraries to `classpathFile`. */
+export function compileJava(
+  project: string,
+  aeronVersion: string,
+  classpathFile: string,
+  options: readonly string[] = [],
+): void {
+  const defines = [`-Daeron.version=${aeronVersion}`, `-Dmdep.outputFile=${classpathFile}`];
+  runMaven(project, [...defines, ...options, 'compile', 'dependency:build-classpath']);
+}
