@@ -206,7 +206,8 @@ export function countLog(member: Member, follower: Progress): void {
 }
 
 /** A position counts only in the term for which it was reported: in another term it may refer to another log. */
-function onAppendPosition(member: Member, { flags, followerMemberId, leadershipTermId, logPosition }: AppendPosition) {
+function onAppendPosition(member: Member, message: AppendPosition): void {
+  const { flags, followerMemberId, leadershipTermId, logPosition } = message;
   const follower = member.asLeader.follower(followerMemberId);
   if (follower === undefined) {
     return;
@@ -216,6 +217,12 @@ function onAppendPosition(member: Member, { flags, followerMemberId, leadershipT
     return;
   }
   follower.confirmedPosition = logPosition;
+  onFollowerStatus(member, follower, message);
+}
+
+/** Notes the flags of a report in this term, and ends a catch-up that is no longer needed. */
+function onFollowerStatus(member: Member, follower: Progress, message: AppendPosition): void {
+  const { flags, followerMemberId, leadershipTermId, logPosition } = message;
   follower.hasJoined = (flags & APPEND_POSITION_NOT_JOINED) === 0;
   follower.isDegraded = (flags & APPEND_POSITION_DEGRADED) !== 0;
   follower.diskLevel = Math.min((flags >> APPEND_POSITION_DISK_SHIFT) & 3, DISK_EXHAUSTED) as DiskLevel;

@@ -75,7 +75,7 @@ export class LogTerms {
 
   /** Whether the term is in the log. The position before the first entry counts as term -1. */
   has(leadershipTermId: number): boolean {
-    return leadershipTermId === NULL_VALUE || this.lastUpTo(leadershipTermId) === leadershipTermId;
+    return this.lastUpTo(leadershipTermId) === leadershipTermId;
   }
 
   /** Last term of the log that is not after `leadershipTermId`, or -1. */

@@ -29,13 +29,13 @@ export function planRetention(
   logStartPosition: number,
 ): RetentionPlan {
   const spareCount = positions.length - keepCount;
-  // No log is deleted until `keepCount` sets exist, because the member falls back to the log if its oldest set is
-  // unusable.
-  if (needed === 'all' || spareCount < 0) {
+  if (needed === 'all') {
     const isKept = (index: number): boolean => index >= spareCount || (index === 0 && logStartPosition > 0);
     return { keptPositions: positions.filter((_, index) => isKept(index)), logStartPosition };
   }
   const neededIndex = positions.findLastIndex((position) => position <= needed);
+  // The index is negative until `keepCount` sets exist. No log is deleted then, because the member falls back to the log
+  // if its oldest set is unusable.
   const index = Math.min(spareCount, Math.max(neededIndex, spareCount > keepCount ? spareCount - keepCount : -1));
   return { keptPositions: positions.slice(Math.max(0, index)), logStartPosition: positions[index] ?? logStartPosition };
 }
