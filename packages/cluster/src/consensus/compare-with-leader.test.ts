@@ -73,6 +73,29 @@ describe('what a log needs before its member can follow a leader', () => {
     expect(compareWithLeader(terms, 1500, leaderOf(3, 3, term(-1, -1)))).toEqual({ type: 'none' });
   });
 
+  it.each([
+    [1200, 3],
+    [1100, 2],
+    [800, 0],
+  ])('no term that begins after a cut at %i, although a Java leader names it', (position, leadershipTermId) => {
+    expect(compareWithLeader(terms, 1500, leaderOf(4, 3, term(4, position)))).toMatchObject({
+      position,
+      leadershipTermId,
+    });
+  });
+
+  it.each<[string, LogTerm[], NewLeadershipTerm, string]>([
+    ['the leader begins later', [], leaderOf(5, -1, term(5, 900)), 'unknown'],
+    ['the leader names a term to an empty log', [], leaderOf(5, 1, term(5, 900)), 'unknown'],
+    ['the leader begins earlier', [term(2, 900)], leaderOf(5, -1, term(5, 0)), 'unknown'],
+    ['the leader names a term before the snapshot', [term(2, 900)], leaderOf(5, 1, term(5, 800)), 'unknown'],
+    ['the leader is of an earlier term', [term(2, 900)], leaderOf(1, 0, term(1, 900)), 'unknown'],
+    ['the leader lacks the first term', [term(2, 900)], leaderOf(5, 1, term(5, 900)), 'conflictingSuffix'],
+    ['the leader ends the first term earlier', [term(2, 900)], leaderOf(5, 2, term(5, 800)), 'conflictingSuffix'],
+  ])('a cut only if a conflict is proven, when %s', (_, own, leader, type) => {
+    expect(compareWithLeader(new LogTerms(own), own.length * 1500, leader).type).toBe(type);
+  });
+
   it('ends with the log of the leader, whatever the two have', () => {
     const problems: string[] = [];
     for (let seed = 1; seed <= 300; seed++) {

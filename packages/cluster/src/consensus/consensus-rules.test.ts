@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One member alone with messages. The safety rules are in safety.test.ts, and whole clusters in tests/sim/consensus. */
 import {
+  appendPosition,
   canvass,
   JAVA_PROTOCOL_VERSION,
   LOG_POSITION,
   LoneMember,
+  leaderOf,
   newLeadershipTerm,
   OWN_VERSION,
   requestVote,
   SETTINGS,
+  vote,
 } from '../testing/lone-member.ts';
 
 describe('a follower that has heard of a leadership transfer', () => {
@@ -48,7 +51,7 @@ it('waits longer after each failure in a row', () => {
   const pausesMs: number[] = [];
   for (let count = 0; count < 9; count++) {
     const startMs = member.nowMs;
-    while (member.rules.electionState === 'CANVASS') {
+    while (member.rules.electionState === 'CANVASS' && member.nowMs < startMs + 10_000) {
       member.step(newLeadershipTerm, 10);
     }
     pausesMs.push(member.nowMs - startMs);
@@ -80,7 +83,7 @@ it('waits longer for votes while ballots keep expiring', () => {
   const durationsMs = Array.from({ length: 6 }, () => {
     member.step(canvass({ followerMemberId: 1 })).step(canvass({ followerMemberId: 2 }));
     const startMs = member.step({ type: 'tick' }).step({ type: 'tick' }).nowMs;
-    while (member.rules.electionState === 'CANDIDATE_BALLOT') {
+    while (member.rules.electionState === 'CANDIDATE_BALLOT' && member.nowMs < startMs + 10_000) {
       member.step({ type: 'tick' }, 100);
     }
     return member.nowMs - startMs;
@@ -156,4 +159,58 @@ it.each([
   }
   expect(member.step({ type: 'tick' }, expectedMs - 1).rules.electionState).toBe('CLOSED');
   expect(member.step({ type: 'tick' }, 1).rules.electionState).toBe('CANVASS');
+});
+
+it('a winner announces and commits nothing before its log publication is open', () => {
+  const member = new LoneMember().campaign();
+  member.rules.step(0, vote({})); // leaves `openLogPublication` unanswered
+  member.saidTo(1);
+  expect(member.step(appendPosition(1, LOG_POSITION)).tick().saidTo(1)).toEqual([]);
+  expect(member.rules.electionState).toBe('LEADER_LOG_REPLICATION');
+});
+
+it('a winner names the term that a member has reported in this ballot, or else the term before its own', () => {
+  const member = new LoneMember().step(canvass({ followerMemberId: 2, logLeadershipTermId: 0 })).step(requestVote({}));
+  member.tick(SETTINGS.electionTimeoutMs).step(canvass({})).tick().tick();
+  member.step(vote({ candidateTermId: 4, logLeadershipTermId: 0 }));
+  expect(member.effectsOf('send').slice(-2)).toMatchObject([
+    { memberId: 1, message: { logLeadershipTermId: 0, nextLeadershipTermId: 2 } },
+    { memberId: 2, message: { logLeadershipTermId: 2, nextLeadershipTermId: 4 } },
+  ]);
+});
+
+it('a leader stops the catch-up of a member that canvasses, and no longer counts it as caught up', () => {
+  const request = { leadershipTermId: 3, logPosition: LOG_POSITION, followerMemberId: 1, catchupEndpoint: 'a:1' };
+  const member = new LoneMember()
+    .lead()
+    .step({ type: 'CatchupPosition', ...request })
+    .step(canvass({}));
+  expect(member.effectsOf('stopCatchupReplay')).toMatchObject([{ memberId: 1 }]);
+  expect(member.rules.followerIdsInStep).toEqual([2]);
+});
+
+it('a deposed leader campaigns after the term that has deposed it', () => {
+  const member = new LoneMember()
+    .lead()
+    .step(canvass({ logLeadershipTermId: 7 }))
+    .campaign();
+  expect(member.saidTo(1).at(-1)).toMatchObject({ type: 'RequestVote', candidateTermId: 8 });
+});
+
+it('a candidate canvasses again if the message of a leader is for another log', () => {
+  const member = new LoneMember().campaign().step({ ...leaderOf(5), logLeadershipTermId: 3 });
+  expect(member.rules.electionState).toBe('CANVASS');
+});
+
+it('a candidate does not make an earlier leader step down', () => {
+  const member = new LoneMember().campaign();
+  member.saidTo(1);
+  expect(member.step(leaderOf(2)).saidTo(1)).toEqual([]);
+});
+
+it('a follower that has failed to join the live log catches up by a replay', () => {
+  const member = new LoneMember()
+    .step(leaderOf(3))
+    .step({ type: 'logFailed', reason: 'no image', isEndOfStream: false });
+  expect(member.step(leaderOf(3)).rules.electionState).toBe('FOLLOWER_CATCHUP_INIT');
 });

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import {
   canvass,
+  commitPosition,
   configurationOf,
   JAVA_PROTOCOL_VERSION,
   LOG_POSITION,
@@ -108,13 +109,38 @@ describe('a Java member', () => {
     },
   );
 
-  it('has no term skipped that has entries', () => {
+  it.each([32, -32])('has only empty terms skipped, and none with a length of %i', (length) => {
     const member = new LoneMember().step({
       ...leaderOf(4),
       leadershipTermId: 7,
-      nextLogPosition: LOG_POSITION + 32,
+      nextLogPosition: LOG_POSITION + length,
       isFromJava: true,
     });
     expect(member.effectsOf('storeTerm')).toMatchObject([{ leadershipTermId: 4 }]);
+  });
+
+  it('is asked about the last of its empty terms, also after a late answer about an earlier one', () => {
+    const member = new LoneMember().step({ ...commitPosition(0, 7), isFromJava: true });
+    for (const termId of [3, 4, 3]) {
+      member.step({ ...leaderOf(termId), leadershipTermId: 7, nextLogPosition: LOG_POSITION });
+    }
+    expect(member.saidTo(1)).toMatchObject([3, 4, 4].map((logLeadershipTermId) => ({ logLeadershipTermId })));
+  });
+
+  it('is asked anew after a truncation, because its empty terms followed the old end of the log', () => {
+    const leader = { ...leaderOf(4), leadershipTermId: 7, nextLogPosition: LOG_POSITION, isFromJava: true };
+    const member = new LoneMember({ commitPosition: 0 })
+      .step(leader)
+      .step({ ...leaderOf(7, 320), logLeadershipTermId: 0 });
+    expect(member.step({ ...leaderOf(7, 320), logLeadershipTermId: 4 }).effectsOf('storeTerm')).toEqual([]);
+  });
+
+  it('is told of no empty term', () => {
+    const terms = [0, 320, 320].map((termBaseLogPosition, leadershipTermId) => ({
+      leadershipTermId,
+      termBaseLogPosition,
+    }));
+    const leader = new LoneMember({ terms }).winElection().step(canvass({ ...JAVA, logLeadershipTermId: 0 }));
+    expect(leader.saidTo(1).at(-1)).toMatchObject({ logLeadershipTermId: 0, nextLeadershipTermId: 2 });
   });
 });

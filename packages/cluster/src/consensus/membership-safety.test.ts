@@ -119,6 +119,7 @@ describe('a change of the members', () => {
   it.each(['tick', 'campaign', 'lead', 'follow'] as const)('ends all that a member has begun by %s()', (begin) => {
     const member = new LoneMember()[begin]().step(heard(changedIn(3)));
     expect(member.effectsOf('storeConfiguration')).toMatchObject([{ configuration: changedIn(3) }]);
+    expect(member.effectsOf('closeLog')).toHaveLength(begin === 'lead' || begin === 'follow' ? 1 : 0);
     expect(member.rules).toMatchObject({ electionState: 'CANVASS', voters: { quorum: 3 } });
   });
 
@@ -126,6 +127,18 @@ describe('a change of the members', () => {
     const transfer = { leadershipTermId: 3, logPosition: END + 32, leaderMemberId: 1, transfereeMemberId: 1 };
     const member = new LoneMember().follow().step({ type: 'LeadershipTransfer', ...transfer });
     expect(member.step(heard(changedIn(termId, 4))).rules.leaderMemberId).toBe(termId === 3 ? 1 : -1);
+  });
+
+  it('lets no follower read on because an earlier leader has announced it', () => {
+    const transfer = { leadershipTermId: 2, logPosition: END, leaderMemberId: 2, transfereeMemberId: 2 };
+    const member = new LoneMember().step({ type: 'LeadershipTransfer', ...transfer }).step(leaderOf(3));
+    expect(member.step(heard(changedIn(2, 4))).rules.leaderMemberId).toBe(-1);
+  });
+
+  it('lets no member canvass while its log closes', () => {
+    const member = new LoneMember().follow();
+    member.rules.step(0, leaderOf(4)); // leaves `closeLog` unanswered
+    expect(member.step(heard(changedIn(3))).rules.electionState).toBe('INIT');
   });
 
   it.each(['winElection', 'follow'] as const)('of an earlier term is not accepted after %s()', (begin) => {
@@ -137,6 +150,7 @@ describe('a change of the members', () => {
 
   it.each([1, 2, 3])('of term %i records the term of the leader, also if that came with a snapshot', (termId) => {
     const member = new LoneMember({ configuration: changedIn(termId) }).step(leaderOf(2));
+    expect(member.rules.leaderMemberId).toBe(1);
     expect(member.effectsOf('storeConfiguration')).toMatchObject(
       termId < 2 ? [{ configuration: changedIn(1, 2) }] : [],
     );
@@ -221,6 +235,13 @@ describe('a member that has lost its disk', () => {
     const states = [END, LEADER_END - 32, LEADER_END].map((end) => member.record(end).step(input).rules.electionState);
     expect(states).toEqual(['FOLLOWER_CATCHUP', 'FOLLOWER_CATCHUP', 'CLOSED']);
     expect(member.effectsOf('addLiveLog', 'removeCatchup')).toHaveLength(2);
+  });
+
+  it('gives its services only what the module has applied while it catches up', () => {
+    const member = catchingUp()
+      .step(commitPosition(END + 64))
+      .record(END + 96, END + 32);
+    expect(member.rules).toMatchObject({ pollLimit: END + 64, commitPosition: END + 32 });
   });
 
   it('catches up to the highest position that the leader has named', () => {

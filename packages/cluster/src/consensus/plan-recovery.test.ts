@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import { termTimestamp } from './log-terms.ts';
-import { type DiskInfo, judgeDisk, planRecovery, type RecoveryEntry, type Verdict } from './plan-recovery.ts';
+import {
+  type DiskInfo,
+  EMPTY_LOG,
+  judgeDisk,
+  planRecovery,
+  type RecoveryEntry,
+  recoveryBases,
+  snapshotServiceCount,
+  type Verdict,
+} from './plan-recovery.ts';
 
 const LOG_RECORDING_ID = 1;
 const term = (leadershipTermId: number, termBaseLogPosition: number, logPosition = -1): RecoveryEntry => ({
@@ -23,6 +32,7 @@ const snapshot = (recordingId: number, serviceId: number, logPosition: number, i
   serviceId,
   isValid,
 });
+const STANDBY_SNAPSHOT: RecoveryEntry = { ...snapshot(9, -1, 800), type: 'STANDBY_SNAPSHOT' };
 const LOG = { startPosition: 0, stopPosition: 900 };
 
 describe('recovery', () => {
@@ -63,6 +73,56 @@ describe('recovery', () => {
     expect(recovered.terms.map(({ leadershipTermId }) => leadershipTermId)).toEqual([0, 1]);
   });
 
+  it('keeps the valid terms in their order, also an empty one at the end of the log', () => {
+    const { terms } = planRecovery(
+      [term(2, 900), { ...term(1, 500), isValid: false }, term(0, 0)],
+      LOG,
+      0,
+      2,
+    ).recovered;
+    expect(terms.map(({ leadershipTermId }) => leadershipTermId)).toEqual([0, 2]);
+  });
+
+  it.each([-1, 1])('makes no set from snapshots of the terms 0 and %i', (leadershipTermId) => {
+    const entries = [{ ...snapshot(10, 0, 300), leadershipTermId }, snapshot(11, -1, 300)];
+    expect(planRecovery(entries, LOG, 1, 0).snapshots).toBeUndefined();
+  });
+
+  it('of a purged log needs snapshots within it', () => {
+    const plan = (position: number) => planRecovery([snapshot(5, -1, position)], { ...LOG, startPosition: 400 }, 0, 0);
+    expect(plan(400).recovered.commitPosition).toBe(400);
+    expect(() => plan(368)).toThrow('a purged log needs a set of snapshots');
+  });
+
+  it('tries the newest snapshots first, and the whole log only if it was neither purged nor seeded', () => {
+    const entries = [
+      term(0, 0, 0),
+      snapshot(7, 0, 900),
+      snapshot(8, -1, 900),
+      snapshot(5, 0, 400),
+      snapshot(6, -1, 400),
+    ];
+    const sets = [
+      { logPosition: 900, recordingIds: [8, 7] },
+      { logPosition: 400, recordingIds: [6, 5] },
+    ];
+    expect(recoveryBases(entries, LOG, 1)).toEqual([...sets, { logPosition: 0, recordingIds: [] }]);
+    expect(recoveryBases(entries, { ...LOG, startPosition: 400 }, 1)).toEqual(sets);
+    expect(recoveryBases([...entries, snapshot(4, -1, 0, false)], LOG, 1)).toEqual(sets);
+  });
+
+  it('counts the services of the newest complete set', () => {
+    const others = [
+      snapshot(3, 4, 300),
+      snapshot(4, -1, 300),
+      snapshot(5, -1, 200),
+      snapshot(6, 6, 700),
+      STANDBY_SNAPSHOT,
+    ];
+    expect(snapshotServiceCount([snapshot(1, 1, 600), snapshot(2, -1, 600), ...others])).toBe(2);
+    expect(snapshotServiceCount([])).toBeUndefined();
+  });
+
   it('starts from snapshots alone', () => {
     const { recovered } = planRecovery([snapshot(5, -1, 400)], undefined, 0, -1);
     expect(recovered).toMatchObject({
@@ -93,7 +153,10 @@ describe('the verdict on a disk', () => {
     LOG_MISSING: [[{ ...unread, log: undefined }, 'LOST']],
     LOG_SHORT: [[{ commitPosition: LOG.stopPosition + 32, repairCause: { kind: 'OUTDATED', reason } }, 'LOST']],
     RECORDED: [[{ repairCause: { kind: 'LOST', reason }, logDamage: { reason, isEndKnown: true } }, 'LOST']],
-    EMPTY: [[{ entries: [], commitPosition: 0, terms: [] }, 'EMPTY']],
+    EMPTY: [
+      [{ entries: [], log: EMPTY_LOG, commitPosition: 0, terms: [] }, 'EMPTY'],
+      [{ entries: [STANDBY_SNAPSHOT] }, 'EMPTY'],
+    ],
     LOG_DAMAGED: [
       [{ logDamage: { reason, isEndKnown: true } }, 'DAMAGED'],
       [{ logDamage: { reason, isEndKnown: false }, repairCause: { kind: 'DAMAGED', reason } }, 'LOST'],
@@ -102,11 +165,26 @@ describe('the verdict on a disk', () => {
     TERM_DIFFERS: [
       [{ terms: [{ stored, logged: later }] }, 'LOST'],
       [{ terms: [{ stored: later, logged: stored }], commitPosition: 0 }, 'LOST'],
-      [{ terms: [{ stored, logged: { ...later, leadershipTermId: 2000 } }], commitPosition: 0 }, 'LOST'],
+      [{ terms: [{ stored, logged: { ...later, leadershipTermId: 1026 } }], commitPosition: 0 }, 'LOST'],
     ],
     NO_BASE: [[unread, 'DAMAGED']],
-    TERM_UNSTORED: [[{ terms: [{ stored, logged: later }], commitPosition: 0 }, undefined]],
+    TERM_UNSTORED: [
+      [
+        {
+          terms: [
+            { stored, logged: later },
+            { stored, logged: stored },
+          ],
+          commitPosition: 0,
+        },
+        undefined,
+      ],
+      [{ terms: [{ stored, logged: { ...later, leadershipTermId: 1025 } }], commitPosition: 0 }, undefined],
+      [{ terms: [{ stored, logged: later }], commitPosition: 0 }, undefined],
+    ],
     REQUESTED: [
+      [{ repairCause: { kind: 'DAMAGED', reason }, entries: [] }, 'DAMAGED'],
+      [{ repairCause: { kind: 'DAMAGED', reason }, terms: [{ stored, logged: later }], commitPosition: 0 }, 'DAMAGED'],
       [{ repairCause: { kind: 'DAMAGED', reason } }, 'DAMAGED'],
       [{ repairCause: { kind: 'OUTDATED', reason } }, 'OUTDATED'],
     ],
@@ -116,6 +194,7 @@ describe('the verdict on a disk', () => {
       [{ lostSnapshotPosition: 400 }, 'OUTDATED'],
     ],
     WHOLE: [
+      [{ commitPosition: LOG.stopPosition }, undefined],
       [{ logOrigins: { stored: '5/1', found: '5/1' } }, undefined],
       [{ lostSnapshotPosition: 400, base: { logPosition: 400, recordingIds: [5] } }, undefined],
     ],
@@ -126,14 +205,21 @@ describe('the verdict on a disk', () => {
       const verdict = judgeDisk({ ...whole, ...info });
       const isUnproven = row === 'IMPORTED' || row === 'TERM_UNSTORED' || undefined;
       expect([verdict.row, verdict.repairCause?.kind, verdict.isUnproven]).toEqual([row, kind, isUnproven]);
+      expect(verdict.repairCause?.isForeign).toBe(row === 'LOG_FOREIGN' || undefined);
     }
   });
 
   it.each<[string, Partial<DiskInfo>]>([
     ['base without a log', { log: undefined }],
     ['base beyond the log', { base: { logPosition: 5000, recordingIds: [5] } }],
+    ['damage without a base', { ...unread, logDamage: { reason, isEndKnown: true } }],
     ['term without a base', { base: undefined }],
   ])('asserts that there is no %s', (_, info) => {
     expect(() => judgeDisk({ ...whole, ...info })).toThrow(expect.objectContaining({ name: 'AssertionError' }));
+  });
+
+  it.each([{}, unread])('says why snapshots are unusable', (info) => {
+    const { repairCause } = judgeDisk({ ...whole, ...info, unusable: [{ logPosition: 400, reason }] });
+    expect(repairCause?.reason).toContain(reason);
   });
 });

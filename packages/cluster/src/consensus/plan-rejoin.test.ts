@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ReportedSnapshot } from './messages.ts';
 import {
+  canLeaveForRepair,
   chooseIncarnation,
   findOutOfReach,
   isTurnToLeave,
+  mayDiscardEarly,
   type OwnDisk,
   type PeerDisk,
+  type ProbeResult,
   planRejoin,
+  seededIncarnation,
 } from './plan-rejoin.ts';
 
 const SETTINGS = { memberIds: [0, 1, 2], electionTimeoutMs: 1000, leaderHeartbeatTimeoutMs: 10_000 };
@@ -29,10 +33,17 @@ describe('the snapshots to install', () => {
       { kind: 'OUTDATED', logEnd: undefined, commitPosition: 0, ...own },
     );
 
-  it.each([end(3, 300), end(2, 800)])('come from one member if they cover the log that ends at %j', (logEnd) => {
-    const candidateTermId = logEnd.logLeadershipTermId;
-    expect(plan(1, { logEnd })).toEqual({ isRejoining: false, candidateTermId, logPosition: 600 });
-  });
+  it.each([end(3, 300), end(3, 600), end(2, 800)])(
+    'come from one member if they cover the log that ends at %j',
+    (logEnd) => {
+      const candidateTermId = logEnd.logLeadershipTermId;
+      expect(plan(1, { logEnd, commitPosition: Math.min(600, logEnd.logPosition) })).toEqual({
+        isRejoining: false,
+        candidateTermId,
+        logPosition: 600,
+      });
+    },
+  );
 
   it.each<Partial<OwnDisk>>([{ logEnd: end(3, 700) }, { kind: 'LOST' }, { kind: 'EMPTY' }])(
     'need both other members otherwise: %j',
@@ -55,15 +66,121 @@ describe('the snapshots to install', () => {
   it('are needed if the other log lacks the entries or the terms after this one', () => {
     const ends = [end(3, 300), end(2, 800), end(3, 400)];
     const noLeader = { leaderMemberId: -1, leadershipTermId: -1 };
+    expect(findOutOfReach([{ ...follower, logStartPosition: 0 }], end(2, 300), noLeader)).toBeUndefined();
     expect(ends.map((each) => findOutOfReach([follower], each, noLeader))).toEqual([follower, follower, undefined]);
   });
 
   it('are not needed while the leader of the latest term has the log, although a follower has deleted it', () => {
-    const leader = { ...follower, memberId: 2, logStartPosition: 0 };
+    const leader = { ...follower, memberId: 2, candidateTermId: 4, logStartPosition: 0 };
     const find = (leadershipTermId: number) =>
       findOutOfReach([follower, leader], end(3, 300), { leaderMemberId: leader.memberId, leadershipTermId });
     expect([find(follower.candidateTermId), find(follower.candidateTermId - 1)]).toEqual([undefined, follower]);
   });
+});
+
+describe('a member that may have forgotten votes and entries', () => {
+  const FIVE = { ...SETTINGS, memberIds: [0, 1, 2, 3, 4] };
+  const REJOINING = { ...PEER, isRejoining: true };
+  const NEW = { ...PEER, ...end(-1, 0), candidateTermId: -1, logStartPosition: 0, snapshots: [] };
+  const LOST: OwnDisk = { kind: 'LOST', logEnd: undefined, commitPosition: 0 };
+  const DAMAGED: OwnDisk = { kind: 'DAMAGED', logEnd: end(4, 900), commitPosition: 900 };
+  const heard = (disks: PeerDisk[], more: Partial<ProbeResult> = {}): ProbeResult => ({
+    disks,
+    waitedMs: 60_000,
+    leadershipTermId: -1,
+    hasJavaMember: false,
+    ...more,
+  });
+  const snapshotsAt = (...positions: number[]) =>
+    positions.map((logPosition) => ({ logPosition, leadershipTermId: logPosition / 100 }) as ReportedSnapshot);
+
+  it.each([
+    [1000, 10_000],
+    [2000, 18_000],
+  ])(
+    'waits for all others during the longest ballot: a timeout of %i ms makes that %i ms',
+    (electionTimeoutMs, longestMs) => {
+      const plan = (waitedMs: number) =>
+        planRejoin({ ...FIVE, electionTimeoutMs }, heard([PEER, PEER, PEER], { waitedMs }));
+      expect([plan(longestMs - 1), plan(longestMs)?.isRejoining]).toEqual([undefined, true]);
+    },
+  );
+
+  it('then needs an intact member of each possible quorum', () => {
+    expect(planRejoin(SETTINGS, heard([PEER]))).toBeUndefined();
+    expect(planRejoin(FIVE, heard([PEER, PEER, REJOINING]))).toBeUndefined();
+  });
+
+  it('acts as if it had voted in the latest term that anybody reports', () => {
+    const disks = [PEER, { ...PEER, candidateTermId: 7 }];
+    const plans = [6, 8].map((leadershipTermId) => planRejoin(SETTINGS, heard(disks, { leadershipTermId })));
+    expect(plans).toMatchObject([{ candidateTermId: 7 }, { candidateTermId: 8 }]);
+  });
+
+  it('takes the cluster for new only if all members answer, and nothing shows an earlier log', () => {
+    expect(planRejoin(FIVE, heard([NEW, NEW, NEW]))).toBeUndefined();
+    expect(planRejoin(SETTINGS, heard([NEW, NEW]))).toEqual({
+      isRejoining: false,
+      candidateTermId: -1,
+      logPosition: 0,
+    });
+    const plans = [
+      planRejoin(SETTINGS, heard([NEW, NEW]), LOST),
+      planRejoin(SETTINGS, heard([NEW, NEW], { leadershipTermId: 0 })),
+      planRejoin(SETTINGS, heard([NEW, { ...NEW, logPosition: 32, isRejoining: true }])),
+      planRejoin(SETTINGS, heard([NEW, { ...NEW, hasLostData: true }])),
+    ];
+    expect(plans.map((plan) => plan?.isRejoining)).toEqual([true, true, true, true]);
+  });
+
+  it('keeps its log until an intact member has all that it may have confirmed', () => {
+    const disks = [PEER, { ...PEER, logPosition: 700 }, REJOINING, REJOINING];
+    const plan = (own: OwnDisk) => planRejoin(FIVE, heard(disks, { leadershipTermId: 4 }), own)?.logPosition;
+    expect([LOST, { ...DAMAGED, logEnd: end(4, 932) }, DAMAGED].map(plan)).toEqual([undefined, undefined, 600]);
+  });
+
+  it('relies on a leader beside Java members, which never answer', () => {
+    const plan = (leadershipTermId: number) =>
+      planRejoin(SETTINGS, heard([], { hasJavaMember: true, leadershipTermId }), LOST);
+    expect([plan(-1), plan(4)?.candidateTermId]).toEqual([undefined, 4]);
+  });
+
+  it('gives up a usable disk only if a quorum of the others, or all of them, are intact', () => {
+    expect(planRejoin(SETTINGS, heard([PEER, REJOINING]), { ...DAMAGED, kind: 'OUTDATED' })).toBeUndefined();
+    expect([canLeaveForRepair(2, [PEER]), canLeaveForRepair(5, [PEER, PEER, PEER])]).toEqual([true, true]);
+  });
+
+  it('installs only snapshots from which the logs of all others continue', () => {
+    expect(planRejoin(SETTINGS, heard([PEER, { ...PEER, logStartPosition: 700 }]))).toBeUndefined();
+  });
+
+  it('compares its log with the snapshots that it installs, and with no others', () => {
+    const disks = [{ ...PEER, logStartPosition: 0, snapshots: snapshotsAt(400, 600, 200) }];
+    const plan = (hasJavaMember: boolean) =>
+      planRejoin(SETTINGS, heard(disks, { hasJavaMember }), { ...LOST, logEnd: end(hasJavaMember ? 3 : 5, 700) });
+    expect([plan(false), plan(true)]).toMatchObject([
+      { logPosition: 600, isRejoining: false },
+      { logPosition: 0, isRejoining: true },
+    ]);
+  });
+
+  it.each<[PeerDisk, OwnDisk, boolean]>([
+    [PEER, DAMAGED, true],
+    [{ ...PEER, logPosition: 868 }, DAMAGED, false],
+    [{ ...PEER, logPosition: 568 }, LOST, false],
+    [REJOINING, { ...LOST, logEnd: end(3, 600) }, false],
+    [REJOINING, { ...LOST, logEnd: end(3, 568) }, true],
+  ])(
+    'deletes its data before the copy only if a majority without it has all commits: case %#',
+    (other, own, expected) => {
+      const plan = { isRejoining: true, candidateTermId: 5, logPosition: 600 };
+      expect(mayDiscardEarly(SETTINGS, heard([PEER, other]), own, plan)).toBe(expected);
+    },
+  );
+});
+
+it('a log that is seeded from snapshots gets another incarnation, if it had one', () => {
+  expect([undefined, 0, 7, 2 ** 48 - 641].map((id) => seededIncarnation(id, 640))).toEqual([undefined, 0, 648, 1]);
 });
 
 describe('the incarnation of a member with disk id 1', () => {

@@ -4,6 +4,7 @@ import { planRetention } from './plan-retention.ts';
 it.each<[number | 'all', number, number[], number]>([
   [Number.POSITIVE_INFINITY, 0, [40, 50], 40],
   [45, 0, [40, 50], 40],
+  [40, 0, [40, 50], 40],
   [35, 0, [30, 40, 50], 30],
   [0, 0, [20, 30, 40, 50], 20],
   ['all', 0, [40, 50], 0],

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { memberAt } from '../config/cluster-members.ts';
-import { initialMembersOf } from './addresses.ts';
+import { initialMembersOf, withMove } from './addresses.ts';
 import {
   type HeardDisk,
   identify,
+  mayBootstrap,
   planStart,
   type StartInfo,
   type StartRecord,
@@ -25,6 +26,10 @@ describe('which member starts', () => {
   };
   const JOIN = { join: ['x:9002'] };
   const used = { incarnationId: 9, memberId: 1 };
+  const abc = { configuration: initialMembers('abc') };
+  const moved = { configuration: withMove(abc.configuration, memberAt(2, 'm:9000')) };
+  const alone = { ...used, memberId: 0, configuration: initialMembers('a') };
+  const restored = { ...abc, origin: ORIGIN };
 
   it.each<[string, StartSettings, StartRecord, string]>([
     ['an empty initial member', settings('aBc'), {}, '1 of a,b,c'],
@@ -41,6 +46,24 @@ describe('which member starts', () => {
       { ...used, memberId: 0, configuration: initialMembers('a') },
       'OWN_CLUSTER',
     ],
+    ['a cluster of one', settings('A'), alone, '0 of a'],
+    ['the last member with join', settings('A', JOIN), { ...alone, configuration: changed('a') }, '0 of a'],
+    ['more peers beside Java members', settings('aBcd'), { ...abc, memberId: 1, incarnationId: 0 }, '1 of a,b,c,d'],
+    ['other peers for a seeded disk', settings('xBc'), { ...moved, incarnationId: 9 }, '1 of x,b,c'],
+    ['other peers, of which one has moved', settings('xBy'), { ...used, ...moved }, '1 of x,b,m'],
+    ['other peers with join', settings('xBy', JOIN), { ...used, ...abc }, '1 of a,b,c'],
+    ['other peers after a change', settings('xBy'), { ...used, configuration: changed('abc') }, '1 of a,b,c'],
+    [
+      'peers with other ids',
+      settings('aB', { members: [memberAt(3, 'x:9000'), ...membersAt('abc').slice(1)] }),
+      { ...used, ...abc },
+      '1 of a,b,c',
+    ],
+    ['more peers than the cluster has', settings('xByz'), { ...used, ...abc }, '1 of a,b,c'],
+    ['a restored disk of another member', settings('aBc'), { ...restored, memberId: 0 }, 'OTHER_OWNER'],
+    ['a restore of one elsewhere', settings('X'), { origin: ORIGIN, configuration: changed('a') }, 'NOT_IN_BACKUP'],
+    ['a restore with a moved peer', settings('aBc'), { ...restored, ...moved }, '1 of a,b,m'],
+    ['a restored member that moves later', settings('X'), { ...restored, ...used }, '1 of a,x,c'],
     ['a backup', settings('A'), { backedUpConfiguration: changed('abc') }, 'IS_BACKUP'],
     ['half a restore', settings('A'), { origin: ORIGIN }, 'RESTORE_INCOMPLETE'],
     ['a restored initial member', settings('A'), { origin: ORIGIN, configuration: changed('abc') }, '0 of a,b,c'],
@@ -75,6 +98,17 @@ describe('which member starts', () => {
     const hosts = configuration?.members.map(({ endpoints }) => endpoints[0]);
     expect('code' in identity ? identity.code : hosts ? `${memberId} of ${hosts}` : identity.action).toBe(expected);
   });
+
+  it('an initial member at a new address counts a move', () => {
+    const configuration = withMove(abc.configuration, memberAt(1, 'x:9000'));
+    expect(identify(settings('aXc'), { ...used, ...abc })).toMatchObject({ membership: { configuration } });
+  });
+
+  it('a restored member does not take the id of another', () => {
+    const configuration = withMove(moved.configuration, memberAt(1, 'n:9000'));
+    const refusal = identify(settings('aMn'), { origin: ORIGIN, configuration });
+    expect(JSON.stringify(refusal)).toMatch(/NOT_IN_BACKUP.*a:9000 n:9000 m:9000/);
+  });
 });
 
 describe('what member 1 with the disk id 10 does', () => {
@@ -94,6 +128,7 @@ describe('what member 1 with the disk id 10 does', () => {
     disk(memberId, { sourceId: 77, incarnationId: 8, initialMembers: diskIds.map((diskId) => ({ diskId })) });
   const ALONE = { memberId: 0, configuration: initialMembers('a') };
   const EMPTY = { missingData: 'EMPTY' } as const;
+  const DAMAGED = { missingData: 'DAMAGED' } as const;
   const RESTORED = { origin: ORIGIN };
   const STRANGER = { stranger: 'x:1' };
   const ONE_IN_REPAIR = {
@@ -124,6 +159,9 @@ describe('what member 1 with the disk id 10 does', () => {
     ['OTHERS_HAVE_INCARNATION', { ...EMPTY, hasListened: false, disks: [disk(0, { incarnationId: 9 })] }, 'repair 9'],
     ['OTHERS_HAVE_INCARNATION', { disks: [disk(0, { incarnationId: 9 })] }, 'join 9'],
     ['OTHERS_HAVE_INCARNATION', { disks: [disk(0, { incarnationId: 9 }), disk(2, { incarnationId: 8 })] }, 'wait'],
+    ['OTHERS_HAVE_INCARNATION', { ...ONE_IN_REPAIR, missingData: undefined }, 'join 9'],
+    ['OTHERS_HAVE_INCARNATION', { ...ONE_IN_REPAIR, incarnationId: 0 }, 'repair 9'],
+    ['OTHERS_HAVE_INCARNATION', { ...ONE_IN_REPAIR, hasJavaMember: true }, 'repair 9'],
     ['LISTENING', { ...EMPTY, hasListened: false, disks: [disk(0), disk(2)] }, 'wait'],
     ['LISTENING', { hasListened: false, isRejoinEnabled: false }, 'wait'],
     ['CLAIMED', { ...ALONE, ...STRANGER, hasWaited: false }, 'wait'],
@@ -133,6 +171,9 @@ describe('what member 1 with the disk id 10 does', () => {
     ['ASKS_LATER', { isRejoinEnabled: false }, 'goOn 0'],
     ['ASKS_LATER', { incarnationId: 0, hasListened: false }, 'goOn 0'],
     ['FIRST_START', { ...EMPTY, disks: [disk(0), disk(2)] }, 'bootstrap 410'],
+    ['FIRST_START', { ...DAMAGED, disks: [disk(0), disk(2)] }, 'repair 410'],
+    ['FIRST_START', { ...DAMAGED, ...STRANGER, incarnationId: 0 }, 'repair 0'],
+    ['FIRST_START', { ...STRANGER, configuration: changed('abc') }, 'wait'],
     ['FIRST_START', ALONE, 'bootstrap 10'],
     ['FIRST_START', { ...EMPTY, disks: [disk(0)] }, 'wait'],
     ['FIRST_START', { ...EMPTY, configuration: changed('abc'), disks: [disk(0), disk(2)] }, 'wait'],
@@ -141,15 +182,20 @@ describe('what member 1 with the disk id 10 does', () => {
     ['OLD_INCARNATION', { ...RESTORED, disks: [disk(0, { incarnationId: 9 }), restored(2)] }, 'CLUSTER_RUNS'],
     ['NOT_LISTENED', { ...RESTORED, ...ALONE, hasListened: false }, 'wait'],
     ['RESTORED_BESIDE_JAVA', { ...RESTORED, hasJavaMember: true }, 'join 0'],
-    ['COUNTED', { ...RESTORED, disks: [begun(0, 100, 10)] }, 'join 8'],
+    ['RESTORED_BESIDE_JAVA', { ...RESTORED, ...DAMAGED, hasJavaMember: true }, 'repair 0'],
+    ['COUNTED', { ...RESTORED, disks: [begun(0, 100, 10)] }, 'join 8 by 100,10'],
     ['LATE', { ...RESTORED, disks: [begun(0, 100, 300), disk(2, { incarnationId: 8 })] }, 'repair 8'],
     ['EARLIER_RESTORE', { ...RESTORED, disks: [begun(0, 100, 300), restored(2)] }, 'wait'],
     ['EARLIER_RESTORE', { ...RESTORED, disks: [begun(0, 100, 5), restored(2)] }, 'CLUSTER_RUNS'],
     ['EARLIER_RESTORE', { ...RESTORED, ...asStandby('abcd'), disks: [begun(0, 100, 300), restored(3)] }, 'wait'],
-    ['MAJORITY', { ...RESTORED, ...ALONE }, 'bootstrap 42'],
-    ['MAJORITY', { ...RESTORED, disks: [restored(2)] }, 'bootstrap 42'],
+    ['EARLIER_RESTORE', { ...RESTORED, ...DAMAGED, disks: [begun(0, 100, 10)] }, 'wait'],
+    ['MAJORITY', { ...RESTORED, ...DAMAGED, disks: [restored(2)] }, 'wait'],
+    ['MAJORITY', { ...RESTORED, ...asStandby('abcd'), disks: [restored(2), restored(3)] }, 'wait'],
+    ['MAJORITY', { ...RESTORED, disks: [restored(2, { diskId: 0 })] }, 'wait'],
+    ['MAJORITY', { ...RESTORED, ...ALONE }, 'bootstrap 42 by 10'],
+    ['MAJORITY', { ...RESTORED, disks: [restored(2)] }, 'bootstrap 42 by 10,300'],
     ['MAJORITY', { ...RESTORED, askingIds: [0, 2], disks: [restored(2)] }, 'wait'],
-    ['MAJORITY', { ...RESTORED, askingIds: [0, 2], disks: [disk(0), restored(2)] }, 'bootstrap 42'],
+    ['MAJORITY', { ...RESTORED, askingIds: [0, 2], disks: [disk(0), restored(2)] }, 'bootstrap 42 by 10,300'],
     ['MAJORITY', { ...RESTORED, hasWaited: false, disks: [restored(2)] }, 'wait'],
     ['MAJORITY', { ...RESTORED, disks: [restored(0, { diskId: 0 }), restored(2)] }, 'wait'],
     ['MAJORITY', { ...RESTORED, disks: [disk(0), restored(2, { sourceId: 78 })] }, 'wait'],
@@ -171,6 +217,12 @@ describe('what member 1 with the disk id 10 does', () => {
     });
     const text =
       'code' in plan ? plan.code : 'incarnationId' in plan ? `${plan.action} ${plan.incarnationId}` : plan.action;
-    expect([plan.row, text]).toEqual([row, expected]);
+    const disks = 'initialDiskIds' in plan ? ` by ${plan.initialDiskIds}` : '';
+    expect([plan.row, text + disks]).toEqual([row, expected]);
   });
+});
+
+it('a new member that has heard another cluster takes part in no bootstrap', () => {
+  const record = { configuration: initialMembers('abc'), stranger: 'x:1' };
+  expect([mayBootstrap(record), mayBootstrap({ ...record, incarnationId: 0 })]).toEqual([false, true]);
 });

@@ -27,6 +27,14 @@ it('ignores strangers, and rounds that were not sent', () => {
   expect(barrier.isConfirmed(1)).toBe(false);
 });
 
+it('keeps a confirmation when an older acknowledgement arrives late', () => {
+  const barrier = new ReadBarrier([1, 2]);
+  const [earlier, later] = [barrier.beginRound(), barrier.beginRound()];
+  barrier.onAcknowledged(1, later);
+  barrier.onAcknowledged(1, earlier);
+  expect(barrier.isConfirmed(later)).toBe(true);
+});
+
 it('confirms at once for a single member', () => {
   const barrier = new ReadBarrier([]);
   expect(barrier.isConfirmed(barrier.beginRound())).toBe(true);
@@ -91,7 +99,7 @@ describe('the rules for reads', () => {
     expect([poll(), rules.isIdle]).toEqual([[], true]);
   });
 
-  it('count no acknowledgement of an earlier term of the same leader', () => {
+  it('count no acknowledgement of another term of the same leader', () => {
     const { view, add, ack, poll } = member('LEADER');
     add(50);
     poll();
@@ -99,6 +107,7 @@ describe('the rules for reads', () => {
     add(100);
     poll();
     ack(1);
+    ack(1, 8);
     expect(poll()).toEqual([]);
     ack(1, 7);
     expect(poll()).toEqual([100]);

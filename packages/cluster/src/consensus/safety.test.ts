@@ -48,7 +48,7 @@ describe('election safety', () => {
   });
 
   it('a member stores its vote before it sends it', () => {
-    expect(new LoneMember().step(requestVote({})).effectsOf('storeCandidateTerm', 'send')).toEqual([
+    expect(new LoneMember(UNCOMMITTED).step(requestVote({})).effectsOf('storeCandidateTerm', 'send')).toEqual([
       { type: 'storeCandidateTerm', candidateTermId: 3, logPosition: END },
       { type: 'send', memberId: 1, message: vote({ candidateMemberId: 1, followerMemberId: 0 }) },
     ]);
@@ -176,7 +176,7 @@ describe('log matching', () => {
   });
 
   it('a member keeps a term even if it is empty', () => {
-    const member = new LoneMember().step({ ...MISSED_TERM, nextLogPosition: END });
+    const member = new LoneMember(UNCOMMITTED).step({ ...MISSED_TERM, nextLogPosition: END });
     expect(member.effectsOf('storeTerm', 'replicateLog')).toMatchObject([{ leadershipTermId: 3 }]);
     expect(member.tick().saidTo(1)).toMatchObject([{ logLeadershipTermId: 3, logPosition: END }]);
   });
@@ -185,6 +185,7 @@ describe('log matching', () => {
     { logLeadershipTermId: 3, nextLeadershipTermId: 5 },
     { logLeadershipTermId: 0, nextLeadershipTermId: 2 },
     { nextLogPosition: -1 },
+    { nextLogPosition: -1, nextLeadershipTermId: 6 },
   ])('a member changes nothing if the leader does not say how its log continues: %j', (fields) => {
     const member = new LoneMember(UNCOMMITTED).step({ ...MISSED_TERM, ...fields });
     expect([member.rules.electionState, member.effectsOf('storeTerm', 'closeLog')]).toEqual(['CANVASS', []]);
@@ -257,6 +258,7 @@ describe('commit', () => {
     const member = new LoneMember(UNCOMMITTED).winElection();
     const reports = [appendPosition(1, END, 2), appendPosition(1, END - 32), appendPosition(1, END)];
     expect(reports.map((report) => member.step(report).tick().rules.pollLimit)).toEqual([320, 320, END]);
+    expect(member.saidTo(2).at(-1)).toMatchObject({ commitPosition: END });
   });
 
   it('a follower reports only what its archive has synced', () => {
@@ -331,10 +333,19 @@ describe('leader completeness', () => {
     ['after the ballot', () => voter().tick(BALLOT_MS)],
     ['after a restart', () => new LoneMember({ candidateTermId: 4 })],
     ['after a failed candidacy', () => voter().tick(BALLOT_MS).campaign().tick(BALLOT_MS)],
-    ['while the member may win itself', () => new LoneMember({ candidateTermId: 3 }).campaign()],
+    [
+      'while the member may win itself',
+      () => new LoneMember({ candidateTermId: 3 }).campaign().step(commitPosition(0, 7)),
+    ],
   ])('a vote is a promise to follow no earlier leader, %s', (_, create) => {
     const member = create();
     expect([3, 4].map((termId) => member.step(leaderOf(termId)).rules.leaderMemberId)).toEqual([-1, 1]);
+  });
+
+  it('a former leader follows no earlier one, even after its own term was truncated', () => {
+    const member = new LoneMember().winElection().step(leaderOf(4)).step(leaderOf(4));
+    expect(member.effectsOf('closeLog').at(-1)).toMatchObject({ truncateTermId: 2 });
+    expect(member.step(leaderOf(2)).rules.leaderMemberId).toBe(-1);
   });
 
   it('a leader before the promised term truncates nothing, and is told of that term', () => {
@@ -453,6 +464,7 @@ describe('a loss of synced data', () => {
       );
       expect(alarmCounts).toEqual([1, 1, 2, 3]);
       expect(member.rules).toMatchObject({ recordedPosition: END, problem: { code: 'LEADER_LACKS_ENTRIES' } });
+      expect(member.rules.problem?.text).toContain('commonPosition=608 commitPosition=640');
       expect(member.step(leaderOf(6, 640)).rules.recordedPosition).toBe(640);
     },
   );

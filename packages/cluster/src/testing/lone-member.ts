@@ -35,7 +35,7 @@ export const SETTINGS: ConsensusSettings = {
   random: () => 0,
 };
 /** The log has the terms 0 and 2, and all of it is committed. */
-const RECOVERED: RecoveredState = {
+export const RECOVERED: RecoveredState = {
   candidateTermId: 2,
   terms: [
     { leadershipTermId: 0, termBaseLogPosition: 0 },
