@@ -11,7 +11,11 @@ import { CurrentMembership } from '../base/current-membership.ts';
 import { MemberInbox } from './member-inbox.ts';
 import { ClusterTrailer, type TrailerSettings } from './peer-gate.ts';
 
-type PeerSettings = TrailerSettings & { readonly members: readonly ClusterMember[]; readonly changeTermId: number };
+type PeerSettings = TrailerSettings & {
+  readonly members: readonly ClusterMember[];
+  readonly changeTermId: number;
+  readonly incarnationId?: number;
+};
 
 const members = planMembers(['a', 'b', 'c']);
 const OWN: PeerSettings = {
@@ -73,12 +77,20 @@ function encode<Name extends ClusterMessageName>(
   const settings = { ...OWN, ...sender };
   const trailer = new ClusterTrailer(settings, POLICY);
   trailer.setConfiguration({ ...initialMembersOf(settings.members), changeTermId: settings.changeTermId });
+  trailer.setIncarnation(settings);
   const writer = new MessageWriter(sender && trailer.buffer);
   return writer.buffer.slice(0, writer.encode(name, fields));
 }
 
 /** Receives the messages of one peer. */
-function receive(...received: AtomicBuffer[]): { errors: string[]; types: string[] } {
+function receive(...received: AtomicBuffer[]) {
+  return receiveAs({}, ...received);
+}
+
+function receiveAs(
+  { changeTermId = -1, incarnationId }: Partial<PeerSettings>,
+  ...received: AtomicBuffer[]
+): { errors: string[]; types: string[] } {
   const header = { flags: UNFRAGMENTED, context: { sourceIdentity: 'b:1', identity: 'address:b' } };
   const pollRuns = (onFragment: (...fragment: unknown[]) => void): void => {
     for (const buffer of received) {
@@ -92,16 +104,19 @@ function receive(...received: AtomicBuffer[]): { errors: string[]; types: string
     {
       config: OWN,
       policy: POLICY,
-      memberFiles: { record: {} },
+      memberFiles: { record: { incarnationId } },
       membership: new CurrentMembership(
         { change: () => undefined },
-        { memberId: 0, configuration: initialMembersOf(members) },
+        { memberId: 0, configuration: { ...initialMembersOf(members), changeTermId } },
       ),
       onError: ({ message }) => errors.push(message),
     },
     new PeerQuotas('CONSENSUS_ASSEMBLY', { increment: () => undefined }),
   );
-  const keep = (prefix: string) => (message: { type: string }) => types.push(prefix + message.type);
+  const keep =
+    (prefix: string) =>
+    ({ type, isFromJava }: { type: string; isFromJava?: boolean }) =>
+      types.push(prefix + type + (isFromJava ? ' of Java' : ''));
   inbox.poll({
     owners: { rules: keep(''), recoveryProbe: keep(''), reads: keep('reads: '), backups: keep('backups: ') },
     onOtherConfiguration: (memberId) => types.push(`another configuration: ${memberId}`),
@@ -136,12 +151,34 @@ describe('the inbox', () => {
     });
   });
 
+  it.each([-1, 2, 4])('takes nothing from the configuration of term %i after a change in term 3', (changeTermId) => {
+    const sender = { changeTermId };
+    const messages = [
+      encode('RequestVote', VOTE_REQUEST, sender),
+      encode('ReadHeartbeatAck', READ, sender),
+      encode('DiskReport', REPORT, sender),
+    ];
+    expect(receiveAs({ changeTermId: 3 }, ...messages).types).toEqual(Array(3).fill('another configuration: 1'));
+  });
+
+  it('takes nothing from a Java member after a change of the members', () => {
+    expect(receiveAs({ changeTermId: 0 }, encode('RequestVote', VOTE_REQUEST)).types).toEqual([]);
+  });
+
+  it.each([8, 10])('of incarnation 9 takes only the recovery probe from incarnation %i', (incarnationId) => {
+    const commit = encode('CommitPosition', COMMIT, { incarnationId });
+    expect(receiveAs({ incarnationId: 9 }, commit, commit, encode('DiskReport', REPORT, { incarnationId }))).toEqual({
+      errors: [expect.stringContaining('belongs to another cluster')],
+      types: ['DiskReport'],
+    });
+  });
+
   it('skips an invalid message, and goes on', () => {
     const damaged = encode('CommitPosition', COMMIT);
     damaged.putUint16(4, CLUSTER_SCHEMA.id + 1);
     expect(receive(damaged, encode('CommitPosition', COMMIT))).toEqual({
       errors: [expect.stringContaining('schemaId')],
-      types: ['CommitPosition'],
+      types: ['CommitPosition of Java'],
     });
   });
 
@@ -166,7 +203,10 @@ describe('the inbox', () => {
     ['another patch version', { appVersion: 5 }],
     ['other endpoints on purpose', { members: planMembers(['a', 'b', 'd']), membersCheck: 'ids' }],
   ])('admits a peer with %s', (_, sender) => {
-    expect(receive(encode('CommitPosition', COMMIT, sender))).toEqual({ errors: [], types: ['CommitPosition'] });
+    expect(receive(encode('CommitPosition', COMMIT, sender))).toEqual({
+      errors: [],
+      types: [sender ? 'CommitPosition' : 'CommitPosition of Java'],
+    });
   });
 
   it.each([
@@ -183,6 +223,9 @@ describe('the inbox', () => {
     ['an id that no other member has', encode('NoServiceDigest', { memberId: 0, serviceId: 0, logPosition: 0 }, {})],
     ['sent a term or position out of range', encode('ReadHeartbeat', { ...READ, leadershipTermId: 2 ** 60 }, {})],
     ['sent a term or position out of range', encode('RequestVote', { ...VOTE_REQUEST, candidateTermId: 2 ** 60 })],
+    ['sent a term or position out of range', encode('RequestVote', { ...VOTE_REQUEST, logLeadershipTermId: 2 ** 60 })],
+    ['sent a term or position out of range', encode('CommitPosition', { ...COMMIT, logPosition: 2 ** 60 })],
+    ['sent a term or position out of range', encode('CommitPosition', { ...COMMIT, logPosition: -2 })],
   ])('refuses a peer that has %s, and says so once', (reason, message) => {
     expect(receive(message, message, encode('CommitPosition', COMMIT))).toEqual({
       errors: [expect.stringContaining(`the peer at b:1 is refused: it has ${reason}`)],

@@ -1,0 +1,278 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * What the consensus rules rely on when the module feeds them and carries out their effects. The member's files are
+ * real, on a simulated disk, and the test plays the archive.
+ */
+import { AtomicBuffer } from '@aeron/core';
+import { SimulatedWorld } from '@aeron/core/testing';
+import { memberAt } from '../config/cluster-members.ts';
+import { initialMembersOf } from '../consensus/addresses.ts';
+import type { Effect } from '../consensus/effects.ts';
+import type { DiskQuery, DiskReport } from '../consensus/messages.ts';
+import { MemberFiles } from '../files/member-files.ts';
+import {
+  appendPosition,
+  commitPosition,
+  LOG_POSITION as END,
+  LoneMember,
+  leaderOf,
+  requestVote,
+  SETTINGS,
+} from '../testing/lone-member.ts';
+import { CurrentMembership } from './base/current-membership.ts';
+import { EffectActions, RuleRunner } from './effect-actions.ts';
+import { consensusSettings } from './log/consensus-settings.ts';
+import { LogRecording } from './log/log-recording.ts';
+import { LogWatch, publishCommitPosition } from './log/log-watch.ts';
+import { RecoveryProbe } from './recovery/recovery-probe.ts';
+import { Queries } from './sessions/queries.ts';
+
+const FORMAT = { initialTermId: 0, termBufferLength: 65_536, mtuLength: 1408 };
+const CONFIGURATION = { ...initialMembersOf([0, 1, 2].map((id) => memberAt(id, `host${id}:9000`))), termId: 2 };
+const nothing = (): void => undefined;
+
+interface Request {
+  readonly name: string;
+  readonly onDone?: (request: Request) => void;
+}
+
+/** The module of a `LoneMember`. @param onSend gets each message for another member. */
+function start(onSend: (message: object) => void = nothing) {
+  const world = new SimulatedWorld(1);
+  world.platform('member').files.createDirectories('/cluster');
+  const open = () => new MemberFiles(world.platform('member'), '/cluster', { canRepair: true, onError: nothing });
+  const memberFiles = open();
+  const { recordingLog } = memberFiles;
+  recordingLog.storeTerm({ recordingId: 0, leadershipTermId: 0, termBaseLogPosition: 0, timestamp: 0 });
+  recordingLog.storeTerm({ recordingId: 0, leadershipTermId: 2, termBaseLogPosition: 320, timestamp: 1 });
+  const requests: Request[] = [];
+  const archive = {
+    request: (name: string, fields: object, options?: object) => {
+      requests.push({ name, ...fields, ...options });
+      return requests.at(-1);
+    },
+  };
+  const dependencies = {
+    archive,
+    memberFiles,
+    recordingLog,
+    platform: world.platform('member'),
+    membership: new CurrentMembership(memberFiles, { memberId: 0, configuration: CONFIGURATION }),
+    recording: new LogRecording(archive as never, 0, FORMAT, END),
+    config: { clusterMemberId: 0, electionStatusIntervalNs: 1e8, electionTimeoutNs: 1e9 },
+    counters: { diskLevel: { get: () => 0 } },
+    clusterClock: { time: () => 1 },
+    syncLevel: 1,
+    reader: { image: { position: 640, lag: 640 } },
+    publisher: { publication: {} },
+    streams: {
+      publication: { position: END + 96, close: jest.fn() },
+      subscription: { close: jest.fn() },
+      destinations: { closeAll: nothing },
+    },
+    catchupReplays: { stopAll: jest.fn() },
+    rollBack: jest.fn(),
+    onError: nothing,
+  };
+  const links = { send: (_: number, message: object) => onSend(message) };
+  const targets = { links, status: { onChange: nothing }, maintenance: { recovery: {} } };
+  const actions = new EffectActions(dependencies as never, targets as never);
+  return {
+    ...dependencies,
+    world,
+    actions,
+    probe: new RecoveryProbe(dependencies as never, links as never),
+    submit: new RuleRunner(new LoneMember().rules, { ns: 0 } as never, 0, (effect) => actions.carryOut(effect)).submit,
+    /** Ends the last request to the archive. */
+    answer(expected: object, relevantId = 0): void {
+      expect(requests.at(-1)).toMatchObject(expected);
+      const request = Object.assign(requests.at(-1) as Request, { isDone: true, relevantId });
+      request.onDone?.(request);
+    },
+    open,
+    afterPowerCut(): MemberFiles {
+      world.losePower('member', 'lost');
+      return open();
+    },
+  };
+}
+
+describe('the effects of the rules', () => {
+  it('put a vote on disk before it is sent', () => {
+    const stored: number[] = [];
+    const member = start(() => stored.push(member.afterPowerCut().candidateTermId));
+    member.submit(requestVote({}));
+    expect(stored).toEqual([3]);
+  });
+
+  it('end the member without an answer if its vote is not stored', () => {
+    const send = jest.fn();
+    const { submit, world } = start(send);
+    world.host('member').disk.faults.failNext({ operation: 'sync' }, 'EIO');
+    expect(() => submit(requestVote({}))).toThrow(expect.objectContaining({ code: 'TERMINATED' }));
+    expect(send).not.toHaveBeenCalled();
+  });
+
+  it('are all carried out before the next input', () => {
+    const types: Effect['type'][] = [];
+    const runner = new RuleRunner(new LoneMember().rules, { ns: 0 } as never, 0, ({ type }) => {
+      if (types.push(type) === 1) {
+        runner.submit(leaderOf(3));
+      }
+    });
+    runner.submit(requestVote({}));
+    expect(types.slice(0, 4)).toEqual(['storeCandidateTerm', 'send', 'electionStateChanged', 'storeTerm']);
+  });
+
+  it('put a term on disk with its configuration, and with a time that tells it from a filler', () => {
+    const { actions, afterPowerCut } = start();
+    const term = { leadershipTermId: 3, termBaseLogPosition: END };
+    actions.carryOut({ type: 'storeTerm', ...term, configuration: { ...CONFIGURATION, termId: 3 } });
+    const { record, recordingLog } = afterPowerCut();
+    expect([recordingLog.terms.at(-1), record.configuration]).toMatchObject([{ ...term, timestamp: 2 }, { termId: 3 }]);
+  });
+
+  it.each([{ termId: 3 }, { changeTermId: 2 }])('put a configuration on disk if only %j is new', (change) => {
+    const { actions, afterPowerCut } = start();
+    actions.carryOut({ type: 'storeConfiguration', configuration: { ...CONFIGURATION, ...change } });
+    expect(afterPowerCut().record.configuration).toMatchObject(change);
+  });
+
+  it('close all streams of a log, and report its end only when the recording has stopped', () => {
+    const { actions, answer, catchupReplays, publisher, reader, rollBack, streams } = start();
+    const stops = [catchupReplays.stopAll, streams.publication.close, streams.subscription.close];
+    actions.carryOut({ type: 'closeLog', commitPosition: 640, truncatePosition: -1, truncateTermId: -1 });
+    expect([actions.poll(), publisher.publication, reader.image]).toEqual([undefined, undefined, undefined]);
+    expect(stops.map(({ mock }) => mock.calls.length)).toEqual([1, 1, 1]);
+    expect(rollBack).toHaveBeenCalledWith(640);
+    answer({ name: 'StopPositionRequest' }, END + 32);
+    expect(actions.poll()).toEqual({ type: 'logClosed', appendPosition: END + 32 });
+  });
+
+  it.each([0, 288])('truncate the recording first and the terms second, at position %i', (position) => {
+    const { actions, afterPowerCut, answer, recordingLog } = start();
+    actions.carryOut({ type: 'closeLog', commitPosition: 0, truncatePosition: position, truncateTermId: 0 });
+    actions.poll();
+    answer({ name: 'StopPositionRequest' }, END);
+    expect([actions.poll(), recordingLog.terms.at(-1)?.leadershipTermId]).toEqual([undefined, 2]);
+    answer({ name: 'TruncateRecordingRequest', position });
+    expect(actions.poll()).toEqual({ type: 'logClosed', appendPosition: position });
+    expect(afterPowerCut().recordingLog.terms).toMatchObject([{ leadershipTermId: 0, logPosition: position }]);
+  });
+
+  it('keep the stored commit position of a member that refuses to truncate its synced log', () => {
+    const { actions, memberFiles, open } = start();
+    memberFiles.recordCommit(END);
+    actions.carryOut({ type: 'truncationRefused', commonPosition: 640, reason: '' });
+    expect(open().record.commitPosition).toBe(END);
+  });
+});
+
+describe('the positions of the log', () => {
+  it('reach the rules as far as they are synced, not as far as they are published or received', () => {
+    const watch = new LogWatch({ ...start(), aeron: {} } as never, 0, {} as never);
+    watch.pollAppended();
+    expect(watch.poll()).toEqual({ type: 'logProgress', recordedPosition: END, polledPosition: 640 });
+  });
+
+  it('reach the services only when the module has applied them, and has stored their commit', () => {
+    const member = start();
+    const { rules } = new LoneMember()
+      .follow()
+      .step(commitPosition(END + 64))
+      .record(END + 96, END + 32);
+    const published: number[][] = [];
+    const set = (position: number) => published.push([position, member.open().record.commitPosition]);
+    for (const present of [END, END + 64]) {
+      const counters = { commitPosition: { get: () => present, set } };
+      publishCommitPosition({ ...member, counters } as never, rules, { signal: nothing } as never);
+    }
+    expect(published).toEqual([[END + 32, END + 32]]);
+  });
+});
+
+describe('the read index', () => {
+  const ROUND = { leadershipTermId: 3, round: 1, memberId: 1 };
+
+  function queriesOf({ rules: view }: LoneMember) {
+    const sent: object[] = [];
+    const links = {
+      send: (_: number, message: { type: string }) => message.type === 'ReadPosition' && sent.push(message),
+    };
+    const serviceLink = { sendQuery: (query: object) => sent.push(query) > 0 };
+    const dependencies = { view, publisher: { endPosition: END + 32 }, membership: { memberId: 0 } };
+    const queries = new Queries(dependencies as never, SETTINGS, {
+      links,
+      serviceLink,
+      hasJavaPeer: () => false,
+    } as never);
+    return { queries, sent, poll: () => queries.poll(0, { onDiverted: nothing }) };
+  }
+
+  it('of a query, and of a standby, is the end of all that the leader has appended', () => {
+    const leader = new LoneMember().lead();
+    const { queries, poll, sent } = queriesOf(leader);
+    queries.add({ clusterSessionId: 1, buffer: AtomicBuffer.allocate(8), offset: 0, length: 8 }, false);
+    queries.onMessage({ type: 'ReadPositionRequest', ...ROUND });
+    leader.record(END + 32).step(appendPosition(1, END + 32));
+    poll();
+    expect(sent).toEqual([]);
+    queries.onMessage({ type: 'ReadHeartbeatAck', ...ROUND });
+    poll();
+    expect(sent).toMatchObject([{ logPosition: END + 32 }, { logPosition: END + 32 }]);
+  });
+
+  it('is not given by a winner that has not begun its term', () => {
+    const { queries } = queriesOf(new LoneMember().winElection());
+    queries.onMessage({ type: 'ReadPositionRequest', ...ROUND });
+    expect(queries.rules.isIdle).toBe(true);
+  });
+});
+
+describe('the recovery probe', () => {
+  const QUERY: DiskQuery = { type: 'DiskQuery', correlationId: 1, memberId: 1, isStorageLow: false };
+
+  it('gets the later of vote and last term from a starting member, which does not count as intact', () => {
+    const sent: object[] = [];
+    const { memberFiles, probe } = start((message) => sent.push(message));
+    probe.answer(QUERY, {});
+    memberFiles.propose(7, END, 0);
+    probe.answer(QUERY, {});
+    expect(sent).toMatchObject([2, 7].map((candidateTermId) => ({ candidateTermId, isRejoining: true })));
+  });
+
+  it.each([false, true])('gets the log of a running member, and whether it is rejoining: %s', (isRejoining) => {
+    const sent: object[] = [];
+    const member = start((message) => sent.push(message));
+    member.memberFiles.change({ isRejoining });
+    member.probe.report(QUERY, member as never, false);
+    member.answer({ name: 'StartPositionRequest' }, 320);
+    const log = { logStartPosition: 320, logLeadershipTermId: 2, logPosition: END };
+    expect(sent).toMatchObject([{ ...log, isRejoining, hasLostData: isRejoining }]);
+  });
+
+  it('counts no answer from before a change of the members, and none of another incarnation', () => {
+    const sent: object[] = [];
+    const { memberFiles, membership, probe } = start((message) => sent.push(message));
+    const report = (query: object | undefined, memberId: number, incarnationId = 9) =>
+      probe.onMessage({ ...query, type: 'DiskReport', memberId, incarnationId } as DiskReport);
+    memberFiles.change({ incarnationId: 9 });
+    const task = probe.ask();
+    task.next();
+    report(sent[0], 1);
+    membership.store({ ...CONFIGURATION, changeTermId: 2 });
+    task.next();
+    report(sent[0], 1);
+    report(sent.at(-1), 2, 8);
+    expect(task.next().done).toBe(false);
+    report(sent.at(-1), 1);
+    expect(task.next().value).toMatchObject([{ memberId: 1 }]);
+  });
+
+  it('needs a quorum of the voters and the member itself, which may have forgotten its promotion', () => {
+    const member = start();
+    const members = CONFIGURATION.members.map((each) => (each.id < 2 ? { ...each, role: 'standby' as const } : each));
+    member.membership.store({ ...CONFIGURATION, changeTermId: 2, members });
+    expect(consensusSettings(member as never, member.recording, () => 0).memberIds).toEqual([0, 2]);
+  });
+});
