@@ -1,28 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Mutates the code of rights, validation and deliveries. It fails if a mutant survives without an excuse, or if an
- * excuse has no survivor. The arguments choose files by their names, such as `guard.ts`.
+ * Mutates the code that targets.mjs lists. It fails if a mutant survives without an excuse, or if an excuse has no
+ * survivor. The arguments choose groups or files by their names, such as `consensus` or `guard.ts`.
  */
-import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { Stryker } from '@stryker-mutator/core';
-import ts from 'typescript';
 import { EXCUSES } from './excuses.mjs';
-import { compileSuite, firstFailureOf } from './suite.mjs';
-import { TABLE_PATH, TARGETS } from './targets.mjs';
+import { mutateRules } from './rule-mutants.mjs';
+import { Source } from './source.mjs';
+import { firstFailureOf, loadPassingSuite } from './suite.mjs';
+import { GROUPS } from './targets.mjs';
 
 process.chdir(join(import.meta.dirname, '..', '..'));
-const known = [...TARGETS.map(({ path }) => path), TABLE_PATH].map((path) => basename(path));
-const files = process.argv.length > 2 ? process.argv.slice(2) : known;
-if (!files.every((file) => known.includes(file))) {
-  console.error(`name only files that are mutated: given=${files} known=${known}`);
+const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(GROUPS);
+const known = [...Object.keys(GROUPS), ...Object.values(GROUPS).flatMap(filesOf)];
+if (!names.every((name) => known.includes(name))) {
+  console.error(`name only groups or files that are mutated: given=${names} known=${known}`);
   process.exit(2);
 }
-const chosen = TARGETS.filter(({ path }) => files.includes(basename(path)));
-const all = [
-  ...(chosen.length > 0 ? await mutateCode(chosen) : []),
-  ...(files.includes(basename(TABLE_PATH)) ? await mutateRights() : []),
-];
+const files = names.flatMap((name) => (name in GROUPS ? filesOf(GROUPS[name]) : name));
+const all = [];
+for (const group of Object.values(GROUPS)) {
+  const sources = group.targets.filter(({ path }) => files.includes(basename(path))).map((each) => new Source(each));
+  if (sources.length > 0) {
+    all.push(...(await mutateCode(group, sources)), ...(group.hasRuleMutants ? await mutateRules(group, sources) : []));
+  }
+  if (group.tablePath !== undefined && files.includes(basename(group.tablePath))) {
+    all.push(...(await mutateRights(group)));
+  }
+}
 const counts = Object.fromEntries(files.map((file) => [file, judge(file, all)]));
 console.table(counts);
 if (Object.values(counts).some(({ killed, survived, staleExcuses }) => killed === 0 || survived + staleExcuses > 0)) {
@@ -30,12 +36,18 @@ if (Object.values(counts).some(({ killed, survived, staleExcuses }) => killed ==
   process.exitCode = 1;
 }
 
-async function mutateCode(targets) {
-  const sources = new Map(targets.map(({ path }) => [basename(path), parse(path)]));
+function filesOf({ targets, tablePath = [] }) {
+  return targets
+    .map(({ path }) => path)
+    .concat(tablePath)
+    .map((path) => basename(path));
+}
+
+async function mutateCode(group, sources) {
   const results = await new Stryker({
-    mutate: targets.flatMap(
-      ({ path, only }) => only?.map((name) => rangeOf(sources.get(basename(path)), name)) ?? path,
-    ),
+    group, // for runner.mjs
+    mutate: sources.flatMap(({ path, lineRanges }) => lineRanges.map((lines) => `${path}:${lines.join('-')}`)),
+    mutator: { excludedMutations: group.excludedMutations ?? [] },
     ignorePatterns: ['/*', '!/packages', '!/tsconfig*.json', 'dist'],
     tempDirName: '.build/mutation',
     cleanTempDir: 'always',
@@ -47,34 +59,29 @@ async function mutateCode(targets) {
     // A timeout counts as a kill, so a busy machine must not cause one.
     timeoutMS: 60_000,
     reporters: ['progress-append-only'],
-    warnings: { slow: false },
+    warnings: { slow: false, unknownOptions: false },
   }).runMutationTest();
-  return results.map(({ fileName, location, replacement, status }) => {
-    const file = basename(fileName);
-    const { syntax, declarations } = sources.get(file);
-    const [start, end] = [location.start, location.end].map(({ line, column }) =>
-      syntax.getPositionOfLineAndCharacter(line - 1, column - 1),
-    );
-    const within = declarations.findLast(({ node }) => node.pos <= start && end <= node.end)?.name;
-    const isKilled = status === 'Killed' || status === 'Timeout';
-    return { file, within, from: oneLine(syntax.text.slice(start, end)), to: oneLine(replacement), isKilled };
-  });
+  return results
+    .filter(({ status }) => status !== 'Ignored')
+    .map(({ fileName, location, replacement, status }) => {
+      const source = sources.find(({ path }) => basename(path) === basename(fileName));
+      const [start, end] = [location.start, location.end].map(({ line, column }) =>
+        source.syntax.getPositionOfLineAndCharacter(line - 1, column - 1),
+      );
+      return { ...source.describe(start, end, replacement), isKilled: status === 'Killed' || status === 'Timeout' };
+    });
 }
 
 /** Stryker would only replace a right by an empty text. A real mistake replaces it by another right. */
-async function mutateRights() {
-  const { tests, table } = (await compileSuite())();
-  const failure = await firstFailureOf(tests);
-  if (failure !== undefined) {
-    throw new Error(`a test fails without a mutant: ${failure.message}`);
-  }
+async function mutateRights(group) {
+  const { tests, table } = await loadPassingSuite(group);
   const mutants = [];
   for (const [within, row] of Object.entries(table.BUILT_IN_CALLS)) {
     const from = row.right;
     for (const to of Object.keys(table.NEEDED_RIGHTS).filter((right) => right !== from)) {
       row.right = to;
       const isKilled = (await firstFailureOf(tests)) !== undefined;
-      mutants.push({ file: basename(TABLE_PATH), within, from, to, isKilled });
+      mutants.push({ file: basename(group.tablePath), within, from, to, isKilled });
     }
     row.right = from;
   }
@@ -101,36 +108,4 @@ function judge(file, mutants) {
     console.error(`an excuse for ${file} has no survivor, so delete it: ${JSON.stringify(excuse)}`);
   }
   return { ...row, staleExcuses: excuses.size };
-}
-
-/** Finds the functions, the members of classes and the constants of a module. An outer one precedes those in it. */
-function parse(path) {
-  const syntax = ts.createSourceFile(path, readFileSync(path, 'utf8'), ts.ScriptTarget.Latest, true);
-  const declarations = [];
-  const visit = (node) => {
-    const isConstant = ts.isVariableDeclaration(node) && node.parent.parent.parent === syntax;
-    if (isConstant || ts.isFunctionDeclaration(node) || ts.isClassElement(node)) {
-      declarations.push({ name: node.name?.text ?? 'constructor', node });
-    }
-    ts.forEachChild(node, visit);
-  };
-  visit(syntax);
-  return { syntax, declarations };
-}
-
-function rangeOf({ syntax, declarations }, name) {
-  const node = declarations.find((each) => each.name === name)?.node;
-  if (node === undefined) {
-    throw new Error(`tools/mutation/targets.mjs names code that does not exist: path=${syntax.fileName} name=${name}`);
-  }
-  const lines = [node.getStart(), node.end].map((position) => syntax.getLineAndCharacterOfPosition(position).line + 1);
-  return `${syntax.fileName}:${lines.join('-')}`;
-}
-
-/** An excuse must outlast a change of comments, or of line breaks. */
-function oneLine(code) {
-  return code
-    .replace(/(^|\s)\/\/ .*|\/\*[\s\S]*?\*\//g, '')
-    .replace(/\s+/g, ' ')
-    .trim();
 }

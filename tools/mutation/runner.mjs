@@ -1,15 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The plugin by which Stryker runs `suite.mjs`. Stryker loads it in a child process, in a copy of the sources. */
 import { INSTRUMENTER_CONSTANTS } from '@stryker-mutator/api/core';
-import { declareClassPlugin, PluginKind } from '@stryker-mutator/api/plugin';
+import { commonTokens, declareClassPlugin, PluginKind } from '@stryker-mutator/api/plugin';
 import { DryRunStatus, MutantRunStatus, TestStatus } from '@stryker-mutator/api/test-runner';
 import { compileSuite, firstFailureOf } from './suite.mjs';
 
 class BundleRunner {
+  static inject = [commonTokens.options];
+  #group;
   /** The instrumented code reads the active mutant here, and notes what each test covers. */
   #shared = {};
   #load;
   #tests;
+
+  constructor({ group }) {
+    this.#group = group;
+  }
 
   capabilities() {
     return { reloadEnvironment: true };
@@ -17,7 +23,7 @@ class BundleRunner {
 
   async init() {
     globalThis[INSTRUMENTER_CONSTANTS.NAMESPACE] = this.#shared;
-    this.#load = await compileSuite();
+    this.#load = await compileSuite(this.#group);
     this.#tests = this.#load().tests;
   }
 
@@ -35,9 +41,10 @@ class BundleRunner {
     return { status: DryRunStatus.Complete, tests, mutantCoverage: this.#shared.mutantCoverage };
   }
 
-  async mutantRun({ activeMutant, mutantActivation, testFilter }) {
+  async mutantRun({ activeMutant, hitLimit, mutantActivation, testFilter }) {
     let tests = this.#tests;
-    this.#shared.activeMutant = activeMutant.id;
+    // The instrumented code throws at the limit, which ends an endless loop long before the timeout.
+    Object.assign(this.#shared, { activeMutant: activeMutant.id, hitCount: 0, hitLimit });
     if (mutantActivation === 'static') {
       try {
         tests = this.#load().tests;

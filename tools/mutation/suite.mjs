@@ -7,11 +7,10 @@ import { createRequire } from 'node:module';
 import { compileFunction } from 'node:vm';
 import { build } from 'esbuild';
 import { expect } from 'expect';
-import { TABLE_PATH, TEST_PATHS } from './targets.mjs';
 
 /** Bundles the sources below the working directory. @returns a function that evaluates all modules anew. */
-export async function compileSuite() {
-  const lines = [...TEST_PATHS.map((path) => `import './${path}';`), `export * from './${TABLE_PATH}';`];
+export async function compileSuite({ testPaths, tablePath }, plugins = []) {
+  const lines = [...testPaths.map((path) => `import './${path}';`), tablePath ? `export * from './${tablePath}';` : ''];
   const { outputFiles } = await build({
     stdin: { contents: lines.join('\n'), resolveDir: process.cwd() },
     absWorkingDir: process.cwd(),
@@ -23,6 +22,7 @@ export async function compileSuite() {
     target: 'node20',
     logLevel: 'error',
     write: false,
+    plugins,
   });
   const evaluate = compileFunction(outputFiles[0].text, ['module', 'require', 'describe', 'it', 'expect']);
   return () => {
@@ -33,6 +33,16 @@ export async function compileSuite() {
     evaluate(module, createRequire(import.meta.url), describe, it, expect);
     return { tests, table: module.exports };
   };
+}
+
+/** Loads the tests for mutants of our own. A test that fails anyway would seem to kill them all. */
+export async function loadPassingSuite(group, plugins) {
+  const suite = (await compileSuite(group, plugins))();
+  const failure = await firstFailureOf(suite.tests);
+  if (failure !== undefined) {
+    throw new Error(`a test fails without a mutant: ${failure.message}`);
+  }
+  return suite;
 }
 
 function withEach(declare) {

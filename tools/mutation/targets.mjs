@@ -1,50 +1,154 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What is mutated, and which tests must notice that. */
+/**
+ * What is mutated, and which tests must notice that. A group has these fields:
+ *
+ * - `targets`: the files. `only` and `except` name functions, methods, constants, or handlers such as `LEADING.tick`.
+ * - `testPaths`: these may use `describe`, `it`, their `each`, and `expect`. The quickest come first.
+ * - `excludedMutations`: the mutators of Stryker that are left out.
+ * - `hasRuleMutants`: whether the targets also get the mutants of rule-mutants.mjs.
+ * - `tablePath`: a table of calls, whose rows are each tried with each other right.
+ */
 
+const RULES = 'packages/cluster/src/consensus';
 const TYPED = 'packages/typed/src';
 const SERVICES = 'packages/services/src';
 
-/** With `only`, just the functions and methods with those names are mutated. */
-export const TARGETS = [
-  { path: `${TYPED}/machine/identity.ts` },
-  { path: `${TYPED}/topics/service/admin-commands.ts`, only: ['aeron.grant', 'aeron.revoke', 'takeRights'] },
-  { path: `${TYPED}/topics/service/built-in-commands.ts` },
-  { path: `${TYPED}/topics/service/guard.ts` },
-  { path: `${TYPED}/topics/store/deliveries.ts` },
-  { path: `${TYPED}/topics/store/grants.ts` },
-  { path: `${TYPED}/topics/store/retry-policy.ts` },
-  {
-    path: `${TYPED}/service/executor.ts`,
-    only: [
-      'check',
-      'checkCaller',
-      '#runCheck',
-      'runBuiltIn',
-      'allows',
-      '#ask',
-      '#requirePermission',
-      '#call',
-      '#permittedInput',
-    ],
-  },
-  { path: `${TYPED}/service/validation.ts` },
-  { path: `${TYPED}/service/typed-service.ts`, only: ['decodeMessage'] },
-  { path: `${SERVICES}/topics/topic.ts`, only: ['requireOwner'] },
-  { path: `${SERVICES}/wire/fields.ts` },
-  { path: 'packages/base/src/values/names.ts' },
-];
+/** The safety rules. Code that decides only about time or wording is left out. */
+const consensus = {
+  targets: [
+    { path: `${RULES}/quorum.ts` },
+    {
+      path: `${RULES}/electing.ts`,
+      only: [
+        'INIT',
+        'CANVASS.enter',
+        'CANDIDATE_BALLOT.enter',
+        'onCanvassPosition',
+        'hasPreVotes',
+        'canVoteFor',
+        'onVote',
+        'onRequestVote',
+        'meetLeader',
+        'earliestTerm',
+        'truncate',
+      ],
+    },
+    {
+      path: `${RULES}/member.ts`,
+      only: [
+        'mayChangeMembers',
+        'campaign',
+        'lead',
+        'storeCurrentTerm',
+        'storeConfiguration',
+        'follow',
+        '#configure',
+        'Votes',
+        'LogState',
+      ],
+    },
+    { path: `${RULES}/peers.ts`, only: ['update', 'forgetElection'] },
+    { path: `${RULES}/consensus-rules.ts`, only: ['pollLimit', 'isAppending', 'isConfigurationCommitted'] },
+    { path: `${RULES}/start-election.ts`, only: ['leaveForLaterTerm'] },
+    {
+      path: `${RULES}/leading.ts`,
+      only: [
+        'LEADING.logProgress',
+        'LEADING.AppendPosition',
+        'confirmedByQuorum',
+        'advanceCommit',
+        'sendCommitPosition',
+        'sendNewLeadershipTerm',
+        'onCanvassPosition',
+        'countLog',
+        'onAppendPosition',
+      ],
+    },
+    { path: `${RULES}/leader-states.ts`, only: ['LEADER_LOG_REPLICATION', 'LEADER_REPLAY.replayEnded', 'replay'] },
+    { path: `${RULES}/following.ts`, only: ['FOLLOWING.logProgress', 'onRecorded', 'onLeaderPosition'] },
+    {
+      path: `${RULES}/follower-states.ts`,
+      only: [
+        'FOLLOWER_LOG_REPLICATION.enter',
+        'FOLLOWER_CATCHUP.logProgress',
+        'FOLLOWER_CATCHUP.StopCatchup',
+        'replay',
+        'addLiveLog',
+        'finishCatchup',
+      ],
+    },
+    { path: `${RULES}/compare-with-leader.ts` },
+    { path: `${RULES}/log-terms.ts`, except: ['termTimestamp'] },
+    { path: `${RULES}/java-peers.ts` },
+    { path: `${RULES}/configuration.ts`, except: ['MEMBER_ROLES'] },
+    { path: `${RULES}/choose-configuration.ts` },
+    { path: `${RULES}/leadership-transfer.ts`, only: ['changeMembers', 'configurationHeard'] },
+    { path: `${RULES}/read-barrier.ts`, only: ['add', 'onMessage', 'poll', '#leadsTerm', 'ReadBarrier'] },
+    { path: `${RULES}/plan-retention.ts` },
+    { path: `${RULES}/plan-rejoin.ts`, except: ['incarnationText'] },
+    { path: `${RULES}/plan-recovery.ts` },
+    { path: `${RULES}/plan-start.ts` },
+  ],
+  testPaths: [
+    'safety',
+    'membership-safety',
+    'java-peers',
+    'member',
+    'consensus-rules',
+    'choose-configuration',
+    'read-barrier',
+    'plan-retention',
+    'plan-rejoin',
+    'plan-recovery',
+    'plan-start',
+    'compare-with-leader',
+  ].map((name) => `${RULES}/${name}.test.ts`),
+  // The compiler refuses these mutants, unless they change the wording of a reason.
+  excludedMutations: ['StringLiteral', 'OptionalChaining'],
+  hasRuleMutants: true,
+};
 
-/** Each row of this table is tried with each other right. */
-export const TABLE_PATH = `${SERVICES}/wire/built-in-calls.ts`;
+/** Rights, validation and deliveries. */
+const topics = {
+  targets: [
+    { path: `${TYPED}/machine/identity.ts` },
+    { path: `${TYPED}/topics/service/admin-commands.ts`, only: ['aeron.grant', 'aeron.revoke', 'takeRights'] },
+    { path: `${TYPED}/topics/service/built-in-commands.ts` },
+    { path: `${TYPED}/topics/service/guard.ts` },
+    { path: `${TYPED}/topics/store/deliveries.ts` },
+    { path: `${TYPED}/topics/store/grants.ts` },
+    { path: `${TYPED}/topics/store/retry-policy.ts` },
+    {
+      path: `${TYPED}/service/executor.ts`,
+      only: [
+        'check',
+        'checkCaller',
+        '#runCheck',
+        'runBuiltIn',
+        'allows',
+        '#ask',
+        '#requirePermission',
+        '#call',
+        '#permittedInput',
+      ],
+    },
+    { path: `${TYPED}/service/validation.ts` },
+    { path: `${TYPED}/service/typed-service.ts`, only: ['decodeMessage'] },
+    { path: `${SERVICES}/topics/topic.ts`, only: ['requireOwner'] },
+    { path: `${SERVICES}/wire/fields.ts` },
+    { path: 'packages/base/src/values/names.ts' },
+  ],
+  testPaths: [
+    `${SERVICES}/wire/fields.test.ts`,
+    `${TYPED}/machine/identity.test.ts`,
+    `${TYPED}/topics/store/deliveries.test.ts`,
+    `${TYPED}/service/rights.test.ts`,
+    `${TYPED}/service/validation.test.ts`,
+    `${TYPED}/service/sink-step.test.ts`,
+    `${TYPED}/service/invalid-input.test.ts`,
+    `${TYPED}/service/rights-matrix.test.ts`,
+  ],
+  tablePath: `${SERVICES}/wire/built-in-calls.ts`,
+};
 
-/** These may use `describe`, `it`, their `each`, and `expect`. The quickest come first. */
-export const TEST_PATHS = [
-  `${SERVICES}/wire/fields.test.ts`,
-  `${TYPED}/machine/identity.test.ts`,
-  `${TYPED}/topics/store/deliveries.test.ts`,
-  `${TYPED}/service/rights.test.ts`,
-  `${TYPED}/service/validation.test.ts`,
-  `${TYPED}/service/sink-step.test.ts`,
-  `${TYPED}/service/invalid-input.test.ts`,
-  `${TYPED}/service/rights-matrix.test.ts`,
-];
+export const GROUPS = { consensus, topics };
