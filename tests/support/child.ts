@@ -121,7 +121,8 @@ export class Subprocess {
 
   /** @returns false if the process has exited before. */
   signal(signal: NodeJS.Signals): boolean {
-    return this.#process.kill(signal, { forceKillAfterTimeout: false });
+    this.#process.kill(signal, { forceKillAfterTimeout: false });
+    return !this.hasExited;
   }
 
   /** Signals all processes of its group, as a terminal does. Only a detached process has a group of its own. */
