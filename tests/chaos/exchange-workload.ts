@@ -13,7 +13,7 @@ import Database from 'libsql';
 import { CASH, v2 } from '../../samples/src/exchange/exchange.ts';
 import { Child } from '../support/child.ts';
 import { until } from '../support/until.ts';
-import { HEALTH_PORT, type Machine, timed } from './machine.ts';
+import { type ChaosMachine, HEALTH_PORT, timed } from './machine.ts';
 import { FAULT_CODES, type Workload } from './workload.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
@@ -28,7 +28,7 @@ type Exchange = ClientOf<typeof v2>;
 
 export class ExchangeWorkload implements Workload {
   answerCount = 0;
-  readonly #machines: readonly Machine[];
+  readonly #machines: readonly ChaosMachine[];
   readonly #directory: string;
   readonly #peers: readonly string[];
   readonly #random = new SeededRandom(1);
@@ -40,7 +40,7 @@ export class ExchangeWorkload implements Workload {
   #absenceCount = 0;
   #isStopping = false;
 
-  constructor(machines: readonly Machine[], directory: string) {
+  constructor(machines: readonly ChaosMachine[], directory: string) {
     this.#machines = machines;
     this.#directory = directory;
     this.#peers = machines.map(({ address }) => `${address}:9000`);
@@ -56,11 +56,11 @@ export class ExchangeWorkload implements Workload {
     newKeys(['operator', 'recorder', ...ACCOUNTS], '--role', 'client');
   }
 
-  program(machine: Machine): string[] {
+  program(machine: ChaosMachine): string[] {
     return [...this.upgradedProgram(machine), '--v1'];
   }
 
-  upgradedProgram({ id, name, dataDirectory }: Machine): string[] {
+  upgradedProgram({ id, name, dataDirectory }: ChaosMachine): string[] {
     return [
       join(ROOT, 'samples', 'dist', 'exchange-member.js'),
       ...['--peers', ...this.#peers],

@@ -16,7 +16,7 @@ import {
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { SeededRandom } from '@aeron/core/testing';
-import { type Machine, shell, timed } from './machine.ts';
+import { type ChaosMachine, shell, timed } from './machine.ts';
 
 export const CLUSTER_PROGRAMS = join(import.meta.dirname, '..', '..', 'packages', 'cluster', 'dist', 'bin');
 const INGRESS_PORT = 9002;
@@ -25,12 +25,12 @@ const KILLS_DURING_START = 4;
 const DAMAGE_RANGE_LENGTH = 32 * 1024 * 1024;
 
 export interface Scene {
-  readonly machines: readonly Machine[];
-  readonly leader: Machine;
+  readonly machines: readonly ChaosMachine[];
+  readonly leader: ChaosMachine;
   /** The leader in half of the rounds. */
-  readonly victim: Machine;
+  readonly victim: ChaosMachine;
   /** All machines but the victim. */
-  readonly others: readonly Machine[];
+  readonly others: readonly ChaosMachine[];
   readonly random: SeededRandom;
   /** Waits for a random time of some seconds. */
   readonly linger: () => Promise<void>;
@@ -143,14 +143,14 @@ async function repeat(what: string, attempt: () => Promise<boolean>): Promise<vo
 }
 
 /** @returns the output; undefined if the command has failed. */
-function runTool({ dataDirectory }: Machine, ...args: string[]): Promise<string | undefined> {
+function runTool({ dataDirectory }: ChaosMachine, ...args: string[]): Promise<string | undefined> {
   const command = [join(CLUSTER_PROGRAMS, 'cluster-tool.js'), `${dataDirectory}/cluster`, ...args];
   return new Promise((resolve) =>
     execFile(process.execPath, command, { timeout: 20_000 }, (error, output) => resolve(error ? undefined : output)),
   );
 }
 
-function disconnect(one: Machine, other: Machine): void {
+function disconnect(one: ChaosMachine, other: ChaosMachine): void {
   one.drop(`ip saddr ${other.address}`);
   other.drop(`ip saddr ${one.address}`);
 }

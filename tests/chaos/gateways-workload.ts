@@ -8,7 +8,7 @@ import { Subprocess } from '../support/child.ts';
 import { HOUR_MS, newKey } from '../support/gateway-http.ts';
 import type { WorkloadClient } from '../support/topics/program.ts';
 import { connectThroughTunnel } from '../support/topics/thin-clients.ts';
-import { CLIENT_ADDRESS, type Machine } from './machine.ts';
+import { type ChaosMachine, CLIENT_ADDRESS } from './machine.ts';
 import { TopicsWorkload } from './topics-workload.ts';
 
 const GATEWAY_PORT = 9080;
@@ -20,7 +20,7 @@ export class GatewaysWorkload extends TopicsWorkload {
   readonly #peersFile: string;
   readonly #proxyFile: string;
 
-  constructor(machines: readonly Machine[], directory: string) {
+  constructor(machines: readonly ChaosMachine[], directory: string) {
     super(machines, directory);
     const servers = machines.map(({ address }) => `server ${address}:${GATEWAY_PORT} max_fails=0;`);
     this.#peersFile = join(directory, 'peers.txt');
@@ -47,7 +47,7 @@ export class GatewaysWorkload extends TopicsWorkload {
     );
   }
 
-  override program(machine: Machine): string[] {
+  override program(machine: ChaosMachine): string[] {
     return [
       ...super.program(machine),
       `--gateway=${machine.address}:${GATEWAY_PORT}`,

@@ -12,7 +12,7 @@ import { CallError, connect } from '@aeron/typed';
 import { type Ledger, toJson } from '../../samples/src/ledger/journal.ts';
 import { FEE_ACCOUNT, v2 } from '../../samples/src/ledger/ledger.ts';
 import { until } from '../support/until.ts';
-import { HEALTH_PORT, type Machine } from './machine.ts';
+import { type ChaosMachine, HEALTH_PORT } from './machine.ts';
 import { FAULT_CODES, type Workload } from './workload.ts';
 
 const PROGRAM = join(import.meta.dirname, '..', '..', 'samples', 'dist', 'ledger-member.js');
@@ -30,7 +30,7 @@ type Result = bigint | 'refused' | undefined;
 
 export class LedgerWorkload implements Workload {
   answerCount = 0;
-  readonly #machines: readonly Machine[];
+  readonly #machines: readonly ChaosMachine[];
   readonly #peers: readonly string[];
   readonly #random = new SeededRandom(1);
   readonly #events: LedgerEvent[] = [];
@@ -42,16 +42,16 @@ export class LedgerWorkload implements Workload {
   #repeatCount = 0;
   #isStopping = false;
 
-  constructor(machines: readonly Machine[]) {
+  constructor(machines: readonly ChaosMachine[]) {
     this.#machines = machines;
     this.#peers = machines.map(({ address }) => `${address}:9000`);
   }
 
-  program(machine: Machine): string[] {
+  program(machine: ChaosMachine): string[] {
     return [...this.upgradedProgram(machine), '--v1'];
   }
 
-  upgradedProgram({ id, dataDirectory }: Machine): string[] {
+  upgradedProgram({ id, dataDirectory }: ChaosMachine): string[] {
     return [
       PROGRAM,
       `--self=${this.#peers[id]}`,

@@ -10,7 +10,7 @@ import { SeededRandom } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { until } from '../support/until.ts';
 import { CLUSTER_PROGRAMS } from './faults.ts';
-import { CLIENT_ADDRESS, HEALTH_PORT, type Machine } from './machine.ts';
+import { type ChaosMachine, CLIENT_ADDRESS, HEALTH_PORT } from './machine.ts';
 import type { Workload } from './workload.ts';
 
 const CLIENT_COUNT = 3;
@@ -31,7 +31,7 @@ interface Call {
 
 export class ListsWorkload implements Workload {
   answerCount = 0;
-  readonly #machines: readonly Machine[];
+  readonly #machines: readonly ChaosMachine[];
   readonly #directory: string;
   readonly #random = new SeededRandom(1);
   readonly #history: Call[] = [];
@@ -39,13 +39,13 @@ export class ListsWorkload implements Workload {
   #aeronDirectoryName = '';
   #isStopping = false;
 
-  constructor(machines: readonly Machine[], directory: string) {
+  constructor(machines: readonly ChaosMachine[], directory: string) {
     this.#machines = machines;
     this.#directory = directory;
   }
 
   /** All other settings have their defaults. */
-  program({ id, dataDirectory }: Machine): string[] {
+  program({ id, dataDirectory }: ChaosMachine): string[] {
     const members = this.#machines.map((each) =>
       [each.id, ...[9002, 9003, 9004, 9005, 9001].map((port) => `${each.address}:${port}`)].join(),
     );

@@ -28,7 +28,7 @@ export function createNetwork(): void {
     ip link add name hub address 02:00:00:00:00:01 type bridge; ip addr add ${CLIENT_ADDRESS}/24 dev hub; ip link set hub up`);
 }
 
-export class Machine {
+export class ChaosMachine {
   readonly id: number;
   readonly name: string;
   readonly address: string;

@@ -17,13 +17,13 @@ import { MACHINE_FAULTS, NETWORK_FAULTS, type Scene } from './faults.ts';
 import { GatewaysWorkload } from './gateways-workload.ts';
 import { LedgerWorkload } from './ledger-workload.ts';
 import { ListsWorkload } from './lists-workload.ts';
-import { createNetwork, Machine, timed } from './machine.ts';
+import { ChaosMachine, createNetwork, timed } from './machine.ts';
 import { TopicsWorkload } from './topics-workload.ts';
 import type { Workload } from './workload.ts';
 
 const RECOVERY_LIMIT_MS = 90_000;
 const NEEDED_PROGRAMS = ['unshare', 'ip', 'nft', 'mkfs.ext4', 'go'];
-const WORKLOADS: Readonly<Record<string, new (machines: readonly Machine[], directory: string) => Workload>> = {
+const WORKLOADS: Readonly<Record<string, new (machines: readonly ChaosMachine[], directory: string) => Workload>> = {
   lists: ListsWorkload,
   ledger: LedgerWorkload,
   exchange: ExchangeWorkload,
@@ -91,7 +91,7 @@ async function run(directory: string): Promise<void> {
   createNetwork();
   const random = new SeededRandom(options.seed);
   const nodes = await ClusterNodes.plan({ count: options.members });
-  const machines = nodes.memberIds.map((id) => new Machine(id, directory, nodes));
+  const machines = nodes.memberIds.map((id) => new ChaosMachine(id, directory, nodes));
   const workload = new ChosenWorkload(machines, directory);
   for (const machine of machines) {
     machine.program = workload.program(machine);
@@ -127,7 +127,7 @@ async function run(directory: string): Promise<void> {
 }
 
 /** The faults of the round follow while the member starts. */
-async function upgrade(machine: Machine | undefined, workload: Workload): Promise<void> {
+async function upgrade(machine: ChaosMachine | undefined, workload: Workload): Promise<void> {
   if (machine !== undefined && workload.upgradedProgram !== undefined) {
     console.log(timed(`upgrade: machine=${machine.name}`));
     machine.program = workload.upgradedProgram(machine);
@@ -136,7 +136,7 @@ async function upgrade(machine: Machine | undefined, workload: Workload): Promis
   }
 }
 
-function sceneOf(machines: readonly Machine[], leader: Machine, random: SeededRandom): Scene {
+function sceneOf(machines: readonly ChaosMachine[], leader: ChaosMachine, random: SeededRandom): Scene {
   const victim = random.pick([leader, random.pick(machines.filter((machine) => machine !== leader))]);
   const others = machines.filter((machine) => machine !== victim);
   return { machines, leader, victim, others, random, linger: () => delay(random.nextBetween(100, 7000)) };
@@ -150,7 +150,7 @@ async function strike(faults: typeof MACHINE_FAULTS, names: readonly string[], s
 }
 
 /** Ends all faults. @returns the leader. @throws Error unless all members are ready and serve within the limit. */
-async function recover(machines: readonly Machine[], isServing: () => boolean): Promise<Machine> {
+async function recover(machines: readonly ChaosMachine[], isServing: () => boolean): Promise<ChaosMachine> {
   for (const machine of machines) {
     machine.healNetwork();
     machine.start();

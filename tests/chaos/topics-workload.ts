@@ -15,7 +15,7 @@ import type { WorkloadClient } from '../support/topics/program.ts';
 import { crash } from '../support/topics/thin-clients.ts';
 import { TopicWorkload, type WorkloadPlan } from '../support/topics/workload.ts';
 import { CLUSTER_PROGRAMS } from './faults.ts';
-import { CLIENT_ADDRESS, HEALTH_PORT, type Machine, timed } from './machine.ts';
+import { type ChaosMachine, CLIENT_ADDRESS, HEALTH_PORT, timed } from './machine.ts';
 import type { Workload } from './workload.ts';
 
 const PROGRAM = join(import.meta.dirname, '..', '..', 'packages', 'topics', 'dist', 'bin', 'aeron-topics.js');
@@ -38,12 +38,12 @@ const PLAN: WorkloadPlan = {
 };
 
 export class TopicsWorkload implements Workload {
-  readonly #machines: readonly Machine[];
+  readonly #machines: readonly ChaosMachine[];
   readonly #directory: string;
   protected readonly peers: readonly string[];
   #workload: TopicWorkload | undefined;
 
-  constructor(machines: readonly Machine[], directory: string) {
+  constructor(machines: readonly ChaosMachine[], directory: string) {
     this.#machines = machines;
     this.#directory = directory;
     this.peers = machines.map(({ address }) => `${address}:9000`);
@@ -54,7 +54,7 @@ export class TopicsWorkload implements Workload {
   }
 
   /** A start depends on the files of the topics only after a snapshot, so those are frequent. */
-  program({ id, dataDirectory }: Machine): string[] {
+  program({ id, dataDirectory }: ChaosMachine): string[] {
     return [
       PROGRAM,
       'serve',

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Machine } from './machine.ts';
+import type { ChaosMachine } from './machine.ts';
 
 /**
  * The errors that the faults of a round may cause. With one member cut off and the disk of another one full, no
@@ -10,9 +10,9 @@ export const FAULT_CODES: readonly string[] = ['TIMEOUT', 'DISK_FULL'];
 /** A service with its clients, and the check of what they have seen. */
 export interface Workload {
   /** The arguments of Node that run a member. It answers health requests at HEALTH_PORT. */
-  program(machine: Machine): readonly string[];
+  program(machine: ChaosMachine): readonly string[];
   /** The arguments for the next version. In the second half of the run, one member gets them in each round. */
-  upgradedProgram?(machine: Machine): readonly string[];
+  upgradedProgram?(machine: ChaosMachine): readonly string[];
   /** Backs the healthy cluster up, stops it, and restores all machines. It is called once, in the middle of the run. */
   restore?(): Promise<void>;
   /** Starts the clients. */

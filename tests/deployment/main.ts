@@ -15,7 +15,7 @@ import { freePort } from '../support/ports.ts';
 import { LONG_TIMEOUT_MS } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
 import { commandOf, writeFile, writeGuide } from './guide.ts';
-import { linesAfter, type Place, printed, Scene, terminated } from './scene.ts';
+import { DeploymentScene, linesAfter, type Place, printed, terminated } from './scene.ts';
 
 const MANAGERS = ['pnpm@10.34.10', '@yarnpkg/cli-dist@4.19.0'];
 const NEXT = ['next@16.5.3', 'react@19.3.1', 'react-dom@19.3.1'];
@@ -52,29 +52,29 @@ const environment = {
   YARN_NPM_REGISTRY_SERVER: execFileSync('npm', ['config', 'get', 'registry'], { encoding: 'utf8' }).trim(),
 };
 
-const TRIALS: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
+const TRIALS: Readonly<Record<string, (scene: DeploymentScene) => Promise<void>>> = {
   yarn: tryYarn,
   pnpm: tryPnpm,
   nest: tryNest,
   ...Object.fromEntries(
     BUNDLERS.flatMap((bundler) => [
-      [`next-dev-${bundler}`, (scene: Scene) => tryNextDev(scene, bundler)],
-      [`next-npm-${bundler}`, (scene: Scene) => tryNextBuild(scene, 'npm', bundler, false)],
-      [`next-npm-${bundler}-external`, (scene: Scene) => tryNextBuild(scene, 'npm', bundler, true)],
-      [`next-pnpm-${bundler}`, (scene: Scene) => tryNextBuild(scene, 'pnpm', bundler, false)],
-      [`next-pnpm-${bundler}-external`, (scene: Scene) => tryNextBuild(scene, 'pnpm', bundler, true)],
+      [`next-dev-${bundler}`, (scene: DeploymentScene) => tryNextDev(scene, bundler)],
+      [`next-npm-${bundler}`, (scene: DeploymentScene) => tryNextBuild(scene, 'npm', bundler, false)],
+      [`next-npm-${bundler}-external`, (scene: DeploymentScene) => tryNextBuild(scene, 'npm', bundler, true)],
+      [`next-pnpm-${bundler}`, (scene: DeploymentScene) => tryNextBuild(scene, 'pnpm', bundler, false)],
+      [`next-pnpm-${bundler}-external`, (scene: DeploymentScene) => tryNextBuild(scene, 'pnpm', bundler, true)],
     ]),
   ),
 };
 
-async function tryYarn(scene: Scene): Promise<void> {
+async function tryYarn(scene: DeploymentScene): Promise<void> {
   const project = install('yarn', 'yarn', []);
   assert(existsSync(join(project, '.pnp.cjs')) && !existsSync(join(project, 'node_modules')), "Plug'n'Play is off");
   assert.match(shell(project, commandOf('yarn')), /\d+\.\d+\.\d+/);
   await tryPrograms(scene, { folder: project, launcher: [join(managers, '.bin', 'yarn'), 'node'], environment });
 }
 
-async function tryPnpm(scene: Scene): Promise<void> {
+async function tryPnpm(scene: DeploymentScene): Promise<void> {
   const project = install('pnpm', 'pnpm', [NFT]);
   assert.match(shell(project, commandOf('pnpm')), /\d+\.\d+\.\d+/);
   await tryPrograms(scene, { folder: project });
@@ -83,13 +83,13 @@ async function tryPnpm(scene: Scene): Promise<void> {
   await shipped(project, 'out', (place) => scene.checkEverything(place));
 }
 
-async function tryPrograms(scene: Scene, place: Place): Promise<void> {
+async function tryPrograms(scene: DeploymentScene, place: Place): Promise<void> {
   await scene.checkEverything(place);
   await scene.checkSender(place);
   await scene.checkProducerAndConsumer(place);
 }
 
-async function tryNest(scene: Scene): Promise<void> {
+async function tryNest(scene: DeploymentScene): Promise<void> {
   const project = install('nest', 'npm', NEST);
   const compilerOptions = {
     module: 'nodenext',
@@ -117,7 +117,12 @@ async function tryNest(scene: Scene): Promise<void> {
   assert.deepEqual(billed().sort(), orders.sort());
 }
 
-async function tryNextBuild(scene: Scene, manager: Manager, bundler: Bundler, isExternal: boolean): Promise<void> {
+async function tryNextBuild(
+  scene: DeploymentScene,
+  manager: Manager,
+  bundler: Bundler,
+  isExternal: boolean,
+): Promise<void> {
   const project = nextProject(manager);
   if (!isExternal) {
     writeFile(project, 'next.config.mjs', "export default { output: 'standalone' };");
@@ -131,7 +136,12 @@ async function tryNextBuild(scene: Scene, manager: Manager, bundler: Bundler, is
   }
 }
 
-async function tryNextServer(scene: Scene, place: Place, outcome: Outcome, ...words: string[]): Promise<void> {
+async function tryNextServer(
+  scene: DeploymentScene,
+  place: Place,
+  outcome: Outcome,
+  ...words: string[]
+): Promise<void> {
   const { server, url } = await serve(scene, place, /Ready/, ...words);
   assert.match(await post(`${url}/everything`, JSON.stringify(await scene.everything())), OUTCOMES[outcome]);
   const isPrice = (id: number): boolean => id % 2 === 0;
@@ -145,7 +155,7 @@ async function tryNextServer(scene: Scene, place: Place, outcome: Outcome, ...wo
   await scene.arrived('stored', ids.filter((id) => !isPrice(id)).map(textOf));
 }
 
-async function tryNextDev(scene: Scene, bundler: Bundler): Promise<void> {
+async function tryNextDev(scene: DeploymentScene, bundler: Bundler): Promise<void> {
   const project = nextProject('npm');
   // Without externals, a reload can evaluate our packages again, too.
   writeFile(project, 'next.config.mjs', 'export default {};');
@@ -234,7 +244,7 @@ async function shipped(project: string, output: string, use: (place: Place) => P
   rmSync(target, { recursive: true });
 }
 
-async function serve(scene: Scene, place: Place, ready: RegExp, ...words: string[]) {
+async function serve(scene: DeploymentScene, place: Place, ready: RegExp, ...words: string[]) {
   const PORT = String(await freePort());
   const server = scene.start(
     { ...place, environment: { ...place.environment, PORT, HOSTNAME: '127.0.0.1' } },
@@ -299,7 +309,7 @@ if (unknown.length > 0) {
 for (const [name, trial] of Object.entries(TRIALS)) {
   if (names.length === 0 || names.some((start) => name.startsWith(start))) {
     const startMs = Date.now();
-    const problem = await Scene.run(trial).catch((error: Error) => error);
+    const problem = await DeploymentScene.run(trial).catch((error: Error) => error);
     const title = `${name} (${Math.round((Date.now() - startMs) / 1000)} s)`;
     console.log(problem === undefined ? `ok     ${title}` : `FAILED ${title} in ${folder}: ${problem.stack}`);
     process.exitCode ||= problem === undefined ? 0 : 1;

@@ -17,7 +17,7 @@ export interface Place {
   readonly environment?: NodeJS.ProcessEnv;
 }
 
-export class Scene {
+export class DeploymentScene {
   readonly #folder = mkdtempSync(join(tmpdir(), 'aeron-scene-'));
   readonly #children: Child[] = [];
   readonly #environment: NodeJS.ProcessEnv;
@@ -35,8 +35,8 @@ export class Scene {
   }
 
   /** Runs `use` with a new server and subscriber, and ends all processes afterwards. */
-  static async run(use: (scene: Scene) => Promise<void>): Promise<void> {
-    const scene = new Scene(await freeAddress(), `aeron:udp?endpoint=127.0.0.1:${await freePort()}`);
+  static async run(use: (scene: DeploymentScene) => Promise<void>): Promise<void> {
+    const scene = new DeploymentScene(await freeAddress(), `aeron:udp?endpoint=127.0.0.1:${await freePort()}`);
     try {
       await printed(scene.#peer, /^ready$/m);
       await use(scene);

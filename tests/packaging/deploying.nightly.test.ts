@@ -8,7 +8,7 @@ import { mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
 import { commandOf, writeFile, writeGuide } from '../deployment/guide.ts';
-import { Scene } from '../deployment/scene.ts';
+import { DeploymentScene } from '../deployment/scene.ts';
 import { variants } from '../support/variants.ts';
 import { closureOf, MINUTE_MS, packedPackages, temporaryFolder } from './support/packages.ts';
 import { Project } from './support/project.ts';
@@ -37,12 +37,16 @@ describe('a deployed program', () => {
 
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  it('runs with only the files that nft finds', () => Scene.run((scene) => scene.checkEverything(shipped)), LIMIT_MS);
+  it(
+    'runs with only the files that nft finds',
+    () => DeploymentScene.run((scene) => scene.checkEverything(shipped)),
+    LIMIT_MS,
+  );
 
   it(
     'loses nothing at SIGTERM',
     () =>
-      Scene.run(async (scene) => {
+      DeploymentScene.run(async (scene) => {
         await scene.checkSender(shipped);
         await scene.checkProducerAndConsumer(shipped);
       }),
@@ -77,7 +81,7 @@ describe('a deployed program', () => {
   it(
     'opens nothing more when its modules are evaluated again, and leaves nothing open',
     () =>
-      Scene.run(async (scene) => {
+      DeploymentScene.run(async (scene) => {
         const { code, stdout, stderr } = await scene.start({ folder: project.path }, 'reloads.mjs').ended;
         expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
         const { before, usages, closed } = JSON.parse(stdout);

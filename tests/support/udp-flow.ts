@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One stream under test, with its publications and subscriptions in the processes of a scene. */
 import type { RemoteClient } from './remote-client.ts';
-import type { Peer, Scene } from './udp-scene.ts';
+import type { Peer, UdpScene } from './udp-scene.ts';
 
 /** Messages of many lengths that fill several terms. */
 const MESSAGES = 60;
@@ -22,12 +22,12 @@ export interface PublishingEnd extends End {
 }
 
 export class Flow {
-  readonly scene: Scene;
+  readonly scene: UdpScene;
   readonly streamId: number;
   readonly #ends: End[] = [];
   #publishers = 0;
 
-  constructor(scene: Scene) {
+  constructor(scene: UdpScene) {
     this.scene = scene;
     this.streamId = scene.nextStreamId();
   }

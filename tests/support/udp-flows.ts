@@ -3,7 +3,7 @@
 import { networkInterfaces } from 'node:os';
 import { freePort } from './ports.ts';
 import { Flow } from './udp-flow.ts';
-import type { Scene } from './udp-scene.ts';
+import type { UdpScene } from './udp-scene.ts';
 import { until } from './until.ts';
 
 const GROUP_TAG = -7;
@@ -17,7 +17,7 @@ interface Image {
   readonly activeTransportCount: number;
 }
 
-const images = (end: { client: Scene['near']['client']; handle: number }) =>
+const images = (end: { client: UdpScene['near']['client']; handle: number }) =>
   end.client.call<Image[]>('images', { handle: end.handle });
 
 async function multicast(flow: Flow, flowControl: string, tag = ''): Promise<void> {
@@ -341,7 +341,7 @@ export const FLOWS_OF_EACH_END_POINT: readonly string[] = [
 export const FLOWS: readonly string[] = Object.keys(ALL);
 
 /** Runs a flow on a scene, also concurrently with others. @throws Error if anything fails. */
-export async function playFlow(name: string, scene: Scene): Promise<void> {
+export async function playFlow(name: string, scene: UdpScene): Promise<void> {
   const play = ALL[name];
   if (play === undefined) {
     throw new RangeError(`no such flow: ${name}`);

@@ -7,7 +7,7 @@
 import { freePort } from './ports.ts';
 import { SHORT_TIMEOUTS } from './timeouts.ts';
 import { Flow, type PublishingEnd } from './udp-flow.ts';
-import { type Peer, Scene } from './udp-scene.ts';
+import { type Peer, UdpScene } from './udp-scene.ts';
 
 jest.setTimeout(120_000);
 
@@ -23,7 +23,7 @@ async function disconnected({ client, handle }: PublishingEnd): Promise<void> {
 }
 
 /** A stream between two drivers that are not disturbed. */
-async function bystanders(scene: Scene, from: Peer, to: Peer): Promise<{ goOn(): Promise<void> }> {
+async function bystanders(scene: UdpScene, from: Peer, to: Peer): Promise<{ goOn(): Promise<void> }> {
   const flow = new Flow(scene);
   const channel = `aeron:udp?endpoint=${to.address}:${await freePort()}`;
   const subscription = await flow.subscription(to, channel);
@@ -33,10 +33,10 @@ async function bystanders(scene: Scene, from: Peer, to: Peer): Promise<{ goOn():
 }
 
 export function testKilledDrivers(threadingMode: 'SHARED' | 'DEDICATED'): void {
-  let scene: Scene;
+  let scene: UdpScene;
 
   beforeEach(async () => {
-    scene = new Scene({ threadingMode, datagramTransport: 'auto', settings: TIMEOUTS });
+    scene = new UdpScene({ threadingMode, datagramTransport: 'auto', settings: TIMEOUTS });
     await scene.open();
   });
 

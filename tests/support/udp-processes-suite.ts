@@ -6,7 +6,7 @@
 
 import { stopDriver } from './stage.ts';
 import { FLOWS, FLOWS_OF_EACH_END_POINT, playFlow, REJECTION_FLOW, UNRELIABLE_FLOW } from './udp-flows.ts';
-import { Scene, type SceneOptions } from './udp-scene.ts';
+import { type SceneOptions, UdpScene } from './udp-scene.ts';
 import { until } from './until.ts';
 import { variants } from './variants.ts';
 
@@ -77,12 +77,12 @@ export function describeCells(...threadingModes: Cell['threadingMode'][]): void 
 }
 
 function testCell(cell: Cell): void {
-  let scene: Scene;
+  let scene: UdpScene;
   const { flows } = cell;
   const running = new Map<string, Promise<void>>();
 
   beforeAll(async () => {
-    scene = new Scene(cell);
+    scene = new UdpScene(cell);
     await scene.open();
     for (const name of flows) {
       const flow = playFlow(name, scene);

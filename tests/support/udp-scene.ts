@@ -49,7 +49,7 @@ const SETTINGS: DriverSettings = {
   'aeron.untethered.resting.timeout': '200ms',
 };
 
-export class Scene {
+export class UdpScene {
   readonly stage = new Stage();
   readonly #options: SceneOptions;
   readonly #hosts: readonly Host[];

@@ -10,7 +10,7 @@ import { freePort } from '../support/ports.ts';
 import { dataFrame, RawPeer, setupFrame } from '../support/raw-peer.ts';
 import { runTool } from '../support/tools.ts';
 import { Flow } from '../support/udp-flow.ts';
-import { type Peer, Scene } from '../support/udp-scene.ts';
+import { type Peer, UdpScene } from '../support/udp-scene.ts';
 import { until } from '../support/until.ts';
 
 jest.setTimeout(120_000);
@@ -31,7 +31,7 @@ const NAKS_SENT_TYPE_ID = 20;
 const TURN_MS = 10;
 
 describe('a loss report that is full', () => {
-  const scene = new Scene({ threadingMode: 'DEDICATED', datagramTransport: 'auto' });
+  const scene = new UdpScene({ threadingMode: 'DEDICATED', datagramTransport: 'auto' });
   let near: Peer;
   let far: Peer;
   let view: DriverView;

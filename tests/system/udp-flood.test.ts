@@ -21,7 +21,7 @@ import {
 import { LONG_IMAGE_TIMEOUT } from '../support/timeouts.ts';
 import { runTool } from '../support/tools.ts';
 import { Flow } from '../support/udp-flow.ts';
-import { type Peer, Scene, type SceneOptions } from '../support/udp-scene.ts';
+import { type Peer, type SceneOptions, UdpScene } from '../support/udp-scene.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
 
@@ -72,7 +72,7 @@ type CounterName = Parameters<DriverView['system']>[0];
 
 /** A driver under attack, a client whose channels the attacker sends to, and an unrelated stream of the same driver. */
 class Attack {
-  readonly scene: Scene;
+  readonly scene: UdpScene;
   readonly peer: Peer;
   readonly view: DriverView;
   readonly attacker: RawPeer;
@@ -90,7 +90,7 @@ class Attack {
   }
 
   static async begin(driver: Drivers, attackerPort = 0): Promise<Attack> {
-    const scene = new Scene({ ...driver, settings: SETTINGS });
+    const scene = new UdpScene({ ...driver, settings: SETTINGS });
     const peer = await scene.peer(0);
     const flow = new Flow(scene);
     const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;

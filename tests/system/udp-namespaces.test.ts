@@ -12,7 +12,7 @@ import type { DriverSettings } from '../support/stage.ts';
 import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import { runTool } from '../support/tools.ts';
 import { Flow } from '../support/udp-flow.ts';
-import { Scene } from '../support/udp-scene.ts';
+import { UdpScene } from '../support/udp-scene.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
 
@@ -27,11 +27,11 @@ const whereThereAreSome = describeUnless(problem);
 
 whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : ` (${problem})`}`, () => {
   let namespaces: Namespaces;
-  let scene: Scene;
+  let scene: UdpScene;
 
   async function open(settings: DriverSettings = {}): Promise<void> {
     namespaces = Namespaces.open();
-    scene = new Scene({ threadingMode: 'DEDICATED', datagramTransport: 'auto', settings, hosts: namespaces.hosts });
+    scene = new UdpScene({ threadingMode: 'DEDICATED', datagramTransport: 'auto', settings, hosts: namespaces.hosts });
     await Promise.all([scene.open(), namespaces.untilRunning()]);
   }
 

@@ -7,7 +7,7 @@
 import { freePort } from '../support/ports.ts';
 import { nakFrame, RawPeer } from '../support/raw-peer.ts';
 import { Flow } from '../support/udp-flow.ts';
-import { Scene } from '../support/udp-scene.ts';
+import { UdpScene } from '../support/udp-scene.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
 
@@ -23,10 +23,10 @@ const CONTROL_GROUP = '224.20.30.100';
 const LINGER = 'aeron.retransmit.unicast.linger';
 
 describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1)))('over %s', (datagramTransport) => {
-  let scene: Scene;
+  let scene: UdpScene;
 
   beforeEach(() => {
-    scene = new Scene({ threadingMode: 'DEDICATED', datagramTransport });
+    scene = new UdpScene({ threadingMode: 'DEDICATED', datagramTransport });
   });
 
   afterEach(() => scene.close());

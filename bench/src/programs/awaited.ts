@@ -5,7 +5,7 @@ import { integer, text } from './arguments.ts';
 import { nextMessage, timeCalls } from './everyday/call-times.ts';
 import { NATS_JOBS } from './everyday/nats-jobs.ts';
 import { OUR_JOBS } from './everyday/our-jobs.ts';
-import { type Call, onceStarted, Site } from './everyday/site.ts';
+import { type Call, JobSite, onceStarted } from './everyday/site.ts';
 import { startPacedCalls } from './tail/paced-calls.ts';
 import { type OpenLog, startJetStream, startOurs } from './topics/logs.ts';
 import { BACKLOG_COUNT, IN_FLIGHT, MESSAGE_LENGTH, publishWhile, rateOf } from './topics/rates.ts';
@@ -17,7 +17,7 @@ const LIMIT_MS = 115_000;
 
 const warmUpMs = integer('replicatedWarmUpMs');
 const windowMs = integer('replicatedWindowMs');
-const site = new Site();
+const site = new JobSite();
 const startMs = performance.now();
 
 const JOBS = {

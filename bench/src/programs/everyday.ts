@@ -5,7 +5,7 @@ import { timeCalls } from './everyday/call-times.ts';
 import { floorJob, runFloorMember } from './everyday/floor.ts';
 import { NATS_JOBS, respondByNats } from './everyday/nats-jobs.ts';
 import { OUR_JOBS, respond, serveEcho } from './everyday/our-jobs.ts';
-import { type Call, onceStarted, Site } from './everyday/site.ts';
+import { type Call, JobSite, onceStarted } from './everyday/site.ts';
 
 const PAUSE_MS = 20;
 const RESPONDERS = { ours: respond, typed: serveEcho, nats: respondByNats, floor: runFloorMember };
@@ -13,15 +13,15 @@ const RESPONDERS = { ours: respond, typed: serveEcho, nats: respondByNats, floor
 if (text('role') === 'responder') {
   await RESPONDERS[text('system') as keyof typeof RESPONDERS]();
 } else {
-  const site = new Site();
+  const site = new JobSite();
   await site.closeAfter(measure(site));
 }
 
-function startJob(site: Site, system: string, job: keyof typeof OUR_JOBS): Promise<Call> {
+function startJob(site: JobSite, system: string, job: keyof typeof OUR_JOBS): Promise<Call> {
   return system === 'floor' ? floorJob(site) : (system === 'ours' ? OUR_JOBS : NATS_JOBS)[job](site);
 }
 
-async function measure(site: Site): Promise<void> {
+async function measure(site: JobSite): Promise<void> {
   const windowMs = integer('windowMs');
   const call = await startJob(site, text('system'), text('job') as keyof typeof OUR_JOBS);
   await onceStarted(() => call(Buffer.alloc(32, 255)));

@@ -11,7 +11,7 @@ import { median } from '../report/samples.ts';
 import { namedValue } from '../workloads/workload.ts';
 import { integer, text } from './arguments.ts';
 import { startServers } from './everyday/nats-jobs.ts';
-import { Site } from './everyday/site.ts';
+import { JobSite } from './everyday/site.ts';
 import { PEERS } from './topics/logs.ts';
 import { BACKLOG_COUNT, IN_FLIGHT, message, publishWhile, rateOf } from './topics/rates.ts';
 
@@ -32,18 +32,18 @@ if (text('job') === 'member') {
   const member = await serve({ self: peers[id], peers, directory: text('data'), gateway: GATEWAYS[id], health });
   process.once('SIGTERM', member.close);
 } else {
-  const site = new Site();
+  const site = new JobSite();
   console.log(JSON.stringify(await site.closeAfter(JOBS[text('job') as keyof typeof JOBS](site))));
 }
 
-function startMembers(site: Site, count: number): void {
+function startMembers(site: JobSite, count: number): void {
   for (let id = 0; id < count; id++) {
     const args = { job: 'member', id, count, data: `${site.disk}/member${id}` };
     site.start({ ...ours.program('gateway', args, {}), endsBySignal: true });
   }
 }
 
-async function connectThin(site: Site, memberId = 0): Promise<TopicServerCalls> {
+async function connectThin(site: JobSite, memberId = 0): Promise<TopicServerCalls> {
   return site.own(await connect({ url: `http://${GATEWAYS[memberId]}`, connectTimeoutMs: '90s' }));
 }
 
@@ -57,7 +57,7 @@ async function mediansOf(count: number, measure: () => Promise<Values>): Promise
   return Object.fromEntries(keys.map((key) => [key, medianOf(key)]));
 }
 
-async function timeStart(site: Site): Promise<Values> {
+async function timeStart(site: JobSite): Promise<Values> {
   const system = text('system');
   let address = `http://${GATEWAYS[0]}`;
   if (system === 'ours') {
@@ -79,7 +79,7 @@ async function weighBundle(): Promise<Values> {
 }
 
 /** The two transports take turns on one cluster, so that both meet the same members. */
-async function compareRates(site: Site): Promise<Values> {
+async function compareRates(site: JobSite): Promise<Values> {
   startMembers(site, PEERS.length);
   const udp = site.own(await connect({ peers: PEERS, connectTimeoutMs: '90s' }));
   const thin = await connectThin(site, ((udp.cluster.session?.leaderMemberId ?? 0) + 1) % PEERS.length);
@@ -106,7 +106,7 @@ async function ratesOf(client: TopicServerCalls): Promise<{ publish: number; rea
   return { publish, read };
 }
 
-async function follow(site: Site): Promise<Values> {
+async function follow(site: JobSite): Promise<Values> {
   startMembers(site, 1);
   const news = await (await connectThin(site)).topic('news');
   await news.publish(message);

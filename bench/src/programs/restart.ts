@@ -6,7 +6,7 @@ import { connect } from '@aeron/topics';
 import { ours } from '../contenders/contender.ts';
 import type { Command } from '../contenders/program.ts';
 import { text } from './arguments.ts';
-import { Site } from './everyday/site.ts';
+import { JobSite } from './everyday/site.ts';
 import type { FloorMessage } from './restart-floor.ts';
 
 const PORTS = [19370, 19380, 19390];
@@ -22,7 +22,7 @@ interface Clients {
 }
 
 const isFloor = text('system') === 'floor';
-const site = new Site();
+const site = new JobSite();
 console.log(JSON.stringify(await site.closeAfter(measure())));
 
 async function measure(): Promise<Record<string, number>> {

@@ -9,7 +9,7 @@ import { aeronArchive } from '../contenders/contender.ts';
 import { SWEPT_WAYS, type WayId } from '../sweep.ts';
 import { integer, text } from './arguments.ts';
 import { OUR_JOBS } from './everyday/our-jobs.ts';
-import { type Call, onceStarted, Site } from './everyday/site.ts';
+import { type Call, JobSite, onceStarted } from './everyday/site.ts';
 import { type Point, SET_UP_MS, WAYS } from './sweep/ways.ts';
 
 /** A window lasts until it has this many messages. */
@@ -26,14 +26,14 @@ const wayId = text('way') as WayId;
 const way = WAYS[wayId];
 
 if (isMainThread) {
-  const site = new Site();
+  const site = new JobSite();
   await site.closeAfter(sweep(site));
 } else {
   serve(parentPort as MessagePort);
 }
 
 /** Prints messages per second by `length/streamCount`. */
-async function sweep(site: Site): Promise<void> {
+async function sweep(site: JobSite): Promise<void> {
   const { medium } = SWEPT_WAYS[wayId];
   const near = medium === 'archive' ? startArchive(site) : site.startDriver('near');
   const far = medium === 'udp' ? site.startDriver('far') : near;
@@ -64,7 +64,7 @@ async function sweep(site: Site): Promise<void> {
   console.log(JSON.stringify(rates));
 }
 
-function startArchive(site: Site): string {
+function startArchive(site: JobSite): string {
   const directory = `${site.memory}/driver`;
   // By default an archive allows only 20 recordings and 20 replays at a time, and the sweep needs far more.
   const limits = { 'aeron.archive.max.concurrent.recordings': '4000', 'aeron.archive.max.concurrent.replays': '4000' };

@@ -7,7 +7,7 @@ import { nextMessage, timeCalls } from './everyday/call-times.ts';
 import { floorJob } from './everyday/floor.ts';
 import { NATS_JOBS } from './everyday/nats-jobs.ts';
 import { OUR_JOBS } from './everyday/our-jobs.ts';
-import { type Call, onceStarted, Site } from './everyday/site.ts';
+import { type Call, JobSite, onceStarted } from './everyday/site.ts';
 import { startJavaCalls } from './tail/java-jobs.ts';
 import { type Pace, type PacedCalls, startPacedCalls } from './tail/paced-calls.ts';
 import { Snapshots } from './tail/snapshots.ts';
@@ -30,7 +30,7 @@ const pace: Pace = {
   warmUpMs: integer('warmUpMs'),
   durationMs: integer('durationMs'),
 };
-const site = new Site();
+const site = new JobSite();
 // The exit ends the servers too. They would stay if the benchmark had to kill this program.
 setTimeout(() => {
   console.error(`the run has not ended in time: limitMs=${integer('limitMs')}`);

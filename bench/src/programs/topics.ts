@@ -6,7 +6,7 @@
 import { serve } from '@aeron/topics';
 import { median } from '../report/samples.ts';
 import { integer, text } from './arguments.ts';
-import { Site } from './everyday/site.ts';
+import { JobSite } from './everyday/site.ts';
 import { startPacedCalls } from './tail/paced-calls.ts';
 import { type Log, PEERS, startBareLog, startJetStream, startOurs } from './topics/logs.ts';
 import { BACKLOG_COUNT, IN_FLIGHT, MESSAGE_LENGTH, message, publishWhile, rateOf } from './topics/rates.ts';
@@ -18,11 +18,11 @@ if (text('role') === 'member') {
   const member = await serve({ self: text('self'), peers: PEERS, directory: text('data') });
   process.once('SIGTERM', member.close);
 } else {
-  const site = new Site();
+  const site = new JobSite();
   await site.closeAfter(measure(site));
 }
 
-async function measure(site: Site): Promise<void> {
+async function measure(site: JobSite): Promise<void> {
   const windowMs = integer('windowMs');
   const open = await SYSTEMS[text('system') as keyof typeof SYSTEMS](site);
   const [backlog, live] = [await open('backlog'), await open('live')];

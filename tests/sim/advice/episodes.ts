@@ -6,7 +6,7 @@ import type { SimulatedNode } from '@aeron/cluster/testing';
 import type { AeronErrorCode } from '@aeron/core';
 import { testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { VAULT } from '../cluster-nodes/backup/backup-stage.ts';
-import { type Cluster, Machine, runTool } from '../cluster-nodes/operator/machine.ts';
+import { type Cluster, MemberMachine, runTool } from '../cluster-nodes/operator/machine.ts';
 import { giveKeys } from '../cluster-nodes/swarm/keys.ts';
 
 /** One of these members must report this code. */
@@ -15,10 +15,10 @@ export type Expectation = readonly [nodes: readonly SimulatedNode[], code: Aeron
 export interface Scene {
   readonly cluster: Cluster;
   /** A random member, and the others in random order. */
-  readonly node: Machine['node'];
-  readonly others: readonly Machine['node'][];
+  readonly node: MemberMachine['node'];
+  readonly others: readonly MemberMachine['node'][];
   /** The smallest majority among `others`. */
-  readonly majority: readonly Machine['node'][];
+  readonly majority: readonly MemberMachine['node'][];
   /** Lets the fault last for a random time. If that is long, the expectations must be met. */
   last(...expectations: Expectation[]): Promise<void>;
 }
@@ -162,7 +162,7 @@ export const EPISODES: Readonly<Record<string, Episode>> = {
       cluster.nodes.map((each) => each.kill());
       cluster.permitLoss();
       for (const each of cluster.nodes) {
-        await new Machine(cluster, each).restore(VAULT, directory, []);
+        await new MemberMachine(cluster, each).restore(VAULT, directory, []);
       }
       cluster.nodes.map((each) => majority.includes(each) || each.start());
       await last([[node], 'WAITING_FOR_RESTORE']);
@@ -185,7 +185,7 @@ async function withLostData(
 ): Promise<void> {
   await Promise.all(cluster.nodes.map((node) => node.stop()));
   const volumes = nodes
-    .map((node) => new Machine(cluster, node))
+    .map((node) => new MemberMachine(cluster, node))
     .map((machine) => ({ machine, files: structuredClone(machine.image()) }));
   cluster.note('waiting does not help');
   nodes.forEach(harm);

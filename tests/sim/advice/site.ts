@@ -11,7 +11,7 @@ import { toolSettings } from '@aeron/topics/tool/tool-settings';
 import { TypedTool } from '@aeron/typed/tool';
 import { typedToolProgram } from '@aeron/typed/tools/program';
 import { BACKUP, VAULT } from '../cluster-nodes/backup/backup-stage.ts';
-import { type Cluster, Machine, runTool, type ToolResult } from '../cluster-nodes/operator/machine.ts';
+import { type Cluster, MemberMachine, runTool, type ToolResult } from '../cluster-nodes/operator/machine.ts';
 import { range, run, type Stage, texts } from '../topics/stage.ts';
 
 const TOPIC = 'orders';
@@ -32,10 +32,14 @@ const OPTIONS = {
 
 const textOf = (offset: number): string => `<message ${offset}>`.padEnd(7000);
 
-export function onSite(nodes: number, hasBackup: boolean, script: (site: Site) => Promise<void>): Promise<unknown> {
+export function onSite(
+  nodes: number,
+  hasBackup: boolean,
+  script: (site: AdviceSite) => Promise<void>,
+): Promise<unknown> {
   return run(
     async (stage) => {
-      const site = new Site(stage);
+      const site = new AdviceSite(stage);
       await site.fill(hasBackup);
       await script(site);
     },
@@ -43,9 +47,9 @@ export function onSite(nodes: number, hasBackup: boolean, script: (site: Site) =
   );
 }
 
-export class Site {
+export class AdviceSite {
   readonly cluster: Cluster;
-  readonly members: Machine[];
+  readonly members: MemberMachine[];
   readonly connect: Stage['connect'];
   /** The offsets of the messages that the advice has promised to keep. */
   promised = range(COUNTS.all);
@@ -55,7 +59,7 @@ export class Site {
 
   constructor({ client, cluster, connect }: Stage) {
     this.cluster = cluster as Cluster;
-    this.members = this.cluster.nodes.map((node) => new Machine(this.cluster, node));
+    this.members = this.cluster.nodes.map((node) => new MemberMachine(this.cluster, node));
     this.connect = () => connect({ ingressEndpoints: `0=${this.leader.ingressEndpoint}` });
     this.#client = client;
     for (const each of this.members) {
@@ -67,11 +71,11 @@ export class Site {
     return this.members.map(({ address }) => address);
   }
 
-  get leader(): Machine {
-    return this.members.find(({ node }) => node === this.cluster.leader) as Machine;
+  get leader(): MemberMachine {
+    return this.members.find(({ node }) => node === this.cluster.leader) as MemberMachine;
   }
 
-  others(machine: Machine): Machine[] {
+  others(machine: MemberMachine): MemberMachine[] {
     return this.members.filter((each) => each !== machine);
   }
 
@@ -100,7 +104,10 @@ export class Site {
   }
 
   /** Stops the members, changes each, and starts them. */
-  async restart(machines: readonly Machine[], change: (each: Machine) => unknown = () => undefined): Promise<void> {
+  async restart(
+    machines: readonly MemberMachine[],
+    change: (each: MemberMachine) => unknown = () => undefined,
+  ): Promise<void> {
     await this.stop(machines);
     for (const each of machines) {
       await change(each);
@@ -108,19 +115,19 @@ export class Site {
     machines.map((each) => each.start());
   }
 
-  async stop(machines: readonly Machine[] = this.members): Promise<void> {
+  async stop(machines: readonly MemberMachine[] = this.members): Promise<void> {
     await Promise.all(machines.map(({ node }) => node.stop()));
   }
 
   /** Runs a command line, which must succeed. @returns what it prints. */
-  async shell(machine: Machine, line: string): Promise<string> {
+  async shell(machine: MemberMachine, line: string): Promise<string> {
     const result = await this.tryShell(machine, line);
     expect(result.isDone || `${line}: ${result.text}`).toBe(true);
     return result.text;
   }
 
   /** Only the words of `PLACES` are replaced. */
-  tryShell(machine: Machine, line: string, killAfterMs?: number): Promise<ToolResult> {
+  tryShell(machine: MemberMachine, line: string, killAfterMs?: number): Promise<ToolResult> {
     const [program, ...words] = line.split(' ').map((word) => PLACES[word as keyof typeof PLACES] ?? word);
     if (words.includes(BACKUP)) {
       this.#mountBackup(machine);
@@ -158,7 +165,7 @@ export class Site {
     expect(found).toEqual([...this.promised.map((offset) => textOf(offset).trim()), 'new']);
   }
 
-  async #topicsTool(machine: Machine, words: readonly string[]): Promise<ToolResult> {
+  async #topicsTool(machine: MemberMachine, words: readonly string[]): Promise<ToolResult> {
     const at = words.indexOf('--directory');
     const [name = '', ...args] = at < 0 ? words : words.toSpliced(at, 2);
     const lines: string[] = [];
@@ -178,7 +185,7 @@ export class Site {
     return { isDone: true, text: lines.join('\n') };
   }
 
-  #mountBackup({ name }: Machine): void {
+  #mountBackup({ name }: MemberMachine): void {
     const { world } = this.cluster;
     const [from, to] = [world.platform(VAULT).files, world.platform(name).files];
     for (const path of world.host(VAULT).disk.filesBelow(BACKUP)) {

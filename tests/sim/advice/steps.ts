@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The ways on that errors offer. Each does what its words say, with the command or the path of the printed text. */
 import { REMEDIES, type Remedy } from '@aeron/cluster/consensus/refusals';
-import type { Machine } from '../cluster-nodes/operator/machine.ts';
+import type { MemberMachine } from '../cluster-nodes/operator/machine.ts';
 import { range } from '../topics/stage.ts';
-import { COUNTS, PLACES, type Site } from './site.ts';
+import { type AdviceSite, COUNTS, PLACES } from './site.ts';
 
 export const APP_VERSION = 'aeron.cluster.app.version';
 export const RESTORE = 'cluster-tool BACKUP_DIR restore CLUSTER_DIR ARCHIVE_DIR';
@@ -32,9 +32,9 @@ const WORDS = {
 export type Step = keyof typeof WORDS;
 
 interface Advice {
-  readonly site: Site;
+  readonly site: AdviceSite;
   /** The member that has printed the text. */
-  readonly machine: Machine;
+  readonly machine: MemberMachine;
   readonly text: string;
   /** The first command line from the words of the step on. */
   readonly command: string;
@@ -45,7 +45,7 @@ const COMMAND_LINE = /(cluster-tool|aeron-typed|aeron-topics) .*?(?=[.,;:] |"|$)
 export const stepsIn = (text: string): Step[] =>
   (Object.keys(WORDS) as Step[]).filter((step) => text.includes(WORDS[step]));
 
-export function follow(step: Step, site: Site, machine: Machine, text: string): Promise<unknown> {
+export function follow(step: Step, site: AdviceSite, machine: MemberMachine, text: string): Promise<unknown> {
   const [command = ''] = COMMAND_LINE.exec(text.slice(text.indexOf(WORDS[step]))) ?? [];
   return STEPS[step]({ site, machine, text, command });
 }
@@ -84,9 +84,9 @@ const STEPS: Record<Step, (advice: Advice) => Promise<unknown>> = {
     return restore(advice);
   },
   async FORCE({ site, command }) {
-    const positionOf = ({ record }: Machine): number => record?.commitPosition ?? 0;
+    const positionOf = ({ record }: MemberMachine): number => record?.commitPosition ?? 0;
     await site.stop();
-    const [survivor] = site.members.toSorted((a, b) => positionOf(b) - positionOf(a)) as [Machine];
+    const [survivor] = site.members.toSorted((a, b) => positionOf(b) - positionOf(a)) as [MemberMachine];
     await goOnFrom(site, survivor, await site.shell(survivor, command));
   },
   async SALVAGE({ site, machine, command }) {
@@ -149,7 +149,7 @@ function restore({ site, command }: Advice): Promise<void> {
 }
 
 /** @param printed by the command that has made the survivor the only member. It must say how the others come back. */
-async function goOnFrom(site: Site, survivor: Machine, printed: string): Promise<void> {
+async function goOnFrom(site: AdviceSite, survivor: MemberMachine, printed: string): Promise<void> {
   survivor.start();
   for (const each of site.others(survivor)) {
     expect(stepsIn(printed)).toEqual(['JOIN']);

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Harms one file of a single server at a time. The server must work, at once or after the advice that it gives. */
-import type { Machine } from '../cluster-nodes/operator/machine.ts';
+import type { MemberMachine } from '../cluster-nodes/operator/machine.ts';
 import { range } from '../topics/stage.ts';
-import { COUNTS, onSite, type Site } from './site.ts';
+import { type AdviceSite, COUNTS, onSite } from './site.ts';
 import { follow, stepsIn } from './steps.ts';
 
-type Harm = (disk: Machine['node']['disk'], path: string, usedLength: number) => void;
+type Harm = (disk: MemberMachine['node']['disk'], path: string, usedLength: number) => void;
 
 export const HARMS = {
   'a flip at its start': (disk, path) => disk.flip(path, 2),
@@ -44,7 +44,7 @@ export function sweep(harm: Harm, end: 'kill' | 'stop', pattern = /./): Promise<
   });
 }
 
-async function goOn(site: Site, machine: Machine): Promise<void> {
+async function goOn(site: AdviceSite, machine: MemberMachine): Promise<void> {
   const { node } = machine;
   machine.start();
   await site.cluster.until(() => node.isReady || node.failure !== undefined);

@@ -7,9 +7,9 @@ import { ExclusivePublication, MAX_POSITION_EXCEEDED } from '@aeron/client';
 import { NO_INCARNATION } from '@aeron/cluster/consensus/plan-rejoin';
 import { REFUSALS } from '@aeron/cluster/consensus/refusals';
 import { MemberFiles } from '@aeron/cluster/files/member-files';
-import { Machine } from '../cluster-nodes/operator/machine.ts';
+import { MemberMachine } from '../cluster-nodes/operator/machine.ts';
 import { range } from '../topics/stage.ts';
-import { COUNTS, onSite, PLACES, type Site } from './site.ts';
+import { type AdviceSite, COUNTS, onSite, PLACES } from './site.ts';
 import { APP_VERSION, ELSEWHERE, follow, RESTORE, type Step, stepsIn } from './steps.ts';
 
 const SERVICE_FILES = '/data/cluster/service-files/0';
@@ -26,7 +26,7 @@ interface Cause {
   /** How many messages `salvage` must keep; by default those before the damaged one. */
   readonly salvagedCount?: number;
   /** @param machine a follower, or the only member. @returns the error, if a client gets it. */
-  provoke(site: Site, machine: Machine, step: Step): Promise<unknown>;
+  provoke(site: AdviceSite, machine: MemberMachine, step: Step): Promise<unknown>;
 }
 
 interface Trouble extends Cause {
@@ -71,7 +71,7 @@ const REFUSAL_CAUSES: Record<keyof typeof REFUSALS, Cause> = {
   NOT_IN_DIRECTORY: {
     sizes: [3],
     provoke(site, machine) {
-      const old = machine.configuration as NonNullable<Machine['configuration']>;
+      const old = machine.configuration as NonNullable<MemberMachine['configuration']>;
       const members = old.members.filter(({ id }) => id !== machine.node.id);
       return editRecords(site, [machine], { memberId: undefined, configuration: { ...old, changeTermId: 0, members } });
     },
@@ -330,12 +330,12 @@ export function tryAdvice({ name, size, step }: (typeof CASES)[number]): Promise
   return onSite(size, needsBackup ?? NEEDS_BACKUP.includes(step), async (site) => {
     const [victim = site.leader] = site.others(site.leader);
     const rejection = await provoke(site, victim, step);
-    const textOf = ({ node }: Machine): string | undefined =>
+    const textOf = ({ node }: MemberMachine): string | undefined =>
       (rejection instanceof Error ? [rejection] : [node.failure, ...node.errors])
         .map((error) => error?.message)
         .find((text) => text?.includes(says));
     await site.cluster.until(() => site.members.some(textOf));
-    const machine = [victim, ...site.members].find(textOf) as Machine;
+    const machine = [victim, ...site.members].find(textOf) as MemberMachine;
     const text = textOf(machine) as string;
     expect([text, stepsIn(text).sort()]).toEqual([text, steps.toSorted()]);
     await follow(step, site, machine, text);
@@ -346,36 +346,40 @@ export function tryAdvice({ name, size, step }: (typeof CASES)[number]): Promise
   });
 }
 
-function onLeader(site: Site, words: string): Promise<string> {
+function onLeader(site: AdviceSite, words: string): Promise<string> {
   return site.shell(site.leader, `cluster-tool CLUSTER_DIR ${words}`);
 }
 
-async function remove(site: Site, { address, node }: Machine): Promise<void> {
+async function remove(site: AdviceSite, { address, node }: MemberMachine): Promise<void> {
   await onLeader(site, `remove-member ${address}`);
   await site.cluster.until(() => !node.isRunning);
 }
 
-function addMachine({ cluster, members }: Site, standby = false): Machine {
-  const machine = new Machine(cluster, cluster.addNode({ standby }));
+function addMachine({ cluster, members }: AdviceSite, standby = false): MemberMachine {
+  const machine = new MemberMachine(cluster, cluster.addNode({ standby }));
   members.push(machine);
   return machine;
 }
 
-function empty(site: Site, machines: readonly Machine[]): Promise<void> {
+function empty(site: AdviceSite, machines: readonly MemberMachine[]): Promise<void> {
   return site.restart(machines, ({ node }) => node.wipeDisk());
 }
 
-function takeLeadersDisk(site: Site, machine: Machine): Promise<void> {
+function takeLeadersDisk(site: AdviceSite, machine: MemberMachine): Promise<void> {
   return site.restart([machine], () => machine.rollBack(structuredClone(site.leader.image())));
 }
 
-function restoreOne(site: Site, machine: Machine): Promise<void> {
+function restoreOne(site: AdviceSite, machine: MemberMachine): Promise<void> {
   machine.node.wipeDisk();
   return site.restart([machine], () => site.shell(machine, RESTORE));
 }
 
 /** For states that only another cluster, a Java member or a `ClusterBackup` leaves behind. */
-function editRecords(site: Site, machines: readonly Machine[], changes: Parameters<MemberFiles['change']>[0]) {
+function editRecords(
+  site: AdviceSite,
+  machines: readonly MemberMachine[],
+  changes: Parameters<MemberFiles['change']>[0],
+) {
   return site.restart(machines, ({ name }) => {
     const files = new MemberFiles(site.cluster.world.platform(name), PLACES.CLUSTER_DIR, {
       canRepair: false,
@@ -386,36 +390,36 @@ function editRecords(site: Site, machines: readonly Machine[], changes: Paramete
   });
 }
 
-function damage({ node: { disk } }: Machine, pattern: RegExp): void {
+function damage({ node: { disk } }: MemberMachine, pattern: RegExp): void {
   for (const path of disk.files().filter((each) => pattern.test(each))) {
     disk.overwrite(path, 0, Buffer.alloc(1024, GARBAGE));
   }
 }
 
 /** It is in the middle of a message. */
-function placeOfDamage({ node: { disk } }: Machine): number {
+function placeOfDamage({ node: { disk } }: MemberMachine): number {
   return Buffer.from(disk.copy(LOG).data).indexOf(`<message ${DAMAGED_OFFSET}>`) + 2000;
 }
 
-function damageLogs(site: Site): Promise<void> {
+function damageLogs(site: AdviceSite): Promise<void> {
   return site.restart(site.members, (each) => each.node.disk.overwrite(LOG, placeOfDamage(each), GARBAGE));
 }
 
-function moveAway(site: Site, machine: Machine, path: string): Promise<void> {
+function moveAway(site: AdviceSite, machine: MemberMachine, path: string): Promise<void> {
   return site.restart([machine], ({ name }) => site.cluster.world.platform(name).files.rename(path, ELSEWHERE));
 }
 
-function readDamaged(site: Site): Promise<unknown> {
+function readDamaged(site: AdviceSite): Promise<unknown> {
   site.members.map(({ node }) => node.disk.flip(`${SERVICE_FILES}/topic-2-0.seg.dat`, 10_000));
   return site.read().catch((error) => error);
 }
 
-function upgradeOne(site: Site, machine: Machine): Promise<void> {
+function upgradeOne(site: AdviceSite, machine: MemberMachine): Promise<void> {
   return site.restart([machine], ({ node }) => Object.assign(node.properties, { [APP_VERSION]: String(1 << 8) }));
 }
 
 /** A real log ends after 2^31 terms. */
-async function fillLog(site: Site): Promise<void> {
+async function fillLog(site: AdviceSite): Promise<void> {
   const { node } = site.leader;
   const { offer } = ExclusivePublication.prototype;
   const spy = jest.spyOn(ExclusivePublication.prototype, 'offer').mockImplementation(function (

@@ -13,7 +13,7 @@ const SEGMENT_LENGTH = 256 * 1024;
 const PADDING = 'x'.repeat(7000);
 const RETENTION = { 'aeron.cluster.retention.snapshots': '2', 'aeron.cluster.retention.interval': '100ms' };
 
-class Site {
+class OperatingSite {
   readonly cluster: SimulatedCluster<Tally>;
   readonly leader: Node;
   readonly followers: readonly [Node, Node];
@@ -80,10 +80,10 @@ class Site {
   }
 }
 
-function onSite(properties: Record<string, string>, script: (site: Site) => Promise<void>): Promise<unknown> {
+function onSite(properties: Record<string, string>, script: (site: OperatingSite) => Promise<void>): Promise<unknown> {
   return simulate({ service: createTally, properties, seed: SEED }, async (cluster) => {
     await cluster.settle();
-    await script(new Site(cluster, await cluster.connect()));
+    await script(new OperatingSite(cluster, await cluster.connect()));
   });
 }
 

@@ -15,7 +15,7 @@ type Copy = ReturnType<Node['disk']['copy']>;
 /** Frame header and session header. */
 const HEADERS_LENGTH = 64;
 
-class Site {
+class RepairSite {
   readonly cluster: SimulatedCluster<Counter>;
   readonly leader: Node;
   readonly followers: readonly [Node, Node, ...Node[]];
@@ -66,12 +66,16 @@ class Site {
   }
 }
 
-function onSite(nodes: number, script: (site: Site) => Promise<void>, allowsNodeFailures = false): Promise<unknown> {
+function onSite(
+  nodes: number,
+  script: (site: RepairSite) => Promise<void>,
+  allowsNodeFailures = false,
+): Promise<unknown> {
   return simulate(
     { service: createCounter, nodes, seed: SEED, allowsNodeFailures, timeLimitMs: 200_000 },
     async (cluster) => {
       await cluster.settle();
-      const site = new Site(cluster, await cluster.connect());
+      const site = new RepairSite(cluster, await cluster.connect());
       await site.write();
       await script(site);
     },
@@ -79,7 +83,7 @@ function onSite(nodes: number, script: (site: Site) => Promise<void>, allowsNode
 }
 
 /** The path, and the offset of a byte that matters. */
-const FILES: Record<string, (site: Site, node: Node) => [string, number]> = {
+const FILES: Record<string, (site: RepairSite, node: Node) => [string, number]> = {
   'recording.log': () => ['/data/cluster/recording.log', 8],
   'node-state.dat': () => ['/data/cluster/node-state.dat', 27],
   'a state copy': () => ['/data/cluster/member-state-0.dat', 160 + 24],

@@ -2,7 +2,7 @@
 /** Publishing, reading and retention. */
 import * as v from 'valibot';
 import { BACKUP, VAULT } from '../cluster-nodes/backup/backup-stage.ts';
-import { type Cluster, Machine, runTool } from '../cluster-nodes/operator/machine.ts';
+import { type Cluster, MemberMachine, runTool } from '../cluster-nodes/operator/machine.ts';
 import { follow, range, run, texts } from './stage.ts';
 
 const RESERVE_LENGTH = 64 * 1024 ** 2;
@@ -164,7 +164,7 @@ it('reads from the start, an offset, a time, a checkpoint and now', () =>
 it('ends a live loop whose last message a restore has taken, although its oldest read fits the backup', () =>
   run(
     async ({ client, cluster, connect }) => {
-      const machine = new Machine(cluster as Cluster, (cluster as Cluster).nodes[0] as Machine['node']);
+      const machine = new MemberMachine(cluster as Cluster, (cluster as Cluster).nodes[0] as MemberMachine['node']);
       const topic = await client.topic('t');
       await topic.publish('kept');
       const loop = follow(() => topic.read());

@@ -9,7 +9,7 @@ import { fdatasync, openSync, writevSync } from 'node:fs';
 import { createConnection, createServer, type Socket } from 'node:net';
 import { freePort } from '../../../../tests/support/ports.ts';
 import { integer, text } from '../arguments.ts';
-import { type Call, onceStarted, type Site } from './site.ts';
+import { type Call, type JobSite, onceStarted } from './site.ts';
 
 const HOST = '127.0.0.1';
 const MEMBER_IDS = [0, 1, 2];
@@ -24,7 +24,7 @@ export const KINDS = { echo: 0, publish: 1, read: 2, take: 3 } as const;
 export type Request = (kind: number, body: Buffer) => Promise<Buffer>;
 
 /** Starts the members. @returns a function that connects a client. */
-export async function startFloor(site: Site): Promise<() => Promise<Request>> {
+export async function startFloor(site: JobSite): Promise<() => Promise<Request>> {
   const ports = await Promise.all(MEMBER_IDS.map(() => freePort()));
   for (const id of MEMBER_IDS) {
     site.startResponder({ system: 'floor', id, log: `${site.disk}/log${id}`, ports: ports.join() });
@@ -46,7 +46,7 @@ export async function startFloor(site: Site): Promise<() => Promise<Request>> {
   };
 }
 
-export async function floorJob(site: Site): Promise<Call> {
+export async function floorJob(site: JobSite): Promise<Call> {
   const request = await (await startFloor(site))();
   return (message) => request(KINDS.echo, message);
 }

@@ -5,7 +5,7 @@ import { jetstream, jetstreamManager } from '@nats-io/jetstream';
 import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { freePort } from '../../../../tests/support/ports.ts';
 import { text } from '../arguments.ts';
-import { type Call, onceStarted, type Site } from './site.ts';
+import { type Call, type JobSite, onceStarted } from './site.ts';
 
 const SUBJECT = 's';
 const TIMEOUT = { timeout: 20_000 };
@@ -13,9 +13,9 @@ const TIMEOUT = { timeout: 20_000 };
 export const NATS_JOBS = {
   ipc: requests,
   udp: requests,
-  archive: (site: Site) => stored(site, 1),
-  cluster: (site: Site) => stored(site, 3),
-  typed: (site: Site) => stored(site, 3),
+  archive: (site: JobSite) => stored(site, 1),
+  cluster: (site: JobSite) => stored(site, 3),
+  typed: (site: JobSite) => stored(site, 3),
 };
 
 export async function respondByNats(): Promise<void> {
@@ -23,13 +23,13 @@ export async function respondByNats(): Promise<void> {
   connection.subscribe(SUBJECT, { callback: (_error, message) => void message.respond(message.data) });
 }
 
-async function requests(site: Site): Promise<Call> {
+async function requests(site: JobSite): Promise<Call> {
   const connection = await startServers(site, 1);
   site.startResponder({ system: 'nats', server: connection.getServer() });
   return (message) => connection.request(SUBJECT, message, TIMEOUT);
 }
 
-async function stored(site: Site, replicaCount: number): Promise<Call> {
+async function stored(site: JobSite, replicaCount: number): Promise<Call> {
   const connection = await startServers(site, replicaCount);
   const stream = { name: SUBJECT, subjects: [SUBJECT], num_replicas: replicaCount };
   await onceStarted(async () => (await jetstreamManager(connection, { timeout: 1500 })).streams.add(stream));
@@ -37,7 +37,7 @@ async function stored(site: Site, replicaCount: number): Promise<Call> {
   return (message) => client.publish(SUBJECT, message);
 }
 
-export async function startServers(site: Site, count: number): Promise<NatsConnection> {
+export async function startServers(site: JobSite, count: number): Promise<NatsConnection> {
   const addresses = (): Promise<string[]> =>
     Promise.all(Array.from({ length: count }, async () => `127.0.0.1:${await freePort()}`));
   const [listens, routes] = [await addresses(), await addresses()];

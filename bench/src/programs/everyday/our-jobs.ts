@@ -8,7 +8,7 @@ import * as v from 'valibot';
 import { freePort } from '../../../../tests/support/ports.ts';
 import { aeronArchive, type Contender, type DriverProperties, ours } from '../../contenders/contender.ts';
 import { connect, text } from '../arguments.ts';
-import { type Call, onceStarted, type Site } from './site.ts';
+import { type Call, type JobSite, onceStarted } from './site.ts';
 
 const STREAMS = { requestStreamId: 1, responseStreamId: 2 };
 const ENDPOINTS_PER_MEMBER = 5;
@@ -40,8 +40,8 @@ interface JobOptions {
 }
 
 export const OUR_JOBS = {
-  ipc: (site: Site) => requests(site, false),
-  udp: (site: Site) => requests(site, true),
+  ipc: (site: JobSite) => requests(site, false),
+  udp: (site: JobSite) => requests(site, true),
   archive,
   cluster,
   typed,
@@ -56,7 +56,7 @@ export async function serveEcho(): Promise<void> {
   process.once('SIGTERM', member.close);
 }
 
-async function requests(site: Site, isUdp: boolean): Promise<Call> {
+async function requests(site: JobSite, isUdp: boolean): Promise<Call> {
   const udp = isUdp && {
     requestChannel: `aeron:udp?endpoint=${await freeEndpoint()}`,
     responseChannel: `aeron:udp?control=${await freeEndpoint()}`,
@@ -72,7 +72,7 @@ async function requests(site: Site, isUdp: boolean): Promise<Call> {
   return (message) => requester.request(message);
 }
 
-async function archive(site: Site): Promise<Call> {
+async function archive(site: JobSite): Promise<Call> {
   const aeronDirectoryName = `${site.memory}/driver`;
   site.start(aeronArchive({ 'aeron.dir': aeronDirectoryName, 'aeron.archive.dir': `${site.disk}/archive` }));
   const client = site.own(await ArchiveClient.connect({ aeronDirectoryName }));
@@ -81,7 +81,7 @@ async function archive(site: Site): Promise<Call> {
 }
 
 /** @returns their ingress endpoints. */
-export async function startMembers(site: Site, contender: Contender, properties: DriverProperties): Promise<string> {
+export async function startMembers(site: JobSite, contender: Contender, properties: DriverProperties): Promise<string> {
   const members = await Promise.all(
     [0, 1, 2].map(() => Promise.all(Array.from({ length: ENDPOINTS_PER_MEMBER }, freeEndpoint))),
   );
@@ -102,7 +102,7 @@ export async function startMembers(site: Site, contender: Contender, properties:
   return members.map(([ingress], id) => `${id}=${ingress}`).join();
 }
 
-async function cluster(site: Site): Promise<Call> {
+async function cluster(site: JobSite): Promise<Call> {
   const client = await ClusterClient.connect({
     ingressEndpoints: await startMembers(site, ours, {}),
     aeronDirectoryName: site.startDriver('client'),
@@ -113,7 +113,7 @@ async function cluster(site: Site): Promise<Call> {
   return (message) => client.request(message, message.readUInt32LE());
 }
 
-async function typed(site: Site, { rowCount = 0 }: JobOptions = {}): Promise<Call> {
+async function typed(site: JobSite, { rowCount = 0 }: JobOptions = {}): Promise<Call> {
   for (const [id, self] of TYPED_PEERS.entries()) {
     site.clusterDirectories.push(`${site.disk}/member${id}/cluster`);
     site.startResponder({ system: 'typed', self, data: `${site.disk}/member${id}` });

@@ -15,7 +15,7 @@ const START_PAUSE_MS = 100;
 /** Sends the bytes, and waits until the job is done with them. They begin with a number that no other call has. */
 export type Call = (message: Buffer) => Promise<unknown>;
 
-export class Site {
+export class JobSite {
   /** For data that is meant to last. */
   readonly disk = mkdtempSync(join(tmpdir(), 'aeron-bench-'));
   readonly memory = newDirectory('everyday');

@@ -7,7 +7,7 @@ import { constants, setPriority } from 'node:os';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { processFootprint } from '../../../../tests/support/proc.ts';
-import { onceStarted, Site } from '../everyday/site.ts';
+import { JobSite, onceStarted } from '../everyday/site.ts';
 import { Attacker } from './attacker.ts';
 import { ATTACKS, type AttackName, type Choices } from './attacks.ts';
 import { planMembers, ROOM_COUNT, RoleProcess, type Target, tokenOf } from './victim.ts';
@@ -124,11 +124,11 @@ class HonestCaller {
 }
 
 export function runRound(plan: RoundPlan, windowMs: number) {
-  const site = new Site();
+  const site = new JobSite();
   return site.closeAfter(measure(site, plan, windowMs));
 }
 
-async function measure(site: Site, plan: RoundPlan, windowMs: number) {
+async function measure(site: JobSite, plan: RoundPlan, windowMs: number) {
   const planned = planMembers(site, plan.hasFailover ? 3 : 1, plan.hasTls ?? false);
   const start = (each: (typeof planned)[0]) => ({ ...each, child: site.own(new RoleProcess('member', each.options)) });
   const members = planned.map(start);

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { defineService, type Schema, type ServeOptions, serve } from '@aeron/typed';
 import * as v from 'valibot';
 import { Child } from '../../../../tests/support/child.ts';
-import type { Site } from '../everyday/site.ts';
+import type { JobSite } from '../everyday/site.ts';
 
 const FIRST_PORT = 19_600;
 const ISSUER = 'https://login.example.com/';
@@ -87,7 +87,7 @@ export class RoleProcess extends Child {
 }
 
 /** Writes the files of a cluster. @returns for each member, its options and its gateway. */
-export function planMembers({ disk, memory }: Site, count: number, hasTls: boolean) {
+export function planMembers({ disk, memory }: JobSite, count: number, hasTls: boolean) {
   const write = (name: string, text: string): string => {
     writeFileSync(join(disk, name), text, { mode: 0o600 });
     return join(disk, name);

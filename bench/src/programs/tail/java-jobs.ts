@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Contender, ProgramArguments } from '../../contenders/contender.ts';
 import { freeEndpoint, startMembers } from '../everyday/our-jobs.ts';
-import type { Site } from '../everyday/site.ts';
+import type { JobSite } from '../everyday/site.ts';
 import type { Pace, PacedCalls } from './paced-calls.ts';
 
 const POLL_MS = 50;
@@ -14,24 +14,24 @@ const SYNCED = { 'aeron.archive.file.sync.level': 1, 'aeron.archive.catalog.file
 
 /** Each starts its servers. @returns the arguments that the calling program needs. */
 const JOBS = {
-  async udp(site: Site, java: Contender): Promise<ProgramArguments> {
+  async udp(site: JobSite, java: Contender): Promise<ProgramArguments> {
     const [requests, responses] = [await freeEndpoint(), await freeEndpoint()];
     const directory = site.startDriver('far', java);
     site.start(java.program('tail', { job: 'respond', directory, requests, responses }, {}));
     return { requests, responses };
   },
-  async archive(site: Site, java: Contender, directory: string): Promise<ProgramArguments> {
+  async archive(site: JobSite, java: Contender, directory: string): Promise<ProgramArguments> {
     const args = { directory, archive: `${site.disk}/archive`, controlStream: DEFAULT_CONTROL_STREAM_ID };
     site.start(java.program('archive', args, {}));
     return {};
   },
-  cluster: async (site: Site, java: Contender): Promise<ProgramArguments> => ({
+  cluster: async (site: JobSite, java: Contender): Promise<ProgramArguments> => ({
     ingress: await startMembers(site, java, SYNCED),
   }),
 };
 
 /** The Java program writes a file when its calls begin, and another with their times when they have ended. */
-export async function startJavaCalls(site: Site, java: Contender, job: string, pace: Pace): Promise<PacedCalls> {
+export async function startJavaCalls(site: JobSite, java: Contender, job: string, pace: Pace): Promise<PacedCalls> {
   const directory = site.startDriver('near', java);
   const [startFile, timesFile] = [`${site.memory}/start`, `${site.memory}/times`];
   const args = await JOBS[job as keyof typeof JOBS](site, java, directory);

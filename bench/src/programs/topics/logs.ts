@@ -10,7 +10,7 @@ import { connect } from '@nats-io/transport-node';
 import { ours } from '../../contenders/contender.ts';
 import { KINDS, type Request, startFloor } from '../everyday/floor.ts';
 import { startServers } from '../everyday/nats-jobs.ts';
-import { onceStarted, type Site } from '../everyday/site.ts';
+import { type JobSite, onceStarted } from '../everyday/site.ts';
 
 /** `serve` also uses the ports after its own, so these can't be chosen by the system. */
 export const PEERS = ['localhost:19370', 'localhost:19380', 'localhost:19390'];
@@ -37,12 +37,12 @@ export type OpenLog = (name: string) => Promise<Log>;
 const each = <Item>(count: number, open: () => Promise<Item>): Promise<Item[]> =>
   Promise.all(Array.from({ length: count }, open));
 
-function startTopicServer(site: Site, id: number) {
+function startTopicServer(site: JobSite, id: number) {
   const args = { role: 'member', self: PEERS[id] as string, data: `${site.disk}/member${id}` };
   return site.start({ ...ours.program('topics', args, {}), endsBySignal: true });
 }
 
-export async function startOurs(site: Site): Promise<OpenLog> {
+export async function startOurs(site: JobSite): Promise<OpenLog> {
   PEERS.forEach((_, id) => void startTopicServer(site, id));
   const clients = await each(2 + WORKER_COUNT, async () => site.own(await topics.connect({ peers: PEERS })));
   return async (name) => {
@@ -74,7 +74,7 @@ export async function startOurs(site: Site): Promise<OpenLog> {
   };
 }
 
-export async function startJetStream(site: Site): Promise<OpenLog> {
+export async function startJetStream(site: JobSite): Promise<OpenLog> {
   const first = await startServers(site, 3);
   // Servers without a leader may not answer. A long timeout would count towards the time of their start.
   const starter = await onceStarted(() => jetstreamManager(first, { timeout: 250 }));
@@ -114,7 +114,7 @@ export async function startJetStream(site: Site): Promise<OpenLog> {
 /**
  * The floor has one log, so only the first that is opened can be read from its start. It keeps no order for each key.
  */
-export async function startBareLog(site: Site): Promise<OpenLog> {
+export async function startBareLog(site: JobSite): Promise<OpenLog> {
   const connectClient = await startFloor(site);
   const [producer, workers] = [await connectClient(), await each(WORKER_COUNT, connectClient)];
   let batchCount = 0;

@@ -11,7 +11,7 @@ const HOSTS = { slow: '127.0.0.1', slower: '127.0.0.2', quick: '127.0.0.3' };
 const at = (endpoint: string): string => `aeron:udp?endpoint=${endpoint}`;
 
 /** A conductor whose clients do not wait for answers. */
-class Scene {
+class ConductorScene {
   readonly harness = new ConductorHarness({ options: { publicationTermBufferLength: '64k' } });
   readonly answers = new Map<number, string>();
   #nextId = 1_000_000;
@@ -81,7 +81,7 @@ class Scene {
 
 function randomRun(seed: number, slowMs: number) {
   const random = new SeededRandom(seed);
-  const scene = new Scene(slowMs);
+  const scene = new ConductorScene(slowMs);
   const manual = [`${MANUAL}|tags=1`, 'aeron:udp?tags=1', `${MANUAL}|tags=2`];
   const receivers = manual.map((channel) => scene.send('ADD_SUBSCRIPTION', { channel }));
   const senders = [1, 2].map((streamId) => scene.send('ADD_PUBLICATION', { channel: `${MANUAL}|tags=3`, streamId }));
@@ -126,7 +126,7 @@ describe('the order of commands with a slow name server', () => {
   });
 
   it.each(['REMOVE_SUBSCRIPTION', 'CLIENT_CLOSE'] as const)('removes a shared destination before %s', (close) => {
-    const scene = new Scene();
+    const scene = new ConductorScene();
     const registrationId = scene.send('ADD_SUBSCRIPTION', { channel: `${MANUAL}|tags=1` });
     scene.send('ADD_SUBSCRIPTION', { clientId: 2, channel: 'aeron:udp?tags=1' });
     const destination = { resourceRegistrationId: registrationId, channel: at('slower:4001') };
@@ -140,7 +140,7 @@ describe('the order of commands with a slow name server', () => {
   });
 
   it('closes a shared publication after the change of its destinations', () => {
-    const scene = new Scene();
+    const scene = new ConductorScene();
     const [first, second] = [1, 2].map(() => scene.send('ADD_PUBLICATION', { channel: `${MANUAL}|tags=1` }));
     scene.send('REMOVE_PUBLICATION', { registrationId: first });
     const change = scene.send('ADD_DESTINATION', { resourceRegistrationId: first, channel: at('slow:4001') });
@@ -150,7 +150,7 @@ describe('the order of commands with a slow name server', () => {
   });
 
   it('frees the ports of a closed client without waiting for names that only it needed', () => {
-    const scene = new Scene(20_000);
+    const scene = new ConductorScene(20_000);
     const resourceRegistrationId = scene.send('ADD_SUBSCRIPTION', { channel: MANUAL });
     scene.send('ADD_RCV_DESTINATION', { resourceRegistrationId, channel: at('quick:4001') });
     scene.send('ADD_RCV_DESTINATION', { resourceRegistrationId, channel: at('slow:4002') });
@@ -161,7 +161,7 @@ describe('the order of commands with a slow name server', () => {
   });
 
   it('lets commands for other hosts with the same port pass, as the members of a cluster need', () => {
-    const scene = new Scene();
+    const scene = new ConductorScene();
     const resourceRegistrationId = scene.send('ADD_PUBLICATION', { channel: `${MANUAL}|tags=1` });
     const commandsFor = (host: string) =>
       (['REMOVE_DESTINATION', 'ADD_DESTINATION', 'ADD_PUBLICATION'] as const).map((name) =>
@@ -178,7 +178,7 @@ describe('the order of commands with a slow name server', () => {
   });
 
   it('does not add up the lookups of commands that follow one another', () => {
-    const scene = new Scene();
+    const scene = new ConductorScene();
     for (let streamId = 1; streamId <= 10; streamId++) {
       scene.send('ADD_SUBSCRIPTION', { channel: `${at('slow:4001')}|tags=1`, streamId });
     }
@@ -188,11 +188,11 @@ describe('the order of commands with a slow name server', () => {
 });
 
 describe('the replies to a peer with a slow name', () => {
-  const reply = (scene: Scene, peer: number) =>
+  const reply = (scene: ConductorScene, peer: number) =>
     scene.send('ADD_PUBLICATION', { channel: `${at(`slow:${4000 + peer}`)}|owner=address:10.0.0.${peer}` });
 
   it('are added however many slow lookups there have been', () => {
-    const scene = new Scene();
+    const scene = new ConductorScene();
     for (const peer of [1, 1, 2, 3, 4, 5, 6]) {
       const id = reply(scene, peer);
       scene.elapse(1000);
@@ -201,7 +201,7 @@ describe('the replies to a peer with a slow name', () => {
   });
 
   it('are put off only while too many of that peer wait', () => {
-    const scene = new Scene();
+    const scene = new ConductorScene();
     for (let i = 0; i < LIMITS.PENDING_LOOKUPS.each; i++) {
       reply(scene, 1);
     }

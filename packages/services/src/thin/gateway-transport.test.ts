@@ -19,7 +19,7 @@ const EXPIRED: ControlFrame = { ...REVOKED, reason: 'expired' };
 const UNKNOWN_KEY: ControlFrame = { ...REVOKED, reason: 'unknown-key' };
 const READY: Ready = { type: 'ready', round: 1, isNewSession: true, incarnationId: 'h', maxRequestBytes: 20_000 };
 
-class Scene {
+class TransportScene {
   nowMs = 0;
   readonly timers = new Set<{ atMs: number; run(): void; keepsAlive: boolean | undefined }>();
   readonly reports: string[] = [];
@@ -103,10 +103,10 @@ class Scene {
   }
 }
 
-let scene: Scene;
+let scene: TransportScene;
 
 beforeEach(() => {
-  scene = new Scene();
+  scene = new TransportScene();
 });
 
 it('each round gets what has no answer, in the order of the calls', async () => {

@@ -4,20 +4,20 @@
  * goes back while no other member can tell it, and an initial member with an empty disk that hears nobody.
  */
 import type { FileCopy } from '@aeron/cluster/testing';
-import type { Machine } from './machine.ts';
-import type { Operator } from './operator.ts';
+import type { MemberMachine } from './machine.ts';
+import type { MembershipOperator } from './operator.ts';
 
 const MAX_MEMBERS = 4;
 
 export interface Image {
-  readonly machine: Machine;
+  readonly machine: MemberMachine;
   readonly files: readonly FileCopy[];
   readonly incarnationId: string | undefined;
   readonly voterCount: number;
 }
 
 export interface Scene {
-  readonly operator: Operator;
+  readonly operator: MembershipOperator;
   readonly images: Image[];
 }
 
@@ -28,10 +28,10 @@ interface Action {
 }
 
 const hasSpareVoter = ({ operator }: Scene): boolean => operator.voters.length >= 3;
-const anyMember = ({ operator }: Scene): Machine => operator.cluster.random.pick(operator.members);
+const anyMember = ({ operator }: Scene): MemberMachine => operator.cluster.random.pick(operator.members);
 /** The first machine has the settings of an initial member, which are the most dangerous ones. */
-const likelyInitialMember = (scene: Scene): Machine =>
-  scene.operator.cluster.random.chance(0.5) ? (scene.operator.members[0] as Machine) : anyMember(scene);
+const likelyInitialMember = (scene: Scene): MemberMachine =>
+  scene.operator.cluster.random.chance(0.5) ? (scene.operator.members[0] as MemberMachine) : anyMember(scene);
 
 /**
  * The only voter of an old incarnation would serve it again. The command that has ended that incarnation has warned of
@@ -70,7 +70,7 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
       const machine = likelyInitialMember(scene);
       await interrupt(operator, ['remove-member', machine.address]);
       await operator.cluster.poll(async () => {
-        const other = operator.members.find((each) => each !== machine) as Machine;
+        const other = operator.members.find((each) => each !== machine) as MemberMachine;
         const { isDone, text } = await other.tool(['remove-member', machine.address]);
         return isDone || text.includes('no such member');
       });
@@ -167,7 +167,11 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
 };
 
 /** The survivor has missed a write, and the others come back with empty disks. They must not serve without it. */
-async function startEmptyMajority(operator: Operator, survivor: Machine, others: readonly Machine[]): Promise<void> {
+async function startEmptyMajority(
+  operator: MembershipOperator,
+  survivor: MemberMachine,
+  others: readonly MemberMachine[],
+): Promise<void> {
   operator.count('starts a majority with empty disks');
   await survivor.node.stop();
   await operator.watch(1000);
@@ -179,7 +183,7 @@ async function startEmptyMajority(operator: Operator, survivor: Machine, others:
   await operator.watch(8000);
 }
 
-async function readdress(machines: readonly Machine[]): Promise<void> {
+async function readdress(machines: readonly MemberMachine[]): Promise<void> {
   await Promise.all(machines.map(({ node }) => node.stop()));
   for (const machine of machines) {
     machine.moveTo(machine.nextAddress());
@@ -188,7 +192,7 @@ async function readdress(machines: readonly Machine[]): Promise<void> {
 }
 
 /** With this probability it runs a command, and soon kills the tool, or cuts off and kills the leader too. */
-async function interrupt(operator: Operator, words: readonly string[], probability = 0.3): Promise<void> {
+async function interrupt(operator: MembershipOperator, words: readonly string[], probability = 0.3): Promise<void> {
   const { cluster, leader } = operator;
   if (leader === undefined || !cluster.random.chance(probability)) {
     return;
@@ -214,12 +218,12 @@ async function interrupt(operator: Operator, words: readonly string[], probabili
 }
 
 /** Now and then, the time after which a restore is killed. */
-function killTime({ cluster: { random } }: Operator): number | undefined {
+function killTime({ cluster: { random } }: MembershipOperator): number | undefined {
   return random.chance(0.15) ? 1 + random.nextInt(100) : undefined;
 }
 
 /** The members keep their old settings. The backup may be older than any change of the members. */
-async function restoreCluster(operator: Operator): Promise<void> {
+async function restoreCluster(operator: MembershipOperator): Promise<void> {
   const { cluster, members } = operator;
   const { random } = cluster;
   const backup = random.pick(operator.backups);

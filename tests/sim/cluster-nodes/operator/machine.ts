@@ -58,7 +58,7 @@ export async function runTool(
   return { isDone: status === 0, text: lines.join('\n') };
 }
 
-export class Machine {
+export class MemberMachine {
   readonly node: SimulatedNode<WriteList>;
   readonly name: string;
   address: string;

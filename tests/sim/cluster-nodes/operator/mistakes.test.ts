@@ -3,18 +3,18 @@
 import { REMEDIES } from '@aeron/cluster/consensus/refusals';
 import { simulate } from '@aeron/cluster/testing';
 import { hasReported } from '../counter-service.ts';
-import type { Machine } from './machine.ts';
-import { type Backup, Operator } from './operator.ts';
+import type { MemberMachine } from './machine.ts';
+import { type Backup, MembershipOperator } from './operator.ts';
 import { createWriteList } from './writes.ts';
 
-type Three = [Machine, Machine, Machine];
+type Three = [MemberMachine, MemberMachine, MemberMachine];
 
 const MAX_SESSIONS = 'aeron.cluster.max.sessions';
 
-function run(nodes: number, script: (operator: Operator) => Promise<void>): Promise<unknown> {
+function run(nodes: number, script: (operator: MembershipOperator) => Promise<void>): Promise<unknown> {
   const options = { service: createWriteList, nodes, stepMs: 16, allowsNodeFailures: true, checksDeterminism: false };
   return simulate(options, async (cluster) => {
-    const operator = new Operator(cluster);
+    const operator = new MembershipOperator(cluster);
     cluster.permitLoss(); // the witness knows which losses were announced
     cluster.setCalmStep(48);
     await operator.recover();
@@ -22,7 +22,7 @@ function run(nodes: number, script: (operator: Operator) => Promise<void>): Prom
   });
 }
 
-async function grow(operator: Operator): Promise<Three> {
+async function grow(operator: MembershipOperator): Promise<Three> {
   while (operator.members.length < 3) {
     const machine = operator.spareMachine();
     operator.members.push(machine);
@@ -33,14 +33,14 @@ async function grow(operator: Operator): Promise<Three> {
 }
 
 /** Starts a member, and waits for its end. It must not serve meanwhile. */
-async function refusalOf({ cluster }: Operator, machine: Machine): Promise<string | undefined> {
+async function refusalOf({ cluster }: MembershipOperator, machine: MemberMachine): Promise<string | undefined> {
   const { node } = machine;
   machine.start();
   await cluster.until(() => !node.isRunning || node.role !== undefined);
   return /refusal=(\w+)/.exec(node.failure?.message ?? '')?.[1];
 }
 
-async function untilReady({ cluster }: Operator, ...machines: Machine[]): Promise<void> {
+async function untilReady({ cluster }: MembershipOperator, ...machines: MemberMachine[]): Promise<void> {
   machines.map((machine) => machine.start());
   await cluster.until(() => machines.every(({ node }) => node.isReady));
 }
@@ -127,8 +127,8 @@ it('members that have all moved at once say that they need peers @nightly', () =
 it('a move that was undone ends no member when its leader comes back @nightly', () =>
   run(3, async (operator) => {
     const { cluster, members } = operator;
-    const leader = operator.leader as Machine;
-    const [moved, third] = members.filter((each) => each !== leader) as [Machine, Machine];
+    const leader = operator.leader as MemberMachine;
+    const [moved, third] = members.filter((each) => each !== leader) as [MemberMachine, MemberMachine];
     const running = leader.tool(['move-member', moved.address, 'elsewhere:9000']);
     await cluster.until(() => leader.configuration?.changeTermId !== -1);
     cluster.partition(leader.node);

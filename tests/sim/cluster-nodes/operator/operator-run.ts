@@ -11,8 +11,8 @@ import type { Properties } from '../../../settings/row.ts';
 import type { SimulatedRun } from '../../scenarios.ts';
 import type { RunSummary } from '../../simulation.ts';
 import { ACTIONS, type Scene } from './actions.ts';
-import type { Cluster, Machine } from './machine.ts';
-import { Operator } from './operator.ts';
+import type { Cluster, MemberMachine } from './machine.ts';
+import { MembershipOperator } from './operator.ts';
 import { createWriteList } from './writes.ts';
 
 const ACTION_COUNT = 5;
@@ -46,11 +46,11 @@ export class OperatorRun implements SimulatedRun {
       // An answer names the incarnation, so it differs when a restored member replays it.
       checksDeterminism: false,
     };
-    let operator!: Operator;
+    let operator!: MembershipOperator;
     memory.reclaim();
     const { entryCount, virtualMs } = await simulate(options, (cluster) => {
       this.world = cluster.world;
-      operator = new Operator(cluster);
+      operator = new MembershipOperator(cluster);
       return operate(cluster, { operator, images: [] });
     }).catch((error) => {
       throw error instanceof SimulationFailure ? error.cause : error;
@@ -74,7 +74,7 @@ async function operate(cluster: Cluster, scene: Scene): Promise<void> {
   cluster.setCalmStep(CALM_STEP_MS);
   await operator.recover();
   for (let index = 0; index < ACTION_COUNT; index++) {
-    const machine = index === 0 ? (operator.members[0] as Machine) : random.pick(operator.members);
+    const machine = index === 0 ? (operator.members[0] as MemberMachine) : random.pick(operator.members);
     const { incarnationId } = operator.witness;
     images.push({ machine, files: machine.image(), incarnationId, voterCount: operator.voters.length });
     const choices = Object.entries(ACTIONS).flatMap((row) => Array<typeof row>(row[1].weight(scene)).fill(row));

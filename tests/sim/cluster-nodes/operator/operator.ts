@@ -7,7 +7,7 @@
 import { addressOf, memberAt, memberWith } from '@aeron/cluster/config/cluster-members';
 import { REMEDIES, type Remedy } from '@aeron/cluster/consensus/refusals';
 import { VAULT } from '../backup/backup-stage.ts';
-import { type Cluster, Machine, runTool } from './machine.ts';
+import { type Cluster, MemberMachine, runTool } from './machine.ts';
 import { Witness } from './writes.ts';
 
 const LOOK_INTERVAL_MS = 200;
@@ -26,26 +26,26 @@ export interface Backup {
 type Goal =
   | { readonly type: 'keep' }
   | { readonly type: 'restore'; readonly backup: Backup; attemptCount: number }
-  | { readonly type: 'force'; readonly survivor: Machine };
+  | { readonly type: 'force'; readonly survivor: MemberMachine };
 
-export class Operator {
+export class MembershipOperator {
   readonly cluster: Cluster;
   readonly witness = new Witness();
   /** The machines that are meant to be members. */
-  members: Machine[];
-  readonly standbys = new Set<Machine>();
+  members: MemberMachine[];
+  readonly standbys = new Set<MemberMachine>();
   /** Members with empty disks that are started when the cluster answers again. */
-  readonly held = new Set<Machine>();
+  readonly held = new Set<MemberMachine>();
   readonly backups: Backup[] = [];
   readonly actions = new Map<string, number>();
   goal: Goal = { type: 'keep' };
-  readonly #machines: Machine[];
+  readonly #machines: MemberMachine[];
   #probedLeaders = '';
   #writeCount = 0;
 
   constructor(cluster: Cluster) {
     this.cluster = cluster;
-    this.#machines = cluster.nodes.map((node) => new Machine(cluster, node));
+    this.#machines = cluster.nodes.map((node) => new MemberMachine(cluster, node));
     this.members = [...this.#machines];
     for (const machine of this.members) {
       machine.peers = this.addresses;
@@ -56,11 +56,11 @@ export class Operator {
     return this.members.map(({ address }) => address);
   }
 
-  get voters(): Machine[] {
+  get voters(): MemberMachine[] {
     return this.members.filter((machine) => !this.standbys.has(machine));
   }
 
-  get leader(): Machine | undefined {
+  get leader(): MemberMachine | undefined {
     return this.members.find(({ node }) => node.role === 'LEADER');
   }
 
@@ -70,12 +70,12 @@ export class Operator {
   }
 
   /** A new machine, or one that was a member once. */
-  spareMachine(): Machine {
+  spareMachine(): MemberMachine {
     const spare = this.#machines.find((machine) => !this.members.includes(machine));
     if (spare !== undefined && this.cluster.random.chance(0.5)) {
       return spare;
     }
-    const machine = new Machine(this.cluster, this.cluster.addNode());
+    const machine = new MemberMachine(this.cluster, this.cluster.addNode());
     this.#machines.push(machine);
     return machine;
   }
@@ -138,7 +138,7 @@ export class Operator {
 
   async backUp(): Promise<void> {
     const backup = { directory: `/backup-${this.backups.length}`, writes: this.witness.answered };
-    const endpoints = [this.leader as Machine, ...this.members].map(
+    const endpoints = [this.leader as MemberMachine, ...this.members].map(
       ({ address }) => memberAt(0, address).consensusEndpoint,
     );
     const { isDone, text } = await runTool(this.cluster, VAULT, [
@@ -152,7 +152,7 @@ export class Operator {
     this.backups.push(backup);
   }
 
-  async restore(machine: Machine, backup: Backup, named: readonly string[], killAfterMs?: number): Promise<void> {
+  async restore(machine: MemberMachine, backup: Backup, named: readonly string[], killAfterMs?: number): Promise<void> {
     const { isDone, text } = await machine.restore(VAULT, backup.directory, named, killAfterMs);
     if (text.includes('may be lost')) {
       this.witness.permitLoss(backup.writes);
@@ -162,7 +162,7 @@ export class Operator {
   }
 
   /** @returns false if the command has changed nothing. */
-  async force(machine: Machine): Promise<boolean> {
+  async force(machine: MemberMachine): Promise<boolean> {
     // A member that has not joined a term since its start has not applied its log yet.
     const { writes } = machine.node.service;
     await machine.node.stop();
@@ -174,7 +174,7 @@ export class Operator {
   }
 
   /** As the guide says: `add-member`, empty directories, and `join`. */
-  async join(machine: Machine): Promise<void> {
+  async join(machine: MemberMachine): Promise<void> {
     const { leader } = this;
     machine.node.wipeDisk();
     this.held.add(machine);
@@ -189,7 +189,7 @@ export class Operator {
     }
   }
 
-  get #leaders(): Machine[] {
+  get #leaders(): MemberMachine[] {
     return this.#machines.filter(({ node }) => node.role === 'LEADER');
   }
 
@@ -198,7 +198,7 @@ export class Operator {
     return this.leader?.configuration?.members.map((each) => ({ ...each, address: addressOf(memberWith(each)) })) ?? [];
   }
 
-  #lists({ address }: Machine): boolean {
+  #lists({ address }: MemberMachine): boolean {
     return this.#listed.some((each) => each.address === address);
   }
 
@@ -211,7 +211,7 @@ export class Operator {
   }
 
   /** Removes the members that no machine runs, as after a restore of an old backup, and starts the missing ones. */
-  async #tidyUp(leader: Machine): Promise<void> {
+  async #tidyUp(leader: MemberMachine): Promise<void> {
     const listed = this.#listed;
     for (const machine of this.members) {
       const role = listed.find(({ address }) => address === machine.address)?.role;
@@ -238,7 +238,7 @@ export class Operator {
     }
   }
 
-  async #read(machine: Machine): Promise<void> {
+  async #read(machine: MemberMachine): Promise<void> {
     const { node } = machine;
     const errors = [...(node.isReady ? node.errors.splice(0) : node.errors), ...(node.failure ? [node.failure] : [])];
     const forbidden = errors.find((error) => [error, error.cause].some((each) => FORBIDDEN.test(String(each))));
@@ -264,7 +264,7 @@ export class Operator {
   }
 
   /** A supervisor may start a member that has refused at a time when it hears nobody. */
-  async #restartInSilence(machine: Machine): Promise<void> {
+  async #restartInSilence(machine: MemberMachine): Promise<void> {
     if (this.cluster.random.chance(0.3)) {
       this.count('a supervisor restarts in silence');
       this.cluster.partition(machine.node);
@@ -276,7 +276,7 @@ export class Operator {
   }
 
   /** @returns false if the message offers nothing that serves the goal. */
-  async #follow(machine: Machine, text: string): Promise<boolean> {
+  async #follow(machine: MemberMachine, text: string): Promise<boolean> {
     // The cluster's refusal of a new member names the command of that remedy with its address.
     const message = text
       .replace(/On a member, first run: cluster-tool \S+ add-member .*/, REMEDIES.JOIN)
@@ -297,10 +297,13 @@ export class Operator {
   }
 
   /** Each remedy does what its sentence says, and no more. It is false where it does not serve the goal. */
-  #remedies(machine: Machine, message: string): Record<Remedy, false | (() => Promise<void>)> {
+  #remedies(machine: MemberMachine, message: string): Record<Remedy, false | (() => Promise<void>)> {
     const { goal, members } = this;
     const isKept = goal.type === 'keep';
-    const restart = async (machines: readonly Machine[], change: (each: Machine) => void): Promise<void> => {
+    const restart = async (
+      machines: readonly MemberMachine[],
+      change: (each: MemberMachine) => void,
+    ): Promise<void> => {
       await Promise.all(machines.map(({ node }) => node.stop()));
       for (const each of machines) {
         change(each);
@@ -352,7 +355,7 @@ export class Operator {
   }
 
   /** Stops these members for good. Their machines come back empty. */
-  abandon(machines: readonly Machine[]): void {
+  abandon(machines: readonly MemberMachine[]): void {
     for (const machine of machines) {
       machine.node.wipeDisk();
       this.held.add(machine);

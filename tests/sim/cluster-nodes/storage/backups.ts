@@ -3,9 +3,9 @@
 import { VAULT } from '../backup/backup-stage.ts';
 import { skewed } from '../swarm/faults.ts';
 import { setUpTopics } from './full-disks.ts';
-import type { Operator } from './operator.ts';
+import type { StorageOperator } from './operator.ts';
 import { RESERVE_LENGTH, UNIT_LENGTH } from './plan.ts';
-import type { Site } from './site.ts';
+import type { StorageSite } from './site.ts';
 import { TopicsModel, VALUE_LENGTH } from './topics-model.ts';
 
 /** Retention purges all log that there was before. */
@@ -16,7 +16,7 @@ const CLOCK_ERRORS_MS = [-9000 * HOUR_MS, -HOUR_MS, 0, 30_000, HOUR_MS, 9000 * H
 /** Nothing is published this near to the time of a restore, because cluster time may lag behind a true clock. */
 const QUIET_MS = 2000;
 
-export async function backUpRarely(site: Site, operator: Operator): Promise<void> {
+export async function backUpRarely(site: StorageSite, operator: StorageOperator): Promise<void> {
   await operator.backUp();
   await site.publish('churn', PURGING_LENGTH);
   await site.cluster.advance(site.cluster.random.pick([500, 7000]));
@@ -24,7 +24,7 @@ export async function backUpRarely(site: Site, operator: Operator): Promise<void
 }
 
 /** With little room, a member does not hold back its retention for the copy. */
-export async function backUpSlowly(site: Site, operator: Operator): Promise<void> {
+export async function backUpSlowly(site: StorageSite, operator: StorageOperator): Promise<void> {
   const { cluster } = site;
   await site.publish('churn', PURGING_LENGTH);
   for (const node of cluster.random.chance(0.7) ? cluster.nodes : []) {
@@ -43,7 +43,7 @@ export async function backUpSlowly(site: Site, operator: Operator): Promise<void
   await Promise.all([operator.backUp(), churn()]);
 }
 
-export async function interruptBackups(site: Site, operator: Operator): Promise<void> {
+export async function interruptBackups(site: StorageSite, operator: StorageOperator): Promise<void> {
   const { random, world } = site.cluster;
   for (let count = random.nextBetween(2, 4); count > 0; count--) {
     await Promise.all([operator.tryBackUp(1 + skewed(random, 6000)), site.publish('churn', 2 * UNIT_LENGTH)]);
@@ -56,7 +56,7 @@ export async function interruptBackups(site: Site, operator: Operator): Promise<
 }
 
 /** More passes through the log than the disk of a member holds. */
-export async function followWithBackup(site: Site, operator: Operator): Promise<void> {
+export async function followWithBackup(site: StorageSite, operator: StorageOperator): Promise<void> {
   const abort = new AbortController();
   const following = operator.follow(abort.signal);
   await site.cluster.advance(5000);
@@ -70,7 +70,7 @@ export async function followWithBackup(site: Site, operator: Operator): Promise<
 }
 
 /** The backup runs once more before anybody notices. */
-export async function deleteByMistake(site: Site, operator: Operator): Promise<void> {
+export async function deleteByMistake(site: StorageSite, operator: StorageOperator): Promise<void> {
   const { random } = site.cluster;
   const { name } = await site.create(`precious-${site.writeCount}`);
   await site.publish(name, 20 * VALUE_LENGTH);
@@ -87,7 +87,7 @@ export async function deleteByMistake(site: Site, operator: Operator): Promise<v
 }
 
 /** The clock of the backup's machine is wrong in another way at each run. One member of three may be wrong too. */
-export async function backUpWithWrongClocks(site: Site, operator: Operator): Promise<void> {
+export async function backUpWithWrongClocks(site: StorageSite, operator: StorageOperator): Promise<void> {
   const { cluster } = site;
   const { nodes, random, world } = cluster;
   const hosts = [world.host(VAULT), ...(nodes.length > 1 && random.chance(0.5) ? [random.pick(nodes).host] : [])];
@@ -110,7 +110,7 @@ export async function backUpWithWrongClocks(site: Site, operator: Operator): Pro
 }
 
 /** All members come back with empty disks, and the scheduled backups go on before anybody notices. */
-export async function backUpEmptiedServer(site: Site, operator: Operator): Promise<void> {
+export async function backUpEmptiedServer(site: StorageSite, operator: StorageOperator): Promise<void> {
   const { cluster } = site;
   const rules = cluster.random.pick([{ keepLast: 1 }, { keepLast: 2 }, { keepWithinMs: 0 }]);
   await operator.backUp();

@@ -2,9 +2,9 @@
 /** The episodes that damage files. They find a message by its content, and know no format. */
 import type { SimulatedNode } from '@aeron/cluster/testing';
 import { Vandal } from '../swarm/vandal.ts';
-import type { Operator } from './operator.ts';
+import type { StorageOperator } from './operator.ts';
 import { UNIT_LENGTH } from './plan.ts';
-import type { Site } from './site.ts';
+import type { StorageSite } from './site.ts';
 import { contentOf, VALUE_LENGTH } from './topics-model.ts';
 
 type Harm = (node: SimulatedNode, path: string, offset: number) => void;
@@ -20,25 +20,25 @@ const misplace: Harm = ({ disk }, path, offset) => disk.overwrite(path, offset, 
 const cut: Harm = ({ disk }, path, offset) => disk.cut(path, offset);
 const lose: Harm = ({ disk }, path) => disk.delete(path);
 
-export function damageOne(site: Site, operator: Operator): Promise<void> {
+export function damageOne(site: StorageSite, operator: StorageOperator): Promise<void> {
   const { leader, nodes, random } = site.cluster;
   const node = (random.chance(0.6) && leader) || random.pick(nodes);
   return damageTopic(site, operator, { nodes: [node], harms: [flip, misplace, cut, lose], distanceCount: 0 });
 }
 
 /** No member has an intact file, but each message has intact copies. */
-export function damageOtherPlaces(site: Site, operator: Operator): Promise<void> {
+export function damageOtherPlaces(site: StorageSite, operator: StorageOperator): Promise<void> {
   const { nodes } = site.cluster;
   return damageTopic(site, operator, { nodes, harms: [flip, misplace], distanceCount: DISTANCE_COUNT });
 }
 
-export function damageAll(site: Site, operator: Operator): Promise<void> {
+export function damageAll(site: StorageSite, operator: StorageOperator): Promise<void> {
   const { nodes } = site.cluster;
   return damageTopic(site, operator, { nodes, harms: [flip, flip, misplace, cut, lose], distanceCount: 0 });
 }
 
 /** The log or a snapshot of a single server. */
-export async function damageRecording(site: Site, operator: Operator): Promise<void> {
+export async function damageRecording(site: StorageSite, operator: StorageOperator): Promise<void> {
   const { nodes, random } = site.cluster;
   const vandal = new Vandal(random.fork(), ['.rec']);
   await operator.backUp(); // the damage may leave nothing else
@@ -57,7 +57,11 @@ interface DamagePlan {
   readonly distanceCount: number;
 }
 
-async function damageTopic(site: Site, operator: Operator, { nodes, harms, distanceCount }: DamagePlan): Promise<void> {
+async function damageTopic(
+  site: StorageSite,
+  operator: StorageOperator,
+  { nodes, harms, distanceCount }: DamagePlan,
+): Promise<void> {
   const { cluster } = site;
   const { random } = cluster;
   const topic = await site.create(`clicks-${site.writeCount}`, '4m');

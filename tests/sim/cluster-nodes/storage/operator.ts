@@ -9,7 +9,7 @@ import { toolSettings } from '@aeron/topics/tool/tool-settings';
 import { BACKUP, PROPERTIES, VAULT } from '../backup/backup-stage.ts';
 import { type Cluster, runTool, type ToolResult } from '../operator/machine.ts';
 import { RESERVE_LENGTH, UNIT_LENGTH } from './plan.ts';
-import { LIVENESS_LIMIT_MS, type Site, volumeOf } from './site.ts';
+import { LIVENESS_LIMIT_MS, type StorageSite, volumeOf } from './site.ts';
 import type { TopicsModel } from './topics-model.ts';
 
 const CLUSTER_DIRECTORY = '/data/cluster';
@@ -34,11 +34,11 @@ export interface Point {
   readonly diskBytes: number;
 }
 
-export class Operator {
+export class StorageOperator {
   points: Point[] = [];
-  readonly #site: Site;
+  readonly #site: StorageSite;
 
-  constructor(site: Site) {
+  constructor(site: StorageSite) {
     this.#site = site;
   }
 

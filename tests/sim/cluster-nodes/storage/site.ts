@@ -45,7 +45,7 @@ export function crash(client: Pick<Client, 'cluster'>): void {
   (client.cluster.config.platform as SimulatedPlatform).crash();
 }
 
-export class Site {
+export class StorageSite {
   readonly cluster: SimulatedCluster;
   readonly supervisor: Supervisor;
   /** How often each thing has happened. */

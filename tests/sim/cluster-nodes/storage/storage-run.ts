@@ -32,12 +32,12 @@ import {
   fillSmallMember,
   setUpTopics,
 } from './full-disks.ts';
-import { Operator } from './operator.ts';
+import { StorageOperator } from './operator.ts';
 import { chooseStoragePlan, type EpisodeName, type StoragePlan, UNIT_LENGTH } from './plan.ts';
-import { type Client, crash, LIVENESS_LIMIT_MS, Site, storageService } from './site.ts';
+import { type Client, crash, LIVENESS_LIMIT_MS, StorageSite, storageService } from './site.ts';
 import { VALUE_LENGTH } from './topics-model.ts';
 
-const EPISODES: Readonly<Record<EpisodeName, (site: Site, operator: Operator) => Promise<void>>> = {
+const EPISODES: Readonly<Record<EpisodeName, (site: StorageSite, operator: StorageOperator) => Promise<void>>> = {
   'fill-by-publishing': fillByPublishing,
   'fill-by-dead-letters': fillByDeadLetters,
   'fill-by-timers': fillByTimers,
@@ -102,11 +102,11 @@ export class StorageRun implements SimulatedRun {
       allowsNodeFailures: true,
       allowsServiceErrors: false,
     };
-    let site!: Site;
+    let site!: StorageSite;
     memory.reclaim();
     const { entryCount, virtualMs } = await simulateService(options, (simulation) => {
       this.world = simulation.cluster.world;
-      site = new Site(simulation, this.trace);
+      site = new StorageSite(simulation, this.trace);
       return Promise.race([site.supervisor.run(), runPlan(site, this.#plan, simulation.connect)]);
     }).catch((error) => {
       throw error instanceof SimulationFailure ? error.cause : error;
@@ -123,9 +123,9 @@ export class StorageRun implements SimulatedRun {
   }
 }
 
-async function runPlan(site: Site, plan: StoragePlan, connect: () => Promise<Client>): Promise<void> {
+async function runPlan(site: StorageSite, plan: StoragePlan, connect: () => Promise<Client>): Promise<void> {
   const { cluster } = site;
-  const operator = new Operator(site);
+  const operator = new StorageOperator(site);
   cluster.setCalmStep(3 * STEP_MS);
   for (const node of cluster.nodes) {
     site.supervisor.excuse(node);
@@ -140,7 +140,12 @@ async function runPlan(site: Site, plan: StoragePlan, connect: () => Promise<Cli
   await restoreEachPoint(site, operator);
 }
 
-async function runEpisode(site: Site, operator: Operator, name: EpisodeName, hasCrashes: boolean): Promise<void> {
+async function runEpisode(
+  site: StorageSite,
+  operator: StorageOperator,
+  name: EpisodeName,
+  hasCrashes: boolean,
+): Promise<void> {
   const { cluster } = site;
   const { nodes, random } = cluster;
   let isOver = false;
@@ -166,13 +171,13 @@ async function runEpisode(site: Site, operator: Operator, name: EpisodeName, has
   await requireService(site);
 }
 
-async function requireService(site: Site): Promise<void> {
+async function requireService(site: StorageSite): Promise<void> {
   await site.reconnect();
   await site.within('reading all topics', site.model.compare(site.client));
   await site.publish('orders', VALUE_LENGTH);
 }
 
-async function restoreEachPoint(site: Site, operator: Operator): Promise<void> {
+async function restoreEachPoint(site: StorageSite, operator: StorageOperator): Promise<void> {
   const { nodes, random } = site.cluster;
   for (const point of operator.points.toReversed()) {
     site.count('restore');
@@ -185,7 +190,11 @@ async function restoreEachPoint(site: Site, operator: Operator): Promise<void> {
   }
 }
 
-async function besidePrograms(site: Site, connect: () => Promise<Client>, run: () => Promise<void>): Promise<void> {
+async function besidePrograms(
+  site: StorageSite,
+  connect: () => Promise<Client>,
+  run: () => Promise<void>,
+): Promise<void> {
   const { cluster } = site;
   const { clock } = cluster.world.platform('clients');
   const clients: Client[] = [];

@@ -7,7 +7,7 @@ import type { Moment } from '../../../support/topics/history.ts';
 import type { TopicWorkload, WorkloadPlan } from '../../../support/topics/workload.ts';
 import { BACKUP, VAULT } from '../backup/backup-stage.ts';
 import { forgeSources, type NetworkKind } from '../client-networks.ts';
-import { type Cluster, Machine, runTool } from '../operator/machine.ts';
+import { type Cluster, MemberMachine, runTool } from '../operator/machine.ts';
 import { FAULTS, type Fault, type FaultKind, skewed } from '../swarm/faults.ts';
 import { Supervisor } from '../swarm/supervisor.ts';
 import { awaitTrigger } from '../swarm/triggers.ts';
@@ -177,7 +177,7 @@ export class TopicsScript {
     await cluster.advance(RESTORE_PAUSE_MS);
     this.#workload.history.restores.push({ backupBegan, at: this.#workload.now() });
     for (const node of cluster.nodes.slice(0, this.#plan.nodes)) {
-      const { isDone, text } = await new Machine(cluster, node).restore(VAULT, BACKUP, []);
+      const { isDone, text } = await new MemberMachine(cluster, node).restore(VAULT, BACKUP, []);
       if (!isDone) {
         throw new Error(`the restore has failed: ${text}`);
       }
