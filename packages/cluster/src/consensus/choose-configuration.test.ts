@@ -24,6 +24,8 @@ it.each<[string, Side, number, Side, string, string]>([
   ['learns no unproven address of a later change', ['abc', 2, 3], 3, ['aXc', 3, 3], 'unproven', 'keep abc'],
   ['has no fork with its own change', ['a-', 2, 3], 3, ['a-', 2, 3], 'committed', 'keep a'],
   ['has no fork with an earlier change', ['a-', 2, 3], 3, ['ab', 1, 2], 'committed', 'keep a'],
+  ['takes the higher of two addresses with the same count', ['aXY', 2, 3], 3, ['aYX', 2, 3], '', 'keep aYY'],
+  ['takes no address of a member that has never moved', ['abc', 2, 3], 3, ['abx', 2, 3], '', 'keep abc'],
   ['forgets a move that was undone', ['abX', 3, 3], 3, ['abc', -1, 4], '', 'adopt abc'],
   ['does not end by a move that was undone', ['abc', -1, 4], 4, ['Xbc', 3, 3], '', 'keep abc'],
   ['does not end by a move that may be undone', ['abc', -1, 3], 3, ['Xbc', 3, 3], '', 'keep abc'],

@@ -3,6 +3,7 @@
 import {
   appendPosition,
   canvass,
+  commitPosition,
   JAVA_PROTOCOL_VERSION,
   LOG_POSITION,
   LoneMember,
@@ -213,4 +214,50 @@ it('a follower that has failed to join the live log catches up by a replay', () 
     .step(leaderOf(3))
     .step({ type: 'logFailed', reason: 'no image', isEndOfStream: false });
   expect(member.step(leaderOf(3)).rules.electionState).toBe('FOLLOWER_CATCHUP_INIT');
+});
+
+it('a follower that has missed the start of the live log catches up by a replay', () => {
+  const member = new LoneMember().step(leaderOf(3)).step({ type: 'liveLogMissed' });
+  expect(member.rules.electionState).toBe('FOLLOWER_CATCHUP_INIT');
+});
+
+it('a leader whose log has failed steps down', () => {
+  const member = new LoneMember().lead().step({ type: 'logFailed', reason: 'no disk', isEndOfStream: false });
+  expect(member.rules.role).toBe('FOLLOWER');
+});
+
+it('a candidate repeats its request only in the term that it has stored', () => {
+  const member = new LoneMember().campaign().step(commitPosition(0, 7)).tick(SETTINGS.electionStatusIntervalMs);
+  expect(member.saidTo(1).slice(-2)).toMatchObject([{ candidateTermId: 3 }, { candidateTermId: 3 }]);
+});
+
+it.each([
+  [8, 1],
+  [-1, 0],
+])('a set of snapshots needs that of each service: the recording id %i gives %i', (id, count) => {
+  const entry = { leadershipTermId: 3, logPosition: LOG_POSITION };
+  const member = new LoneMember().lead().step({ type: 'clusterActionLogged', action: 'SNAPSHOT', flags: 0, ...entry });
+  member.step({ type: 'servicesAcknowledged', logPosition: LOG_POSITION, snapshotRecordingIds: [7, id] });
+  expect(member.effectsOf('takeSnapshot')).toMatchObject(Array(count).fill(entry));
+});
+
+describe('a follower that is told to terminate', () => {
+  const logPosition = LOG_POSITION + 32;
+  const told = (leadershipTermId: number) =>
+    new LoneMember().follow().step({ type: 'TerminationPosition', leadershipTermId, logPosition });
+
+  it.each([2, 3, 4])('in term %i does so only for its own term, when it has applied the position', (termId) => {
+    const member = told(termId).step(commitPosition(logPosition)).record(logPosition);
+    expect(member.rules.moduleState).toBe('ACTIVE');
+    expect(member.record(logPosition, logPosition).rules.moduleState).toBe(termId === 3 ? 'TERMINATING' : 'ACTIVE');
+  });
+
+  it('forgets that in an election', () => {
+    const member = told(3)
+      .step(leaderOf(4))
+      .step({ ...leaderOf(4), logLeadershipTermId: 3 })
+      .step({ type: 'logJoined' });
+    member.step(commitPosition(logPosition, 4)).record(logPosition, logPosition);
+    expect(member.rules).toMatchObject({ commitPosition: logPosition, moduleState: 'ACTIVE' });
+  });
 });

@@ -143,4 +143,9 @@ describe('a Java member', () => {
     const leader = new LoneMember({ terms }).winElection().step(canvass({ ...JAVA, logLeadershipTermId: 0 }));
     expect(leader.saidTo(1).at(-1)).toMatchObject({ logLeadershipTermId: 0, nextLeadershipTermId: 2 });
   });
+
+  it('that leads a term before the last vote is not followed, and is deposed by a campaign', () => {
+    const member = new LoneMember({ candidateTermId: 4 }).step({ ...leaderOf(3), isFromJava: true }, 1000);
+    expect(member.saidTo(1)).toMatchObject([{ type: 'RequestVote', candidateTermId: 5 }]);
+  });
 });

@@ -10,6 +10,7 @@ import { initialMembersOf } from '../consensus/addresses.ts';
 import type { Effect } from '../consensus/effects.ts';
 import type { DiskQuery, DiskReport } from '../consensus/messages.ts';
 import { MemberFiles } from '../files/member-files.ts';
+import { configurationMessage } from '../protocol/configuration-message.ts';
 import {
   appendPosition,
   commitPosition,
@@ -24,6 +25,8 @@ import { EffectActions, RuleRunner } from './effect-actions.ts';
 import { consensusSettings } from './log/consensus-settings.ts';
 import { LogRecording } from './log/log-recording.ts';
 import { LogWatch, publishCommitPosition } from './log/log-watch.ts';
+import { MemberChanges } from './operating/member-changes.ts';
+import { ConfigurationExchange, ExchangeState } from './peers/configuration-exchange.ts';
 import { RecoveryProbe } from './recovery/recovery-probe.ts';
 import { Queries } from './sessions/queries.ts';
 
@@ -59,8 +62,13 @@ function start(onSend: (message: object) => void = nothing) {
     platform: world.platform('member'),
     membership: new CurrentMembership(memberFiles, { memberId: 0, configuration: CONFIGURATION }),
     recording: new LogRecording(archive as never, 0, FORMAT, END),
-    config: { clusterMemberId: 0, electionStatusIntervalNs: 1e8, electionTimeoutNs: 1e9 },
-    counters: { diskLevel: { get: () => 0 } },
+    config: {
+      member: memberAt(0, 'host0:9000'),
+      clusterMemberId: 0,
+      electionStatusIntervalNs: 1e8,
+      electionTimeoutNs: 1e9,
+    },
+    counters: { diskLevel: { get: () => 0 }, commitPosition: { get: () => 0 } },
     clusterClock: { time: () => 1 },
     syncLevel: 1,
     reader: { image: { position: 640, lag: 640 } },
@@ -226,6 +234,38 @@ describe('the read index', () => {
     const { queries } = queriesOf(new LoneMember().winElection());
     queries.onMessage({ type: 'ReadPositionRequest', ...ROUND });
     expect(queries.rules.isIdle).toBe(true);
+  });
+});
+
+describe('a configuration', () => {
+  it('is named to an operator only when it is committed', () => {
+    const leader = new LoneMember().lead().record(END + 32);
+    const changes = new MemberChanges(
+      { ...start(), view: leader.rules } as never,
+      {} as never,
+      {} as never,
+      {} as never,
+    );
+    const find = () => changes.decide({ action: 'find', target: '1', address: '' }).code;
+    expect(find()).toBe('ASK_AGAIN');
+    leader.step(appendPosition(1, END + 32));
+    expect(find()).toBe('DONE');
+  });
+
+  it.each([
+    ['is adopted while no entry of term 2 is committed', 320, {}, [1, undefined]],
+    ['shows a loss of data after such a commit', 352, {}, [0, 'LOST']],
+    ['is not taken from a replica', 320, { identity: 'replica:b' }, [0, undefined]],
+    ['is not taken from a sender without an incarnation', 320, { hasIncarnation: false }, [0, undefined]],
+  ])('that was changed in term 1 %s', (_, position, origin, expected) => {
+    const [member, state, adopt] = [start(), new ExchangeState(0), jest.fn()];
+    member.memberFiles.change({ incarnationId: 9, commitPosition: position });
+    const sender = { memberId: 1, configuration: { ...CONFIGURATION, changeTermId: 1, termId: 3 } };
+    new ConfigurationExchange(member as never, {} as never, state, { adopt } as never).onMessage(
+      { ...configurationMessage(sender, true, true), type: 'MemberConfiguration' },
+      { identity: 'address:b', hasIncarnation: true, ...origin } as never,
+    );
+    expect([adopt.mock.calls.length, state.fork?.repairCause.kind]).toEqual(expected);
   });
 });
 

@@ -32,3 +32,35 @@ describe('a log operation that fails', () => {
     expect(() => operations.poll()).toThrow(expect.objectContaining({ code: 'TERMINATED' }));
   });
 });
+
+it.each([
+  [608, false, 'logFailed'],
+  [608, true, 'logFailed'],
+  [672, false, 'liveLogMissed'],
+  [672, true, 'logFailed'],
+  [640, true, undefined],
+])(
+  'a follower at 640 records only a stream that begins there: position %i, replay %s',
+  (joinPosition, isCatchup, type) => {
+    const subscription = { imageBySessionId: () => ({ joinPosition }), close: jest.fn() };
+    const start = jest.fn(() => ['AWAIT_RECORDING']);
+    const operations = new LogOperations({
+      aeron: { nextCorrelationId: () => 1, asyncAddSubscription: () => 1, getSubscription: () => subscription },
+      config: { logChannel: 'aeron:udp', member: { logEndpoint: 'a:1', catchupEndpoint: 'a:2' } },
+      platform: { clock: { nanoTime: () => 0 } },
+      streams: { destinations: { open: () => [], closeAll: jest.fn() } },
+      recording: { format: {}, start },
+      submit: jest.fn(),
+      onError: jest.fn(),
+    } as never);
+    operations.begin({
+      type: 'joinLogAsFollower',
+      leaderMemberId: 1,
+      logSessionId: 7,
+      position: 640,
+      isCatchup,
+      isStartup: false,
+    });
+    expect([operations.poll()?.type, start.mock.calls.length]).toEqual([type, joinPosition === 640 ? 1 : 0]);
+  },
+);
