@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Typical mistakes in consensus that Stryker does not make, and for which it takes no plugin: an earlier or a later term
+ * Typical mistakes in consensus that Stryker does not make, and for which it takes no plugin: an earlier or later term
  * passes as equal, a learner counts as a voter, one position stands for another, or a single statement is missing.
  */
 import { resolve } from 'node:path';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One member alone with messages. The safety rules are in safety.test.ts, and whole clusters in tests/sim/consensus. */
+/** One member alone with messages. The safety rules are in safety.test.ts, and clusters in tests/sim/consensus. */
 import {
   appendPosition,
   canvass,
