@@ -3,7 +3,7 @@
  * The child processes of tests and benchmarks.
  *
  * This is execa 5, which jest installs too. Later versions are ES modules, which jest's sandbox can't load, and they
- * add 15 MB to processes whose memory the benchmarks measure.
+ * add 8 MB instead of 2 MB to processes whose memory the benchmarks measure.
  */
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
