@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The consequences of a change to a catalog entry. Pure functions. */
+import { joinSpans, spanOf } from '../checksum/frame-checksums.ts';
 import { ArchiveError } from '../common/archive-error.ts';
 import type { CatalogSync } from './catalog-file.ts';
-import type { Damage } from './commit-file.ts';
+import type { CommitRecord, Damage } from './commit-file.ts';
 import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import type { RecoveryMark } from './recovery-mark.ts';
 
@@ -45,6 +46,19 @@ export function nextMark(
   // The recording becomes active. Data that a Java archive has recorded earlier counts as durable, because the Java
   // archive assumes the same.
   return { durablePosition: mark?.durablePosition ?? Math.max(startPosition, oldStopPosition), boot, generation: 0 };
+}
+
+/**
+ * Ends the last epoch when a recording becomes active again. Otherwise the confirmation of that epoch would count after
+ * a crash, although a truncation may have removed its frames.
+ */
+export function nextSpans(
+  { spans, generation }: CommitRecord,
+  { stopPosition }: RecordingDescriptor,
+  after: RecordingDescriptor,
+): CommitRecord['spans'] {
+  const isExtended = stopPosition !== NULL_POSITION && after.stopPosition === NULL_POSITION;
+  return isExtended ? joinSpans(spans, stopPosition, [spanOf(stopPosition, generation + 1)]) : spans;
 }
 
 /**

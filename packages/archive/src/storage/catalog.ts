@@ -39,7 +39,7 @@ import {
   scanCatalog,
   writeEntry,
 } from './catalog-layout.ts';
-import { checkDescriptor, nextMark, remainingDamage, syncOf } from './catalog-rules.ts';
+import { checkDescriptor, nextMark, nextSpans, remainingDamage, syncOf } from './catalog-rules.ts';
 import type { CommitRecord } from './commit-file.ts';
 import { CommitRecords } from './commit-records.ts';
 import {
@@ -220,7 +220,11 @@ export class Catalog {
       checkDescriptor(descriptor);
     }
     const commitRecord = this.commitRecords.get(recordingId);
-    const changed = commitRecord && { ...commitRecord, damage: remainingDamage(commitRecord.damage, changes) };
+    const changed = commitRecord && {
+      ...commitRecord,
+      spans: nextSpans(commitRecord, before, descriptor),
+      damage: remainingDamage(commitRecord.damage, changes),
+    };
     const sync = changed?.damage === commitRecord?.damage ? (given ?? syncOf(before, descriptor)) : 'always';
     this.#write(this.#roomFor(descriptor), descriptor, sync, changed);
     return descriptor;
