@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The segment files of an archive directory. */
-import { type FileMode, type Files, type OpenFile, withOpenFile } from '@aeron/core/internal';
+import { type FileMode, type Files, type OpenFile, syncFile, withOpenFile } from '@aeron/core/internal';
 import { listSegments, type RecordingGeometry, segmentBasePosition, segmentFileName } from '../common/segment-files.ts';
 
 const COPY_LENGTH = 1024 * 1024;
@@ -64,6 +64,17 @@ export class SegmentStore {
     );
   }
 
+  /** Blocks until the disk has neither the tail nor the deleted segments of a truncation at `position`. */
+  finishTruncation(recording: RecordingGeometry, position: number): void {
+    const { recordingId, startPosition } = recording;
+    const base = segmentBasePosition(recording, position);
+    if (position > startPosition && this.has(recordingId, base) && !this.clearTail(recording, position)) {
+      // A killed archive may have cleared the tail only in the page cache.
+      syncFile(this.files, this.pathOf(recordingId, base));
+    }
+    this.files.syncDirectory(this.directory);
+  }
+
   /** Drops the cached pages of the segments from `position` on; see `OpenFile.dropCache`. */
   dropCache(recording: RecordingGeometry, position: number): void {
     const { recordingId, segmentFileLength } = recording;
@@ -84,6 +95,8 @@ export class SegmentStore {
       this.remove(recordingId, each);
     }
     if (bases.length > 0) {
+      // No power cut needs this sync for our recovery, which stops at the cleared tail. But Java Aeron would look for
+      // the end of the recording in the last segment file.
       this.files.syncDirectory(this.directory);
     }
   }

@@ -31,9 +31,15 @@ export class Durability {
    * entry is not durable yet.
    */
   readonly #confirmed = new Map<number, number>();
+  /**
+   * Recordings whose truncated frames may still be on the disk. At the start these are all recordings, because the last
+   * archive may have been killed during a truncation.
+   */
+  readonly #truncated: Set<number>;
 
   constructor(dependencies: DurabilityDependencies) {
     this.#dependencies = dependencies;
+    this.#truncated = new Set(dependencies.catalog.entries.map(({ recordingId }) => recordingId));
   }
 
   /** Returns the state that the recorder needs. */
@@ -101,24 +107,28 @@ export class Durability {
   onSyncFailed(recordingId: number): void {
     const { catalog } = this.#dependencies;
     this.#failed.add(recordingId);
+    this.#truncated.add(recordingId); // The recorder discards the unsynced frames, and that may fail too.
     catalog.setDurablePosition(recordingId, catalog.durablePosition(recordingId), FAILED_SYNC_BOOT);
   }
 
   /** The recording was truncated. Other data may be written at the removed positions. */
   onCut(recordingId: number): void {
     this.#revisions.set(recordingId, this.revisionOf(recordingId) + 1);
+    this.#truncated.add(recordingId);
     this.#confirmed.delete(recordingId);
   }
 
   onPurged(recordingId: number): void {
     this.#revisions.delete(recordingId);
+    this.#truncated.delete(recordingId);
     this.#confirmed.delete(recordingId);
     this.#failed.delete(recordingId);
   }
 
   /**
    * Makes a recording durable before it is extended, if one of its syncs has failed. Otherwise new data would follow
-   * data that may never reach the disk.
+   * data that may never reach the disk. It also makes a truncation durable in the segment files, because recovery takes
+   * all frames that it finds in an active recording.
    *
    * @throws as `makeDurable`.
    */
@@ -126,6 +136,15 @@ export class Durability {
     if (this.#failed.has(recording.recordingId)) {
       this.makeDurable(recording);
       this.#dependencies.store.removeFollowing(recording, recording.stopPosition);
+    }
+    if (this.#truncated.has(recording.recordingId)) {
+      try {
+        this.#dependencies.store.finishTruncation(recording, recording.stopPosition);
+      } catch (error) {
+        this.onSyncFailed(recording.recordingId); // The failed sync may have covered data before the stop position.
+        throw error;
+      }
+      this.#truncated.delete(recording.recordingId);
     }
   }
 
