@@ -13,6 +13,7 @@ import {
   type Platform,
   replaceFileInBackground,
   storedForm,
+  syncNamesAbove,
 } from '@aeron/core/internal';
 import type { Fingerprint } from './fingerprint.ts';
 
@@ -72,7 +73,7 @@ export class CheckpointFile {
    * @throws ConfigurationError if another loop already consumes under this name.
    */
   lock(warn: (error: Error) => void): OpenFile {
-    this.#files.createDirectories(this.#directory);
+    this.#createDirectory();
     const file = this.#files.open(this.path.replace(/checkpoint$/, 'lock'), 'open-or-create');
     const result = file.tryLock();
     const details = `name=${this.#name} file=${file.path}`;
@@ -106,12 +107,19 @@ export class CheckpointFile {
     if (text === this.#saved) {
       return;
     }
-    this.#files.createDirectories(this.#directory);
+    this.#createDirectory();
     const content = encodeVersionedJson(FORMATS.checkpoint, CHECKPOINT.encode(checkpoint));
     for (const sync of replaceFileInBackground(this.#files, this.path, content)) {
       await this.#completed(sync);
     }
     this.#saved = text;
+  }
+
+  #createDirectory(): void {
+    if (this.#files.kind(this.#directory) !== 'directory') {
+      this.#files.createDirectories(this.#directory);
+      syncNamesAbove(this.#files, this.#directory);
+    }
   }
 
   async #completed(sync: FileSync): Promise<void> {
