@@ -60,6 +60,7 @@ export function seedRecordingLog(call: ClusterToolCall): Promise<number> {
         files.deleteFile(`${directory}/${name}`); // these copies would restore recording.log
       }
       files.deleteFile(path);
+      files.syncDirectory(directory);
     } else {
       replaceRecordingLog(
         files,
