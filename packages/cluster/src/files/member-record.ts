@@ -207,7 +207,8 @@ export function changeOf(
     return 'none';
   }
   const [known, found] = [plausibleEntries(recordingLog) ?? [], plausibleEntries(content)];
-  if (found === undefined) {
+  // A power cut can leave zeros instead of the first entry, and they would read as term 0.
+  if (found === undefined || (content.length > 0 && content.every((byte) => byte === 0))) {
     return 'damaged';
   }
   if (isSeeded(known, found)) {
