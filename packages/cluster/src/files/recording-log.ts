@@ -150,8 +150,8 @@ export class RecordingLog {
   }
 
   /**
-   * Removes the snapshots beyond a log position, and syncs. Marking them as invalid is not enough, because a later
-   * validation would make them valid again.
+   * Removes the snapshots beyond a log position. Marking them as invalid is not enough, because a later validation
+   * would make them valid again.
    */
   removeSnapshotsAfter(position: number): void {
     for (const { type, logPosition, recordingId } of this.entries) {
@@ -159,7 +159,6 @@ export class RecordingLog {
         this.removeSnapshot(recordingId);
       }
     }
-    this.sync();
   }
 
   /**

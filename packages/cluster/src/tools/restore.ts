@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The command `restore`: makes the directories of one member from a restore point. */
 import { crc32 } from 'node:zlib';
-import { AeronError, EXIT_SUCCESS, syncNamesAbove } from '@aeron/core/internal';
+import { AeronError, EXIT_SUCCESS } from '@aeron/core/internal';
 import { boundEndpoints, type ClusterMember, memberAt, parseClusterMembers } from '../config/cluster-members.ts';
 import { initialMembersOf, type MemberConfiguration } from '../consensus/addresses.ts';
 import { awaitsIncarnation } from '../consensus/plan-start.ts';
@@ -97,7 +97,6 @@ async function writeMember(
   const { files, clusterDirectory } = target;
   const progress = progressOf(call);
   files.createDirectories(clusterDirectory);
-  syncNamesAbove(files, clusterDirectory);
   const onError = (error: Error): void => call.print(error.message);
   const memberFiles = new MemberFiles(call.platform, clusterDirectory, { canRepair: false, onError });
   try {
