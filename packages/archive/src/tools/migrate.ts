@@ -96,6 +96,8 @@ function take(call: ArchiveToolCall, from: number, { version, newPosition, conve
       call.print(`renamed ${source} to ${target}`);
     }
   }
+  // No power cut needs this sync on a disk that stores the renames of a directory in order, as the simulated one does.
+  // Another file system could store the new catalog before the new names of the segments.
   platform.files.syncDirectory(directory);
   updateCatalog(call, version, convertsCatalog === true);
   writeMarkVersion(call, version);

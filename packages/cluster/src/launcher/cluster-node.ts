@@ -338,6 +338,7 @@ export function sharedLogMapper(mapper: FileMapper): FileMapper {
         get memory() {
           return file.memory;
         },
+        // No power cut needs this sync, because log buffers do not outlive the machine. `MappedFile` requires it.
         sync: () => file.sync(),
         discard: (offset, length) => file.discard(offset, length),
         unmap() {

@@ -131,6 +131,7 @@ export class BackupDirectory {
    */
   storeUnfinished(copied: CopiedFiles | undefined): void {
     this.unfinished = copied;
+    // No power cut needs this sync, because a lost list only makes the next run copy those files again.
     this.parts.writing(() =>
       copied === undefined
         ? deleteIfPresent(this.#files, this.#unfinishedPath)

@@ -77,6 +77,8 @@ export function applyMigration(
       files.rename(`${directory}/${from}`, `${directory}/${to}`);
     }
   }
+  // No power cut needs this sync, because the next start repeats a pending migration. It lets a failing directory show
+  // before the catalog has changed.
   files.syncDirectory(directory);
   for (const { recordingId, after } of recordings) {
     catalog.update(recordingId, after);

@@ -60,6 +60,8 @@ export class DiskFaults {
   readOnlyDirectory: string | undefined;
   /** Virtual time that a sync takes. Infinity stalls syncs until the value is lowered. */
   syncMs = 1;
+  /** How much longer than `syncMs` the sync of a path takes, so that syncs can overtake each other. @internal */
+  extraSyncMs = (_path: string): number => 0;
   /**
    * Whether a failed sync marks the data as clean, as Linux does. The data stays readable, but no later sync stores it.
    */

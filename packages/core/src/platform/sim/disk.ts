@@ -202,6 +202,34 @@ export class SimulatedDisk {
     this.#journal.startSync(parentPath(path))();
   }
 
+  /**
+   * Copies paths of another disk to this empty one, with their unsynced changes. A test can then cut the power of the
+   * copy, while the original goes on.
+   *
+   * @internal
+   */
+  copyFrom(source: SimulatedDisk, isWanted: (path: string) => boolean): void {
+    const copies = new Map<Node | undefined, Node>([['directory', 'directory']]);
+    const copyOf = (path: string, node: Node | undefined): Node | undefined => {
+      if (node instanceof Inode && !copies.has(node)) {
+        copies.set(node, node.copyTo(this.volumeOf(path)));
+      }
+      return copies.get(node);
+    };
+    for (const [path, node] of [...source.#nodes].filter(([each]) => isWanted(each))) {
+      this.#setName(path, copyOf(path, node));
+    }
+    for (const changes of source.#journal.unsyncedChanges.filter((all) => all.every(({ path }) => isWanted(path)))) {
+      const copied = changes.map(({ path, before }) => ({ path, before: copyOf(path, before) }));
+      this.#journal.add(copied, this.#epochMs());
+    }
+  }
+
+  /** The directories whose names a power failure may change. @internal */
+  get unsyncedDirectories(): string[] {
+    return [...new Set(this.#journal.unsyncedChanges.flat().map(({ path }) => parentPath(path)))];
+  }
+
   /** @throws SystemError if this sync of a file is to fail. */
   strikeSync(path: string, inode: Inode | undefined): void {
     try {
@@ -367,6 +395,11 @@ interface Entry<Node> {
 
 class NameJournal<Node> {
   #entries: Entry<Node>[] = [];
+
+  /** The changes of each call, oldest call first. */
+  get unsyncedChanges(): (readonly NameChange<Node>[])[] {
+    return this.#entries.map(({ changes }) => changes);
+  }
 
   add(changes: readonly NameChange<Node>[], nowMs: number): void {
     this.#commitOld(nowMs);

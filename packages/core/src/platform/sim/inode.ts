@@ -71,6 +71,27 @@ export class Inode {
     return this.content.length;
   }
 
+  /** Whether a power failure may change the file. @internal */
+  get hasUnsynced(): boolean {
+    return this.#durableSectors.size > 0 || this.#durableLength !== this.length;
+  }
+
+  /** Returns a file with the same content, of which the same part is on the disk. @internal */
+  copyTo(volume: Volume): Inode {
+    const copy = new Inode(volume, this.modifiedMs);
+    copy.content.resize(this.length);
+    copy.content.write(0, this.readData());
+    copy.allocate(this.allocated);
+    copy.isLinked = this.isLinked;
+    copy.#durableLength = this.#durableLength;
+    copy.#reservedLength = this.#reservedLength;
+    copy.#writtenSectors = this.#writtenSectors.slice();
+    this.#durableSectors.forEach((durable, sector) => void copy.#durableSectors.set(sector, durable));
+    this.#droppedSectors.forEach((durable, sector) => void copy.#droppedSectors.set(sector, durable));
+    this.#badSectors.forEach((sector) => void copy.#badSectors.add(sector));
+    return copy;
+  }
+
   /** Counts an open file or a mapping, which keeps the content after the name was deleted. */
   retain(): void {
     this.#references++;

@@ -147,7 +147,7 @@ export class SimulatedFiles implements Files {
   #startSync(complete: () => void, path: string, inode?: Inode): FileSync {
     const sync: { state: FileSync['state']; error: Error | undefined } = { state: 'pending', error: undefined };
     this.pendingSyncCount++;
-    this.#afterSyncTime(0, () => {
+    this.#afterSyncTime(-this.#disk.faults.extraSyncMs(path), () => {
       this.pendingSyncCount--;
       try {
         this.#disk.strikeSync(path, inode);

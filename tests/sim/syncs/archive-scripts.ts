@@ -1,0 +1,297 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What a running archive promises about power cuts. archive-under-cuts.ts explains the states. */
+import type { ArchiveOptions } from '@aeron/archive';
+import { ARCHIVE_DIRECTORY } from '@aeron/archive/testing/archive-stage';
+import { ArchiveUnderCuts, FRAME_LENGTH, SEGMENT_LENGTH } from './archive-under-cuts.ts';
+import type { PowerCuts, Script } from './power-cuts.ts';
+
+const FIRST_SEGMENT = `${ARCHIVE_DIRECTORY}/0-0.rec`;
+const SECOND_SEGMENT = `${ARCHIVE_DIRECTORY}/0-${SEGMENT_LENGTH}.rec`;
+const CATALOG = `${ARCHIVE_DIRECTORY}/archive.catalog`;
+const MODES = {
+  level0: { fileSyncLevel: 0, catalogFileSyncLevel: 0 },
+  level1: { fileSyncLevel: 1, catalogFileSyncLevel: 1 },
+  protected: { protectRecordings: true },
+} satisfies Record<string, ArchiveOptions>;
+
+type Mode = keyof typeof MODES;
+
+/** Makes a script for each mode that `needs` names. */
+function inModes(
+  title: string,
+  needs: Partial<Record<Mode, readonly string[]>>,
+  run: (archive: ArchiveUnderCuts, cuts: PowerCuts, mode: Mode) => Promise<void>,
+): Script[] {
+  return (Object.keys(needs) as Mode[]).map((mode) => ({
+    title: `${title} (${mode})`,
+    needs: needs[mode] ?? [],
+    run: async (cuts) => run(await ArchiveUnderCuts.open(cuts, MODES[mode]), cuts, mode),
+  }));
+}
+
+/** Sends while earlier syncs are running, and goes on into the second segment. */
+async function recordAcrossSegments(archive: ArchiveUnderCuts, cuts: PowerCuts, mode: Mode): Promise<void> {
+  cuts.confirm('a*( unused)?');
+  await archive.begin();
+  const confirmations: Promise<void>[] = [];
+  for (const letters of ['a', 'a', 'aaaaa', 'aa', 'a']) {
+    const position = await archive.send(letters);
+    const confirmed = archive.client[mode === 'level0' ? 'awaitDurable' : 'awaitRecorded'](0, position);
+    confirmations.push(confirmed.then(() => cuts.confirm(`a{${position / FRAME_LENGTH},10}`)));
+    await (letters.length > 2 ? archive.stage.settle(confirmed) : archive.stage.advance(6));
+  }
+  await archive.stage.settle(Promise.all(confirmations));
+}
+
+/** Zeroes the first segment from a message on, as if the disk had never written that part. */
+function eraseFrom(archive: ArchiveUnderCuts, index: number): void {
+  archive.damage = (disk) => {
+    const kept = disk
+      .file('read', FIRST_SEGMENT)
+      .readData()
+      .subarray(0, index * FRAME_LENGTH);
+    disk.plantFile(FIRST_SEGMENT, kept, SEGMENT_LENGTH);
+  };
+}
+
+export const RECORDING_SCRIPTS: readonly Script[] = [
+  inModes(
+    'confirmed messages survive',
+    {
+      level0: ['catalog-file.ts pollDurable startSync', 'catalog-file.ts constructor syncNamesAbove'],
+      level1: [
+        'recording-sync.ts #startSync startSync',
+        'recording-sync.ts #startSync startFileSync',
+        'recording-sync.ts #startSync startDirectorySync',
+      ],
+      protected: ['commit-records.ts #startSyncs startFileSync'],
+    },
+    recordAcrossSegments,
+  ),
+
+  ...['archive', '.catalog', '.commit', '.rec'].map((suffix) =>
+    inModes(
+      `a confirmation waits for a slow sync of *${suffix}`,
+      { [suffix === '.catalog' ? 'level0' : 'protected']: [] },
+      (archive, cuts, mode) => {
+        archive.faults.extraSyncMs = (path) => (path.endsWith(suffix) ? 80 : 0);
+        return recordAcrossSegments(archive, cuts, mode);
+      },
+    ),
+  ),
+
+  inModes(
+    'the loss of confirmed messages is reported as damage',
+    { protected: ['recording-sync.ts #confirm startSync'] },
+    async (archive, cuts) => {
+      await archive.begin();
+      await archive.store('a');
+      eraseFrom(archive, 0);
+      cuts.confirm(' damaged');
+      await archive.store('b');
+      await archive.rest();
+      eraseFrom(archive, 1);
+      cuts.confirm('a damaged');
+    },
+  ),
+
+  inModes(
+    'an archive that closes keeps what it has written',
+    {
+      level1: ['segment-store.ts rewrite syncData', 'segment-store.ts rewrite syncDirectory'],
+      protected: ['recording-sync.ts finishNow syncData'],
+    },
+    async (archive, cuts, mode) => {
+      await archive.begin();
+      await archive.store('aaaaaaa');
+      cuts.confirm('a{7}b{0,2}');
+      archive.faults.syncMs = Number.POSITIVE_INFINITY;
+      await archive.send('bb');
+      await archive.rest();
+      await cuts.change('a{7}bb', () => archive.stage.stopArchive());
+      if (mode === 'protected') {
+        archive.damage = (disk) => [CATALOG, SECOND_SEGMENT].map((path) => disk.loseFile(path));
+        cuts.confirm('a{7}b damaged');
+      }
+    },
+  ),
+
+  inModes(
+    'messages that a start has recovered after a kill survive',
+    { level0: [], protected: [] },
+    async (archive, cuts) => {
+      await archive.begin();
+      await archive.store('aaaaaaa');
+      archive.faults.syncMs = Number.POSITIVE_INFINITY;
+      await archive.send('bb');
+      await archive.rest();
+      cuts.confirm('a{7}b{0,2}');
+      await cuts.change('a{7}bb', () => archive.restart('kill'));
+    },
+  ),
+
+  inModes(
+    'a deleted segment that the recorder has written again survives',
+    {
+      level1: [
+        'recording-session.ts restoreDeletedSegment syncData',
+        'recording-session.ts restoreDeletedSegment syncDirectory',
+      ],
+    },
+    async (archive, cuts) => {
+      await archive.begin();
+      await archive.store('aa');
+      await archive.rest();
+      archive.stage.host.disk.loseFile(FIRST_SEGMENT);
+      await archive.stage.until(() => archive.stage.host.disk.find(FIRST_SEGMENT) !== undefined, 60_000, 50);
+      cuts.confirm('aa');
+    },
+  ),
+
+  inModes('messages that a failed sync has discarded do not come back', { level1: [] }, async (archive, cuts) => {
+    await archive.begin();
+    await archive.store('aaaaaaa');
+    archive.faults.syncMs = Number.POSITIVE_INFINITY;
+    await archive.send('bb');
+    await archive.rest();
+    const { disk } = archive.stage.host;
+    disk.file('sync', SECOND_SEGMENT).sync();
+    disk.syncDirectory(ARCHIVE_DIRECTORY);
+    archive.faults.failNext({ operation: 'sync', pathIncludes: FIRST_SEGMENT }, 'EIO');
+    archive.faults.syncMs = 1;
+    await archive.end();
+    cuts.confirm('a{7}');
+    await archive.extend();
+    await cuts.change('a{7}c', () => archive.store('c'));
+  }),
+
+  inModes(
+    'a confirmation whose sync has failed does not look like damage',
+    { protected: ['recording-sync.ts retractConfirmation syncData'] },
+    async (archive, cuts) => {
+      await archive.begin();
+      cuts.confirm('a?');
+      const commitFile = archive.stage.host.disk.file('sync', `${ARCHIVE_DIRECTORY}/0.commit`);
+      archive.faults.failNext({ operation: 'sync', pathIncludes: '.commit' }, 'EIO');
+      await archive.send('a');
+      await archive.stage.until(() => commitFile.hasUnsynced);
+      commitFile.sync(); // A sync may store its data, and fail nevertheless.
+      await cuts.change('', () => archive.end());
+    },
+  ),
+].flat();
+
+export const SEGMENT_SCRIPTS: readonly Script[] = [
+  ...Object.entries({ 'inside a segment': 7, 'at the end of a segment': 8, 'at the start': 0 }).map(([place, count]) =>
+    inModes(
+      `messages that were truncated ${place} do not come back`,
+      { level0: ['segment-store.ts finishTruncation syncDirectory'], protected: [] },
+      async (archive, cuts) => {
+        await archive.add('aaaaaaaaaa');
+        cuts.confirm('a{10}');
+        await cuts.change(`a{${count}}`, () =>
+          archive.ask((client) => client.truncateRecording(0, count * FRAME_LENGTH)),
+        );
+        await archive.rest();
+        await archive.extend();
+        await cuts.change(`a{${count}}b`, () => archive.store('b'));
+      },
+    ),
+  ),
+
+  inModes(
+    'a truncation that a power cut has interrupted is finished',
+    { level0: [], protected: [] },
+    async (archive, cuts) => {
+      await archive.add('aaa');
+      archive.faults.failNext({ operation: 'truncate', pathIncludes: '.rec' }, 'EIO');
+      await expect(archive.ask((client) => client.truncateRecording(0, FRAME_LENGTH))).rejects.toThrow('EIO');
+      cuts.confirm('a');
+      await archive.restart('lost');
+      await archive.extend();
+      await cuts.change('ab', () => archive.store('b'));
+    },
+  ),
+
+  ...Object.entries({
+    truncate: 'segment-store.ts clearTail syncData',
+    sync: 'segment-store.ts finishTruncation syncFile',
+  }).map(([operation, needed]) =>
+    inModes(
+      `a truncation that was killed before its ${operation} call is finished`,
+      { level0: [needed], protected: [] },
+      async (archive, cuts) => {
+        await archive.add('aaa');
+        const { onCall } = archive.faults;
+        archive.faults.onCall = (each, path) => {
+          if (each === operation && path === FIRST_SEGMENT) {
+            archive.faults.readOnlyDirectory = ARCHIVE_DIRECTORY;
+          }
+        };
+        await expect(archive.ask((client) => client.truncateRecording(0, FRAME_LENGTH))).rejects.toThrow('EROFS');
+        archive.faults.onCall = onCall;
+        cuts.confirm('a');
+        await archive.restart('kill');
+        await archive.extend();
+        await cuts.change('ab', () => archive.store('b'));
+      },
+    ),
+  ),
+
+  inModes(
+    'a changed start position survives',
+    { level0: ['pending-changes.ts #write replaceFile', 'catalog-file.ts makeDurable #syncContent'], protected: [] },
+    async (archive, cuts) => {
+      const detach = () => archive.ask((client) => client.detachSegments(0, SEGMENT_LENGTH));
+      await archive.add('aaaaaaaab');
+      cuts.confirm('a{8}b');
+      await cuts.change('-{8}b unused', detach);
+      await cuts.change('a{8}b', () => archive.ask((client) => client.attachSegments(0)));
+      await cuts.change('-{8}b unused', detach);
+      await cuts.change('-{8}b', () => archive.ask((client) => client.deleteDetachedSegments(0)));
+      await archive.rest();
+    },
+  ),
+
+  inModes(
+    'a purge is atomic, and leaves no files',
+    { level0: ['pending-changes.ts #advance replaceFileInBackground'], protected: [] },
+    async (archive, cuts) => {
+      await archive.add('aaaaaaaab');
+      cuts.confirm('a{8}b');
+      await cuts.change('-{8}b', () => archive.ask((client) => client.purgeSegments(0, SEGMENT_LENGTH)));
+      await archive.rest();
+      await cuts.change('', () => archive.ask((client) => client.purgeRecording(0)));
+      await archive.rest();
+    },
+  ),
+
+  inModes('a migration of segments is atomic', { level0: [], protected: [] }, async (archive, cuts) => {
+    await archive.add('aaaaaaaa');
+    await archive.add('b', 1);
+    cuts.confirm('a{8},-{8}b');
+    await cuts.change(',a{8}b', () => archive.ask((client) => client.migrateSegments(0, 1)));
+    await archive.rest();
+  }),
+
+  inModes('a recording that becomes protected keeps its earlier messages', { level0: [] }, async (archive, cuts) => {
+    await archive.add('a');
+    await archive.stage.stopArchive();
+    await archive.stage.startArchive({ protectRecordings: true });
+    await archive.connect();
+    cuts.confirm('a');
+    await archive.extend();
+    await cuts.change('ab', () => archive.store('b'));
+  }),
+
+  inModes(
+    'the commit file alone knows a truncation',
+    { protected: ['commit-records.ts store syncFile'] },
+    async (archive, cuts) => {
+      await archive.add('aa');
+      await archive.ask((client) => client.truncateRecording(0, FRAME_LENGTH));
+      archive.damage = (disk) => disk.loseFile(CATALOG);
+      cuts.confirm('a');
+    },
+  ),
+].flat();

@@ -1,0 +1,266 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What whole nodes, their backups and cluster-tool promise about power cuts. */
+import { crc32 } from 'node:zlib';
+import { AeronArchive } from '@aeron/archive/low-level';
+import { storedRecordings } from '@aeron/archive/storage/stored-recordings';
+import { Aeron } from '@aeron/client';
+import { plausibleEntries, readNewestCopy } from '@aeron/cluster/files/member-record';
+import { BackupDirectory } from '@aeron/cluster/points/backup-directory';
+import { partsOf } from '@aeron/cluster/points/manifest';
+import { MessageWriter } from '@aeron/cluster/protocol/message-writer';
+import type { Platform } from '@aeron/core/internal';
+import { BACKUP, VAULT } from '../cluster-nodes/backup/backup-stage.ts';
+import { inVault, type Vault } from '../cluster-nodes/backup/vault.ts';
+import { pathOf } from '../cluster-nodes/file-site.ts';
+import { describeMember, openMember } from './member-scripts.ts';
+import type { PowerCuts, ReadState, Script } from './power-cuts.ts';
+
+const CLUSTER = '/data/cluster';
+const ARCHIVE = '/data/archive';
+const CONSENSUS_STREAM_ID = 108;
+const NO_SNAPSHOT = 'vote=\\S+( term:\\S+)+';
+
+const readMember = (platform: Platform): string => describeMember(openMember(platform, CLUSTER));
+
+async function runTool({ stage }: Vault, command: string): Promise<void> {
+  expect(await stage.tool('node0', CLUSTER, [command])).toMatch(/^0 /);
+}
+
+/** Runs a script on a single node that has a service's file and a snapshot. The node's record is watched. */
+function afterSnapshot(run: (vault: Vault, cuts: PowerCuts) => Promise<void>, properties = {}): Script['run'] {
+  return (cuts) =>
+    inVault({ properties }, async (vault, site) => {
+      await site.append('a', 1000);
+      await site.cluster.snapshot();
+      cuts.watch(site.leader.host, readMember);
+      await run(vault, cuts);
+    });
+}
+
+/** Lists the ids of the restore points. @throws if a part is missing or damaged. */
+function readPoints({ files }: Platform): string {
+  const { points, parts, damagedIds } = new BackupDirectory(files, BACKUP).load();
+  for (const part of points.flatMap(partsOf)) {
+    parts.read(part);
+  }
+  return [...points.map(({ id }) => id), ...damagedIds.map((id) => `${id} damaged`)].join();
+}
+
+/** Counts the sets of snapshots that the record lists. @throws if their recordings or the log before them are lost. */
+function readSnapshots(platform: Platform): string {
+  const content = readNewestCopy(platform.files, CLUSTER)?.recordingLog ?? new Uint8Array();
+  const snapshots = plausibleEntries(content)?.filter(({ type, isValid }) => type === 'SNAPSHOT' && isValid) ?? [];
+  const recordings = storedRecordings(platform.files, ARCHIVE);
+  const endOf = (recordingId: number): number => {
+    const { startPosition = 0, messages } = recordings?.get(recordingId) ?? {};
+    return [...(messages?.(startPosition, Number.POSITIVE_INFINITY) ?? [])].at(-1)?.position ?? startPosition;
+  };
+  for (const { recordingId, logPosition } of snapshots) {
+    expect(endOf(recordingId)).toBeGreaterThanOrEqual(Math.max(1, recordings?.get(recordingId)?.stopPosition ?? 0));
+    expect(endOf(0)).toBeGreaterThanOrEqual(logPosition);
+  }
+  return `sets=${snapshots.length / 2}`;
+}
+
+export const NODE_SCRIPTS: readonly Script[] = [
+  {
+    title: 'a listed snapshot has its recordings, its log and its files, even at sync level 0',
+    needs: [],
+    run: (cuts) =>
+      inVault(
+        { properties: { 'aeron.archive.file.sync.level': '0', 'aeron.archive.catalog.capacity': '4k' } },
+        async (_, site) => {
+          const read: ReadState = (platform) => {
+            const sets = readSnapshots(platform);
+            return sets === 'sets=0' ? sets : `${sets} fileLength=${platform.files.length(pathOf('a'))}`;
+          };
+          await site.append('a', 1000);
+          site.leader.host.disk.faults.extraSyncMs = (path) => (path === pathOf('a') ? 300 : 0);
+          cuts.watch(site.leader.host, read, 'sets=0');
+          await cuts.change('sets=1 fileLength=1000', () => site.cluster.snapshot());
+        },
+      ),
+  },
+  {
+    title: "the service's files of a snapshot survive",
+    needs: [
+      'file-keeper.ts #startSync startSync',
+      'file-keeper.ts makeDurable #syncNames',
+      'file-keeper.ts #syncNames startDirectorySync',
+    ],
+    run: afterSnapshot(async ({ site }, cuts) => {
+      cuts.watch(site.leader.host, ({ files }) => `${files.length(pathOf('a'))}`);
+      cuts.confirm('1000');
+      await site.append('b', 100);
+      cuts.watch(site.leader.host, ({ files }) => `${files.length(pathOf('b'))}`);
+      await cuts.change('100', () => site.cluster.snapshot());
+    }),
+  },
+  {
+    title: 'the commit position of a running member survives after a while',
+    needs: ['recovery-watch.ts #check syncCommit'],
+    run: (cuts) =>
+      inVault({}, async (_, site) => {
+        await site.append('a', 1000);
+        const position = site.leader.counter('COMMIT_POSITION')?.get();
+        cuts.watch(site.leader.host, (platform) => `${openMember(platform, CLUSTER).record.commitPosition}`);
+        await cuts.change(`${position}`, () => site.cluster.advance(2000));
+      }),
+  },
+  {
+    title: 'the end of the log after a shutdown survives, and so does a log that is seeded from it',
+    needs: [
+      'effect-actions.ts #terminate sync',
+      'recording-log.ts replaceRecordingLog replaceFile',
+      'recording-log-commands.ts seedRecordingLog syncFile',
+    ],
+    run: afterSnapshot(async (vault, cuts) => {
+      const { cluster, leader } = vault.site;
+      await runTool(vault, 'shutdown');
+      await cluster.until(() => !leader.isRunning);
+      cuts.watch(leader.host, readMember);
+      cuts.confirm('vote=\\S+ term:0-\\d+ .*');
+      const checksum = crc32(cluster.world.platform('node0').files.read(`${CLUSTER}/recording.log`));
+      await cuts.change('vote=\\S+ snapshot:0 snapshot:0', () => runTool(vault, 'seed-recording-log-from-snapshot'));
+      cuts.watch(leader.host, ({ files }) => `${crc32(files.read(`${CLUSTER}/recording.log.bak`))}`);
+      cuts.confirm(`${checksum}`);
+    }),
+  },
+  {
+    title: 'a log that was given up without a snapshot does not come back',
+    needs: ['recording-log-commands.ts seedRecordingLog syncDirectory'],
+    run: (cuts) =>
+      inVault({}, async (vault, { leader }) => {
+        await leader.stop();
+        cuts.watch(leader.host, readMember);
+        await cuts.change('vote=\\S+', () => runTool(vault, 'seed-recording-log-from-snapshot'));
+      }),
+  },
+  {
+    title: 'a snapshot that the operator has invalidated does not come back',
+    needs: ['recording-log-commands.ts invalidateLatestSnapshot sync'],
+    run: afterSnapshot((vault, cuts) => cuts.change(NO_SNAPSHOT, () => runTool(vault, 'invalidate-latest-snapshot'))),
+  },
+  {
+    title: 'a snapshot that a validation has invalidated does not come back',
+    needs: ['node-control.ts validateSnapshots sync'],
+    run: afterSnapshot(async (vault, cuts) => {
+      const archive = await AeronArchive.connect({
+        platform: vault.site.cluster.world.platform('node0'),
+        aeronDirectoryName: '/dev/shm/aeron',
+      });
+      for (const recordingId of [1, 2]) {
+        await vault.site.cluster.poll(async () => (await archive.getStopPosition(recordingId)) >= 0);
+        await archive.purgeRecording(recordingId);
+      }
+      await runTool(vault, 'validate-recording-log');
+      await vault.site.cluster.until(() => vault.stage.entries('node0', CLUSTER).some(({ isValid }) => !isValid));
+      cuts.confirm(NO_SNAPSHOT);
+    }),
+  },
+  {
+    title: 'a snapshot beyond the end of the log does not come back',
+    needs: ['start-member.ts invalidateLostSnapshots sync'],
+    run: afterSnapshot(async ({ site }, cuts) => {
+      const { cluster, leader } = site;
+      await leader.stop();
+      const { recordingLog } = openMember(cluster.world.platform('node0'), CLUSTER);
+      for (const entry of recordingLog.snapshots) {
+        recordingLog.appendSnapshot({ ...entry, logPosition: 64_000 });
+      }
+      recordingLog.sync();
+      leader.start();
+      await cluster.until(() => site.reports(/beyond the end of the log/).length > 0);
+      cuts.confirm('vote=(?!.*snapshot:64000).*');
+    }),
+  },
+  {
+    title: 'the snapshots that a ClusterBackup has copied survive',
+    needs: ['backup-round.ts #retrieveSnapshots sync'],
+    run: afterSnapshot(async ({ stage, host }, cuts) => {
+      await stage.startArchive();
+      stage.turnMs = 16; // The script must see the copies before the backup's next change, which would sync them too.
+      await stage.startBackup();
+      await stage.cluster.until(() => stage.entries(VAULT, BACKUP).length > 0);
+      cuts.watch(host, (platform) => `${openMember(platform, BACKUP).recordingLog.snapshots.length}`);
+      cuts.confirm('2');
+    }),
+  },
+  {
+    title: 'the snapshots of a standby survive once the member has counted them',
+    needs: ['standby-snapshots.ts #store sync', 'standby-snapshots.ts fetchStandbySnapshots sync'],
+    run: afterSnapshot(
+      async (vault, cuts) => {
+        const { stage, site } = vault;
+        const { cluster, leader } = site;
+        const entries = () => stage.entries('node0', CLUSTER);
+        await runTool(vault, 'standby-snapshot');
+        await site.append('a', 100);
+        // The member's own archive stands in for that of the standby.
+        const place = { logPosition: leader.counter('COMMIT_POSITION')?.get() ?? 0, archiveEndpoint: 'node0:9001' };
+        const snapshots = entries().flatMap((entry) => (entry.type === 'SNAPSHOT' ? { ...entry, ...place } : []));
+        await stage.startArchive();
+        const aeron = await Aeron.connect({ platform: cluster.world.platform(VAULT) });
+        const responseChannel = `aeron:udp?endpoint=${VAULT}:8030`;
+        await aeron.addSubscription(responseChannel, 1);
+        const publication = await aeron.addExclusivePublication('aeron:udp?endpoint=node0:9003', CONSENSUS_STREAM_ID);
+        const fields = {
+          correlationId: 1,
+          version: 0,
+          responseStreamId: 1,
+          responseChannel,
+          encodedCredentials: new Uint8Array(),
+          snapshots,
+        };
+        await cluster.until(() => new MessageWriter().send(publication, 'StandbySnapshot', fields));
+        await cluster.until(() => entries().some(({ type }) => type === 'STANDBY_SNAPSHOT'));
+        cuts.confirm(`.* standby_snapshot:${place.logPosition}.*`);
+        cuts.allowed = undefined;
+        const replication = runTool(vault, 'replicate-standby-snapshot');
+        await cluster.until(() => leader.counter('SNAPSHOT_COUNT')?.get() === 2);
+        cuts.confirm(`.* snapshot:${place.logPosition}.*`);
+        await replication;
+      },
+      { 'aeron.cluster.accept.standby.snapshots': 'true' },
+    ),
+  },
+  {
+    title: 'a restore point is whole from the moment that it is listed',
+    needs: [
+      'backup-directory.ts lockToWrite syncNamesAbove',
+      'backup-directory.ts add syncNames',
+      'backup-directory.ts add replaceFile',
+      'part-store.ts add startSync',
+      'part-store.ts syncNames syncDirectory',
+      'part-store.ts syncNames syncDirectory 2',
+    ],
+    run: afterSnapshot((vault, cuts) => {
+      cuts.watch(vault.host, readPoints, '');
+      return cuts.change('1', () => vault.backUp());
+    }),
+  },
+  {
+    title: 'a pruned restore point does not come back',
+    needs: ['backup-directory.ts sweep syncDirectory'],
+    run: afterSnapshot(async (vault, cuts) => {
+      await vault.backUp();
+      await vault.site.cluster.snapshot();
+      await vault.backUp();
+      cuts.watch(vault.host, readPoints, '1,2');
+      await cuts.change('2', () => vault.run('prune-points', { keepLast: 1 }));
+    }),
+  },
+  {
+    title: 'a restored member survives',
+    needs: ['write-point.ts writeFiles startSync', 'write-point.ts writeFiles syncDirectory'],
+    run: afterSnapshot(async (vault, cuts) => {
+      await vault.backUp();
+      expect(await vault.run(`restore ${CLUSTER} ${ARCHIVE}`)).toMatch(/^0 /);
+      cuts.watch(
+        vault.host,
+        (platform) => `${readSnapshots(platform)} fileLength=${platform.files.length(pathOf('a'))}`,
+      );
+      cuts.confirm('sets=1 fileLength=1000');
+    }),
+  },
+];
