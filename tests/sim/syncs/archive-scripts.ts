@@ -179,6 +179,31 @@ export const RECORDING_SCRIPTS: readonly Script[] = [
       await cuts.change('', () => archive.end());
     },
   ),
+
+  inModes(
+    'data that a failed sync has dropped is written again before an extension',
+    { level0: [] },
+    async (archive, cuts) => {
+      await archive.begin();
+      archive.faults.failedSyncDropsData = true;
+      archive.faults.failNext({ operation: 'sync', pathIncludes: FIRST_SEGMENT }, 'EIO');
+      await expect(archive.store('a')).rejects.toThrow('sync has failed');
+      await archive.end();
+      await archive.extend();
+      await cuts.change('ab', () => archive.store('b'));
+    },
+  ),
+
+  inModes('damage that a start has found is never forgotten', { protected: [] }, async (archive, cuts) => {
+    await archive.begin();
+    await archive.store('a');
+    await archive.store('b');
+    await archive.restart('lost', () => {
+      archive.stage.host.disk.file('write', FIRST_SEGMENT).flip(FRAME_LENGTH + 100, 1);
+      cuts.confirm('a damaged');
+    });
+    cuts.confirm('a damaged');
+  }),
 ].flat();
 
 export const SEGMENT_SCRIPTS: readonly Script[] = [
@@ -294,4 +319,13 @@ export const SEGMENT_SCRIPTS: readonly Script[] = [
       cuts.confirm('a');
     },
   ),
+
+  inModes('a migration makes unsynced segments durable before it moves them', { level0: [] }, async (archive, cuts) => {
+    await archive.add('b', 1);
+    archive.faults.extraSyncMs = (path) => (path.endsWith('.rec') ? 60_000 : 0);
+    await archive.begin();
+    await archive.send('aaaaaaaa');
+    await archive.end();
+    await cuts.change('a{8}b,', () => archive.ask((client) => client.migrateSegments(1, 0)));
+  }),
 ].flat();

@@ -277,4 +277,15 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
       await cuts.change('whole', () => finish(new FileCopier(platform, DIRECTORY).copy([[file]], []), world));
     },
   },
+  {
+    title: 'a vote during a change in the background loses neither of them',
+    needs: [],
+    async run(cuts) {
+      const { member } = watchMember(cuts);
+      member.recordingLog.appendSnapshot(SNAPSHOT);
+      cuts.allow('vote=-1 snapshot:64');
+      member.storeInBackground().next();
+      await cuts.change('vote=1 snapshot:64', () => member.propose(1, 0, 1));
+    },
+  },
 ];

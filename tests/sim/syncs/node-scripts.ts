@@ -263,4 +263,23 @@ export const NODE_SCRIPTS: readonly Script[] = [
       cuts.confirm('sets=1 fileLength=1000');
     }),
   },
+  {
+    title: 'retention deletes a snapshot only when the record no longer lists it',
+    needs: [],
+    run: afterSnapshot(
+      async ({ site }, cuts) => {
+        const { cluster, leader } = site;
+        await site.append('a', 100);
+        await cluster.snapshot();
+        cuts.watch(leader.host, readSnapshots);
+        cuts.confirm('sets=2');
+        await cuts.change('sets=1', () => cluster.until(() => !leader.disk.files().includes(`${ARCHIVE}/1-0.rec`)));
+      },
+      {
+        'aeron.cluster.retention.snapshots': '1',
+        'aeron.cluster.retention.interval': '2s',
+        'aeron.archive.catalog.capacity': '4k',
+      },
+    ),
+  },
 ];
