@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a running archive promises about power cuts. archive-under-cuts.ts explains the states. */
 import type { ArchiveOptions } from '@aeron/archive';
+import { protectRecordings } from '@aeron/archive/client/recording/integrity';
 import { ARCHIVE_DIRECTORY } from '@aeron/archive/testing/archive-stage';
 import { ArchiveUnderCuts, FRAME_LENGTH, SEGMENT_LENGTH } from './archive-under-cuts.ts';
 import type { PowerCuts, Script } from './power-cuts.ts';
@@ -204,6 +205,22 @@ export const RECORDING_SCRIPTS: readonly Script[] = [
     });
     cuts.confirm('a damaged');
   }),
+
+  inModes(
+    'messages that the recorder has failed to discard do not come back',
+    { level1: [] },
+    async (archive, cuts) => {
+      await archive.begin();
+      await archive.store('a');
+      for (const operation of ['sync', 'truncate'] as const) {
+        archive.faults.failNext({ operation, pathIncludes: FIRST_SEGMENT }, 'EIO');
+      }
+      await archive.send('b');
+      await archive.end();
+      cuts.confirm('a');
+      await archive.extend();
+    },
+  ),
 ].flat();
 
 export const SEGMENT_SCRIPTS: readonly Script[] = [
@@ -326,6 +343,14 @@ export const SEGMENT_SCRIPTS: readonly Script[] = [
     await archive.begin();
     await archive.send('aaaaaaaa');
     await archive.end();
+    await cuts.change('a{8}b,', () => archive.ask((client) => client.migrateSegments(1, 0)));
+  }),
+
+  inModes('a migration of protected segments to a plain recording is atomic', { level0: [] }, async (archive, cuts) => {
+    await archive.add('b', 1);
+    await archive.run(protectRecordings);
+    await archive.add('aaaaaaaa');
+    cuts.confirm('-{8}b,a{8}');
     await cuts.change('a{8}b,', () => archive.ask((client) => client.migrateSegments(1, 0)));
   }),
 ].flat();

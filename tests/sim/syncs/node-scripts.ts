@@ -13,7 +13,7 @@ import { BACKUP, VAULT } from '../cluster-nodes/backup/backup-stage.ts';
 import { inVault, type Vault } from '../cluster-nodes/backup/vault.ts';
 import { pathOf } from '../cluster-nodes/file-site.ts';
 import { describeMember, openMember } from './member-scripts.ts';
-import type { PowerCuts, ReadState, Script } from './power-cuts.ts';
+import type { PowerCuts, Script } from './power-cuts.ts';
 
 const CLUSTER = '/data/cluster';
 const ARCHIVE = '/data/archive';
@@ -29,7 +29,7 @@ async function runTool({ stage }: Vault, command: string): Promise<void> {
 /** Runs a script on a single node that has a service's file and a snapshot. The node's record is watched. */
 function afterSnapshot(run: (vault: Vault, cuts: PowerCuts) => Promise<void>, properties = {}): Script['run'] {
   return (cuts) =>
-    inVault({ properties }, async (vault, site) => {
+    inVault({ seed: 1, properties }, async (vault, site) => {
       await site.append('a', 1000);
       await site.cluster.snapshot();
       cuts.watch(site.leader.host, readMember);
@@ -63,24 +63,25 @@ function readSnapshots(platform: Platform): string {
 }
 
 export const NODE_SCRIPTS: readonly Script[] = [
-  {
-    title: 'a listed snapshot has its recordings, its log and its files, even at sync level 0',
-    needs: [],
-    run: (cuts) =>
-      inVault(
-        { properties: { 'aeron.archive.file.sync.level': '0', 'aeron.archive.catalog.capacity': '4k' } },
-        async (_, site) => {
-          const read: ReadState = (platform) => {
-            const sets = readSnapshots(platform);
-            return sets === 'sets=0' ? sets : `${sets} fileLength=${platform.files.length(pathOf('a'))}`;
-          };
+  ...[pathOf('a'), `${ARCHIVE}/0-0.rec`, `${ARCHIVE}/1-0.rec`, `${ARCHIVE}/2-0.rec`].map(
+    (slowPath): Script => ({
+      title: `a listed snapshot has waited for the sync of ${slowPath}, even at sync level 0`,
+      needs: [],
+      run: (cuts) =>
+        inVault({ seed: 1, properties: { 'aeron.archive.file.sync.level': '0' } }, async ({ stage }, site) => {
+          const { cluster, leader } = site;
+          leader.host.disk.faults.extraSyncMs = (path) => (path === slowPath ? 2000 : 0);
           await site.append('a', 1000);
-          site.leader.host.disk.faults.extraSyncMs = (path) => (path === pathOf('a') ? 300 : 0);
-          cuts.watch(site.leader.host, read, 'sets=0');
-          await cuts.change('sets=1 fileLength=1000', () => site.cluster.snapshot());
-        },
-      ),
-  },
+          await cluster.until(() => cluster.requestSnapshot());
+          await cluster.until(() => stage.entries('node0', CLUSTER).some(({ type }) => type === 'SNAPSHOT'));
+          cuts.watch(
+            leader.host,
+            (platform) => `${readSnapshots(platform)} fileLength=${platform.files.length(pathOf('a'))}`,
+          );
+          cuts.confirm('sets=1 fileLength=1000');
+        }),
+    }),
+  ),
   {
     title: "the service's files of a snapshot survive",
     needs: [
@@ -100,7 +101,7 @@ export const NODE_SCRIPTS: readonly Script[] = [
     title: 'the commit position of a running member survives after a while',
     needs: ['recovery-watch.ts #check syncCommit'],
     run: (cuts) =>
-      inVault({}, async (_, site) => {
+      inVault({ seed: 1 }, async (_, site) => {
         await site.append('a', 1000);
         const position = site.leader.counter('COMMIT_POSITION')?.get();
         cuts.watch(site.leader.host, (platform) => `${openMember(platform, CLUSTER).record.commitPosition}`);
@@ -130,7 +131,7 @@ export const NODE_SCRIPTS: readonly Script[] = [
     title: 'a log that was given up without a snapshot does not come back',
     needs: ['recording-log-commands.ts seedRecordingLog syncDirectory'],
     run: (cuts) =>
-      inVault({}, async (vault, { leader }) => {
+      inVault({ seed: 1 }, async (vault, { leader }) => {
         await leader.stop();
         cuts.watch(leader.host, readMember);
         await cuts.change('vote=\\S+', () => runTool(vault, 'seed-recording-log-from-snapshot'));
@@ -235,6 +236,7 @@ export const NODE_SCRIPTS: readonly Script[] = [
       'part-store.ts syncNames syncDirectory 2',
     ],
     run: afterSnapshot((vault, cuts) => {
+      vault.host.disk.faults.extraSyncMs = (path) => (path.includes('.part') ? 1000 : 0);
       cuts.watch(vault.host, readPoints, '');
       return cuts.change('1', () => vault.backUp());
     }),
