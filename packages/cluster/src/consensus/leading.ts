@@ -6,6 +6,7 @@
  */
 
 import { DISK_EXHAUSTED, type DiskLevel } from './disk-levels.ts';
+import type { LogAppended } from './inputs.ts';
 import { countsForQuorum, joinMixedBallot, termsToName } from './java-peers.ts';
 import { onFollowerPosition, timeDisks, watchLeadership } from './leader-progress.ts';
 import type { Member } from './member.ts';
@@ -40,6 +41,7 @@ export const leading: StateRules = {
     leaveForLaterTerm(member, leadershipTermId, `member ${leaderMemberId} leads`),
   CommitPosition: (member, { leadershipTermId, leaderMemberId }) =>
     leaveForLaterTerm(member, leadershipTermId, `member ${leaderMemberId} leads`),
+  logAppended: onLogAppended,
   logFailed: (member, { reason }) => failElection(member, reason),
   catchupReplayFailed: (member, { memberId }) => {
     const follower = member.asLeader.follower(memberId);
@@ -66,7 +68,10 @@ export const LEADING: StateRules = {
     }
   },
   localStatus: watchLeadership,
-  logAppended: ({ asLeader, nowMs }, { publishedPosition }) => asLeader.diskRace.onAppended(nowMs, publishedPosition),
+  logAppended: (member, input) => {
+    onLogAppended(member, input);
+    member.asLeader.diskRace.onAppended(member.nowMs, input.publishedPosition);
+  },
   logProgress: (member, { recordedPosition }) => {
     member.log.recordTo(recordedPosition);
     advanceCommit(member);
@@ -125,6 +130,10 @@ function reportLaggingQuorum({ asLeader, effects, log, nowMs, peers }: Member, t
   }
 }
 
+function onLogAppended({ asLeader }: Member, { publishedPosition }: LogAppended): void {
+  asLeader.publishedPosition = publishedPosition;
+}
+
 function advanceCommit(member: Member): void {
   const { log, module } = member;
   const position = confirmedByQuorum(member);
@@ -146,7 +155,7 @@ function sendCommitPosition(member: Member): void {
 
 function sendNewLeadershipTerm(member: Member, peer: Peer): void {
   const { leadershipTermId, log } = member;
-  const { isStartup, logSessionId, termBaseLogPosition } = member.asLeader;
+  const { isStartup, logSessionId, publishedPosition, termBaseLogPosition } = member.asLeader;
   if (logSessionId === undefined) {
     return;
   }
@@ -161,7 +170,8 @@ function sendNewLeadershipTerm(member: Member, peer: Peer): void {
     nextLogPosition: afterNext?.termBaseLogPosition ?? NULL_VALUE,
     leadershipTermId,
     termBaseLogPosition,
-    logPosition: log.appendPosition,
+    // A rejoining member catches up to here. It may have confirmed entries that the leader has not recorded yet.
+    logPosition: Math.max(log.appendPosition, publishedPosition),
     commitPosition: log.quorumPosition,
     leaderRecordingId: NULL_VALUE,
     timestamp: 0,

@@ -261,6 +261,15 @@ describe('a member that has lost its disk', () => {
     expect(catchingUp().record(LEADER_END).step(input).rules.electionState).toBe('FOLLOWER_CATCHUP');
   });
 
+  it('must catch up with what the leader has sent, because its old confirmation of that may still arrive', () => {
+    const leader = new LoneMember().lead().step({ type: 'logAppended', publishedPosition: END + 32 });
+    const answer = leader
+      .step(canvass({ logLeadershipTermId: -1, logPosition: 0 }))
+      .saidTo(1)
+      .at(-1);
+    expect(answer).toMatchObject({ type: 'NewLeadershipTerm', logPosition: END + 32 });
+  });
+
   it('votes by its own log only after it has caught up', () => {
     const request = { candidateTermId: 4, logLeadershipTermId: 3, logPosition: LEADER_END };
     const grants = (member: LoneMember) => member.tick(SETTINGS.leaderHeartbeatTimeoutMs).grants(request);

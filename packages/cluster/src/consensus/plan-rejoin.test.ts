@@ -25,6 +25,14 @@ const PEER: PeerDisk = {
 };
 const end = (logLeadershipTermId: number, logPosition: number) => ({ logLeadershipTermId, logPosition });
 
+it('a cluster in which a member has stored a term is not new, even if all logs are empty', () => {
+  const isRejoining = (termId: number) => {
+    const disks = [termId, -1].map((id) => ({ ...PEER, ...end(id, 0), logStartPosition: 0, snapshots: [] }));
+    return planRejoin(SETTINGS, { disks, waitedMs: 0, leadershipTermId: -1, hasJavaMember: false })?.isRejoining;
+  };
+  expect([-1, 0].map(isRejoining)).toEqual([false, true]);
+});
+
 describe('the snapshots to install', () => {
   const plan = (peerCount: number, own: Partial<OwnDisk>, hasJavaMember = false) =>
     planRejoin(

@@ -116,10 +116,11 @@ export function planRejoin(settings: Settings, probeResult: ProbeResult, own = E
     return { isRejoining: false, candidateTermId: own.logEnd.logLeadershipTermId, logPosition };
   }
   const isComplete = disks.length === settings.memberIds.length - 1;
+  // A stored term counts even if all logs are empty, because a follower can confirm an entry before its leader has it.
   const isRejoining =
     own.kind !== 'EMPTY' ||
     leadershipTermId !== NULL_VALUE ||
-    disks.some((disk) => disk.logPosition > 0 || disk.hasLostData);
+    disks.some((disk) => disk.logLeadershipTermId !== NULL_VALUE || disk.logPosition > 0 || disk.hasLostData);
   // If the cluster looks new, all members must answer, because a silent member may have the data. That happens, for
   // example, when a cluster grows.
   const knowsPromises = isComplete || (isRejoining && knowsLatestTerm(settings, probeResult));

@@ -105,6 +105,8 @@ export class Leader {
   readonly voters: readonly Progress[];
   readonly diskRace = new DiskRace();
   readonly missedClients = new MissedClients();
+  /** The end of the entries that it has sent in this term. Followers may record them before its own archive does. */
+  publishedPosition = 0;
   /** The commit position at the last `quorumFellBehind`. */
   reportedCommitPosition = NULL_VALUE;
   /** Undefined until the log publication is open. */
