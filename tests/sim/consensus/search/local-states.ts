@@ -7,7 +7,7 @@ import type { Heard } from '@aeron/cluster/consensus/choose-configuration';
 import type { MemberMessage } from '@aeron/cluster/consensus/messages';
 import type { LogEnd } from '@aeron/cluster/consensus/quorum';
 import type { ElectionState } from '@aeron/cluster/consensus/states';
-import { type Disk, type MemberEvent, SearchedMember } from './searched-member.ts';
+import { type Disk, diskAfterWipe, type MemberEvent, SearchedMember } from './searched-member.ts';
 
 /** The adapter joins logs without the first two. The third affects only timing. */
 const UNUSED_MESSAGES = ['CatchupPosition', 'StopCatchup', 'LeadershipTransfer'];
@@ -15,7 +15,7 @@ const UNUSED_MESSAGES = ['CatchupPosition', 'StopCatchup', 'LeadershipTransfer']
 /** Fields that affect only timing and sessions. Fixed values keep the number of messages small. */
 const WITHOUT_HINTS: Partial<Record<MemberMessage['type'], object>> = {
   AppendPosition: { flags: 0 },
-  NewLeadershipTerm: { isStartup: false, logPosition: 0 },
+  NewLeadershipTerm: { isStartup: false },
 };
 
 export interface LocalState {
@@ -28,6 +28,8 @@ export interface LocalState {
   readonly committed: string;
   /** The term that it leads, if a quorum has stored that; otherwise -1. */
   readonly committedTermId: number;
+  /** The end of the entries that it has sent as leader; otherwise 0. */
+  readonly publishedPosition: number;
   /** Distance to its leader in the ring: 0 if it leads, -1 without a leader. */
   readonly leaderOffset: number;
   readonly origin: { readonly disk: Disk; readonly events: readonly MemberEvent[] };
@@ -45,6 +47,7 @@ export interface Edge {
 export class LocalStates {
   readonly #states = new Map<string, LocalState>();
   readonly #starts = new WeakMap<Disk, LocalState>();
+  readonly #wiped = new Map<string, Disk | undefined>();
   readonly #events = new Map<string, MemberEvent>();
 
   readonly #memberCount: number;
@@ -72,6 +75,13 @@ export class LocalStates {
 
   start(disk: Disk): LocalState {
     return cached(this.#starts, disk, () => this.#stateOf(new SearchedMember(disk), { disk, events: [] }));
+  }
+
+  /** The member after a wipe, once these members have answered it. Undefined if it waits for more answers. */
+  rejoin(answering: readonly LocalState[]): LocalState | undefined {
+    const key = answering.map(({ disk }) => this.start(disk).id).join();
+    const disk = cached(this.#wiped, key, () => diskAfterWipe(answering.map((state) => state.disk)));
+    return disk && this.start(disk);
   }
 
   /** @param event equal events must be the same object. */
@@ -117,6 +127,7 @@ export class LocalStates {
       latestTermId: votes.latestTermId,
       committed: disk.entries.slice(0, log.quorumPosition),
       committedTermId: role.name === 'LEADER' && electionState === 'CLOSED' ? member.leadershipTermId : -1,
+      publishedPosition: role.name === 'LEADER' ? Math.max(role.publishedPosition, log.appendPosition) : 0,
       leaderOffset: role.name === 'FOLLOWER' ? role.leader.leaderMemberId : { LEADER: 0, ELECTOR: -1 }[role.name],
       origin,
       edges: new Map(),

@@ -1,50 +1,69 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Small bounds of the exhaustive search. `npm run nightly` has larger ones. */
+/** Small bounds of the exhaustive search. The release check and the weekly run have larger ones. */
 import * as addresses from '@aeron/cluster/consensus/addresses';
 import { Member, Votes } from '@aeron/cluster/consensus/member';
-import { variants } from '../../../support/variants.ts';
+import * as rejoin from '@aeron/cluster/consensus/plan-rejoin';
+import * as roles from '@aeron/cluster/consensus/roles';
 import { forgetEmptyTerms } from '../forget-empty-terms.ts';
 import { search } from './search.ts';
 
 afterEach(() => jest.restoreAllMocks());
 
-const SEARCHES = [
-  { concurrency: 'pairs', terms: 3, entries: 1 },
-  { concurrency: 'all', terms: 2, entries: 0 },
-  { concurrency: 'pairs', terms: 2, entries: 0, roles: 'vvvv' },
-  { concurrency: 'pairs', terms: 3, entries: 0, roles: 'vvv', moves: true },
-] as const;
-const searches = variants(SEARCHES, (bounds) => bounds.concurrency === 'pairs' && !('moves' in bounds));
+const BOUNDS = [
+  'all,2,1',
+  'pairs,3,1',
+  'all,1,1,wipe',
+  'all,2,0,wipe',
+  'pairs,2,1,wipe',
+  'pairs,2,1,vvl',
+  'pairs,2,0,vvvv',
+];
 
-it.each(searches)('finds every state safe: %j', (bounds) => {
+it.each(BOUNDS)('finds every state safe: %s', (bounds) => {
   expect(search(bounds)).toBeGreaterThan(10_000);
 });
 
-it('finds the loss if a vote is no promise @nightly', () => {
+it('finds the loss if a vote is no promise', () => {
   jest.spyOn(Votes.prototype, 'promise').mockImplementation();
-  expect(() => search({ concurrency: 'all', terms: 2, entries: 1 })).toThrow('without a committed entry');
+  expect(() => search('all,2,1')).toThrow('without a committed entry');
 });
 
-it('finds the loss if empty terms are forgotten @nightly', () => {
+it('finds the loss if empty terms are forgotten', () => {
   forgetEmptyTerms();
-  expect(() => search({ concurrency: 'pairs', terms: 4, entries: 1 })).toThrow('without a committed entry');
+  expect(() => search('pairs,4,1')).toThrow('without a committed entry');
 });
 
-it('finds two quorums if a leader changes the members before a quorum has stored its term @nightly', () => {
+it('finds two quorums if a leader changes the members before a quorum has stored its term', () => {
   jest.spyOn(Member.prototype, 'mayChangeMembers', 'get').mockImplementation(function (this: Member) {
     return this.role.name === 'LEADER';
   });
-  expect(() => search({ concurrency: 'pairs', terms: 2, entries: 0, roles: 'vvvv' })).toThrow(
-    'elected by different voters',
-  );
+  expect(() => search('pairs,2,0,vvvv')).toThrow('elected by different voters');
 });
 
-it('finds a member that ends by an undone move, if addresses outlive their change @nightly', () => {
+it('finds a member that ends by an undone move, if addresses outlive their change', () => {
   const { withMovesOf } = addresses;
   jest
     .spyOn(addresses, 'withMovesOf')
     .mockImplementation((base, other, id) => withMovesOf(base, { ...other, changeTermId: base.changeTermId }, id));
-  expect(() => search({ concurrency: 'pairs', terms: 3, entries: 0, roles: 'vvv', moves: true })).toThrow(
-    'a member ends',
-  );
+  expect(() => search('pairs,3,0,vvv,moves')).toThrow('a member ends');
+});
+
+it('finds the loss if a wiped member votes like any other', () => {
+  jest.spyOn(Member.prototype, 'isRejoining', 'get').mockReturnValue(false);
+  expect(() => search('pairs,2,1,wipe')).toThrow('without a committed entry');
+});
+
+it('finds two leaders if a wiped member does not learn in which term it may have voted', () => {
+  const { planRejoin } = rejoin;
+  jest.spyOn(rejoin, 'planRejoin').mockImplementation((...args) => {
+    const plan = planRejoin(...args);
+    return plan && { ...plan, candidateTermId: -1 };
+  });
+  expect(() => search('delays,1,0,wipe')).toThrow('a term has two leaders');
+});
+
+it('finds a commit without a quorum if learners count', () => {
+  const { Progress } = roles;
+  jest.spyOn(roles, 'Progress').mockImplementation((memberId) => new Progress(memberId, true));
+  expect(() => search('pairs,1,1,vvl')).toThrow('on no quorum of voters');
 });

@@ -5,14 +5,15 @@
  * Any message may be lost. Otherwise it arrives at once, and so does its answer.
  *
  * With `roles`, any leader may also try to promote a learner or to remove a voter, and any member may hear the
- * configuration of any other. With `moves`, it may also try to give a member another address.
+ * configuration of any other. With `moves`, it may also try to give a member another address. With `wipe`, one
+ * member may lose its disk at any moment, and then rejoins.
  */
 import { initialConfiguration, replaces, votersOf } from '@aeron/cluster/consensus/configuration';
 import { compareLogs } from '@aeron/cluster/consensus/quorum';
 import { cached, type LocalState, LocalStates } from './local-states.ts';
 import { choiceOf, HOME, type MemberEvent } from './searched-member.ts';
 
-export interface Bounds {
+interface Bounds {
   /** At most 10. */
   readonly terms: number;
   /** In each log. */
@@ -31,6 +32,8 @@ export interface Bounds {
   readonly roles?: string | undefined;
   /** Needs `roles`. */
   readonly moves?: boolean | undefined;
+  /** Needs fixed members. */
+  readonly wipe?: boolean | undefined;
 }
 
 interface World {
@@ -39,6 +42,7 @@ interface World {
   readonly committed: string;
   /** The latest term that a quorum has stored. It is tracked only if the members change. */
   readonly committedTermId: number;
+  readonly hasLostDisk: boolean;
   readonly delayed: { readonly to: number; readonly message: MemberEvent } | undefined;
   readonly parent: World | undefined;
   readonly action: string;
@@ -48,6 +52,7 @@ const CAMPAIGN = { type: 'campaign' } as const;
 const TIMEOUT = { type: 'timeout' } as const;
 const TICK = { type: 'tick' } as const;
 const RECORD = [...'0123456789'].map((entry) => ({ type: 'record', entry }) as const);
+const APPENDED = RECORD.map((_, index) => ({ type: 'logAppended', publishedPosition: index + 1 }) as const);
 const CHANGE = [0, 1, 2, 3].map((memberId) => ({ type: 'change', memberId }) as const);
 const MOVE = [0, 1, 2, 3].map((memberId) => ({ type: 'move', memberId }) as const);
 /** A message and its answer. */
@@ -55,16 +60,37 @@ const HOPS = 2;
 const FIXED = initialConfiguration([0, 1, 2].map((id) => ({ id, role: 'voter' })));
 const ID_LIMIT = 2 ** 17;
 
-/** @returns the number of states. @throws Error with a shortest way to a state that is not safe. */
-export function search(bounds: Bounds): number {
-  return new Search(bounds).run();
+/**
+ * @param bounds such as `all,2,1`, `all,2,1,wipe` or `pairs,3,0,vvl,moves`: the fields of `Bounds` in their order.
+ * @returns the number of states.
+ * @throws Error with a shortest way to a state that is not safe.
+ */
+export function search(bounds: string): number {
+  return new Search(parseBounds(bounds)).run();
+}
+
+function parseBounds(text: string): Bounds {
+  const [, concurrency, terms, entries, roles, moves, wipe] =
+    /^(pairs|all|delays),(\d),(\d)(?:,(v[vl]{2,3})(,moves)?|(,wipe))?$/.exec(text) ?? [];
+  if (concurrency === undefined) {
+    throw new Error(`expected pairs|all|delays,TERMS,ENTRIES[,ROLES[,moves]|,wipe]: bounds=${text}`);
+  }
+  return {
+    concurrency: concurrency as Bounds['concurrency'],
+    terms: Number(terms),
+    entries: Number(entries),
+    roles,
+    moves: moves !== undefined,
+    wipe: wipe !== undefined,
+  };
 }
 
 class Search {
   readonly #bounds: Bounds;
   readonly #local: LocalStates;
-  /** By delayed message and what is committed. */
-  readonly #seen = new Map<MemberEvent | undefined, Map<string, Set<number>>>();
+  /** `hasLostDisk` of each visited state, by its delayed message, by what is committed, and by its members. */
+  readonly #seen = new Map<MemberEvent | undefined, Map<string, Map<number, boolean>>>();
+  /** The states of the next depth. Earlier ones stay in memory only while they are on the way to one of these. */
   readonly #queue: World[] = [];
 
   constructor(bounds: Bounds) {
@@ -80,19 +106,32 @@ class Search {
     const members = initialMembers.map(({ id }) => {
       const configuration =
         roles === undefined ? undefined : this.#local.rotate(initialConfiguration(initialMembers), id);
-      return this.#local.start({ candidateTermId: -1, terms: [], entries: '', configuration });
+      return this.#local.start({ candidateTermId: -1, terms: [], entries: '', isRejoining: false, configuration });
     });
-    this.#visit({ members, committed: '', committedTermId: -1, delayed: undefined, parent: undefined, action: '' });
-    for (const world of this.#queue) {
-      try {
-        checkSafety(world);
-        this.#checkEnds(world);
-        this.#expand(world);
-      } catch (cause) {
-        throw new Error(`${(cause as Error).message}: states=${this.#queue.length}\n${describe(world)}`, { cause });
+    this.#visit({
+      members,
+      committed: '',
+      committedTermId: -1,
+      hasLostDisk: false,
+      delayed: undefined,
+      parent: undefined,
+      action: '',
+    });
+    let stateCount = 0;
+    while (this.#queue.length > 0) {
+      for (const world of this.#queue.splice(0)) {
+        stateCount++;
+        try {
+          checkSafety(world);
+          checkDurability(world);
+          this.#checkEnds(world);
+          this.#expand(world);
+        } catch (cause) {
+          throw new Error(`${(cause as Error).message}: states=${stateCount}\n${describe(world)}`, { cause });
+        }
       }
     }
-    return this.#queue.length;
+    return stateCount;
   }
 
   #expand(world: World): void {
@@ -102,9 +141,10 @@ class Search {
       this.#apply(world, id, TICK, HOPS);
       const record = RECORD[this.#nextEntry(world, id)];
       if (record !== undefined) {
-        this.#apply(world, id, record, 0);
+        this.#apply(this.#publish(world, id), id, record, 0);
       }
       this.#expandChanges(world, id);
+      this.#expandWipe(world, id);
       const isInPairs = this.#bounds.concurrency === 'pairs';
       if (state.electionState !== 'CANVASS' && !isInPairs) {
         this.#apply(world, id, TIMEOUT, 0);
@@ -117,6 +157,23 @@ class Search {
         this.#apply(world, delayed.to, delayed.message, 1);
       }
       this.#visit({ ...world, delayed: undefined, parent: world, action: 'loss' });
+    }
+  }
+
+  /**
+   * Either of the other members may answer the wiped one, or both. A delayed message may outlast the disk of its sender.
+   * One to the wiped member can't, because the answers follow it in the same ordered stream.
+   */
+  #expandWipe(world: World, id: number): void {
+    if (this.#bounds.wipe !== true || world.hasLostDisk || world.delayed?.to === id) {
+      return;
+    }
+    const others = world.members.filter((_, otherId) => otherId !== id);
+    for (const answering of [others, ...others.map((other) => [other])]) {
+      const state = this.#local.rejoin(answering);
+      if (state !== undefined) {
+        this.#visit({ ...change(world, id, state, 'wipe'), hasLostDisk: true });
+      }
     }
   }
 
@@ -175,6 +232,17 @@ class Search {
     return hasJoined && logEnd.logPosition < this.#bounds.entries ? logEnd.logLeadershipTermId : -1;
   }
 
+  /** A follower records only what its leader has sent. That the leader knows this matters only for a rejoining member. */
+  #publish(world: World, followerId: number): World {
+    const { leaderOffset, logEnd } = memberOf(world, followerId);
+    const leaderId = (followerId + leaderOffset) % world.members.length;
+    const leader = memberOf(world, leaderId);
+    const isSameTerm = leader.logEnd.logLeadershipTermId === logEnd.logLeadershipTermId;
+    return this.#bounds.wipe === true && isSameTerm && leader.publishedPosition <= logEnd.logPosition
+      ? change(world, leaderId, this.#local.edge(leader, APPENDED[logEnd.logPosition] as MemberEvent).next, 'publish')
+      : world;
+  }
+
   #apply(before: World, id: number, event: MemberEvent, hops: number): void {
     const { concurrency } = this.#bounds;
     const { crashes, next, sent } = this.#local.edge(memberOf(before, id), event);
@@ -209,7 +277,7 @@ class Search {
 
   /** Rotations of the ring are the same state. */
   #visit(world: World): void {
-    const { committed, committedTermId, delayed, members } = world;
+    const { committed, committedTermId, delayed, hasLostDisk, members } = world;
     // The only voter campaigns without being asked.
     if (members.some(({ latestTermId }) => latestTermId >= this.#bounds.terms)) {
       return;
@@ -220,17 +288,20 @@ class Search {
     }
     const key = keyOf(world, first);
     const rest = members.length > 3 ? memberOf(world, first + 3).id : 0;
-    const byCommitted = cached(this.#seen, delayed?.message, () => new Map<string, Set<number>>());
-    const seen = cached(byCommitted, `${committed} ${committedTermId} ${rest}`, () => new Set<number>());
-    if (!seen.has(key)) {
-      seen.add(key);
+    const byCommitted = cached(this.#seen, delayed?.message, () => new Map<string, Map<number, boolean>>());
+    const seen = cached(byCommitted, `${committed} ${committedTermId} ${rest}`, () => new Map<number, boolean>());
+    // A state in which a disk may still be lost has all successors of the same state after that loss.
+    const hadLostDisk = seen.get(key);
+    if (hadLostDisk === undefined || (hadLostDisk && !hasLostDisk)) {
+      seen.set(key, hasLostDisk);
       this.#queue.push(world);
     }
   }
 }
 
+/** To a rejoining member a canvass is more, because it tells which logs the member may vote for. */
 function isPreVote(receiver: LocalState, { type }: MemberEvent): boolean {
-  return type === 'CanvassPosition' && receiver.leaderOffset < 0;
+  return type === 'CanvassPosition' && receiver.leaderOffset < 0 && !receiver.disk.isRejoining;
 }
 
 function memberOf({ members }: World, id: number): LocalState {
@@ -254,6 +325,7 @@ function change(world: World, id: number, state: LocalState, action: string): Wo
     members: world.members.with(id, state),
     committed,
     committedTermId,
+    hasLostDisk: world.hasLostDisk,
     delayed: world.delayed,
     parent: world,
     action,
@@ -291,7 +363,21 @@ function checkSafety(world: World): void {
   }
 }
 
-/** The voters that would take its configuration, and then vote for its log. Undefined if they are no quorum. */
+/** A quorum of voters has what a leader has committed, until a disk is lost. The copy of a learner does not count. */
+function checkDurability(world: World): void {
+  for (const [id, { committed, committedTermId, disk }] of world.members.entries()) {
+    if (committedTermId >= 0 && !world.hasLostDisk) {
+      const { ids, quorum } = votersOf(disk.configuration ?? FIXED, 0);
+      const holders = ids.filter((offset) => memberOf(world, id + offset).disk.entries.startsWith(committed));
+      expectThat(holders.length >= quorum, 'a committed entry is on no quorum of voters');
+    }
+  }
+}
+
+/**
+ * The voters that would take its configuration, and then vote for its log. Undefined if they are no quorum. The vote of
+ * a rejoining member is not predicted. If that vote elects a leader, the leader's new term wins over the other voters.
+ */
 function bestBallot(world: World, id: number): { readonly voterIds: number[]; readonly quorum: number } | undefined {
   const { disk, logEnd } = memberOf(world, id);
   const { configuration = FIXED } = disk;
@@ -300,6 +386,7 @@ function bestBallot(world: World, id: number): { readonly voterIds: number[]; re
     const voter = memberOf(world, id + offset);
     const { configuration: own = FIXED } = voter.disk;
     return (
+      !voter.disk.isRejoining &&
       compareLogs(logEnd, voter.logEnd) >= 0 &&
       (own.changeTermId === configuration.changeTermId || replaces(configuration, own))
     );
@@ -319,7 +406,7 @@ function describe({ action, members, parent }: World): string {
     const terms = disk.terms.map((term) => `${term.leadershipTermId}@${term.termBaseLogPosition}`);
     const { configuration } = disk;
     const voters = configuration ? ` voterOffsets=${votersOf(configuration, 0).ids}@${configuration.termId}` : '';
-    return `${electionState} vote=${disk.candidateTermId} terms=${terms} log=${disk.entries}${voters}`;
+    return `${electionState} vote=${disk.candidateTermId} terms=${terms} log=${disk.entries}${voters}${disk.isRejoining ? ' rejoining' : ''}`;
   });
   return parent === undefined ? '' : `${describe(parent)}${action}: ${columns.join(' | ')}\n`;
 }

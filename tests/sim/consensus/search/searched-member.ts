@@ -9,17 +9,20 @@ import { type Choice, chooseConfiguration, type Heard } from '@aeron/cluster/con
 import type { Configuration } from '@aeron/cluster/consensus/configuration';
 import { ConsensusRules } from '@aeron/cluster/consensus/consensus-rules';
 import type { Effect, Send } from '@aeron/cluster/consensus/effects';
-import type { Input } from '@aeron/cluster/consensus/inputs';
+import type { Input, LogAppended } from '@aeron/cluster/consensus/inputs';
 import type { LogTerm } from '@aeron/cluster/consensus/log-terms';
 import { Member } from '@aeron/cluster/consensus/member';
 import type { ConsensusSettings } from '@aeron/cluster/consensus/member-setup';
 import type { MemberMessage } from '@aeron/cluster/consensus/messages';
+import { planRejoin } from '@aeron/cluster/consensus/plan-rejoin';
+import { stateKey } from './state-key.ts';
 
 export interface Disk {
   readonly candidateTermId: number;
   readonly terms: readonly LogTerm[];
   /** One digit per entry: the term that wrote it. Positions count entries. */
   readonly entries: string;
+  readonly isRejoining: boolean;
   /** Undefined if the members never change. */
   readonly configuration?: MemberConfiguration | undefined;
 }
@@ -27,6 +30,7 @@ export interface Disk {
 export type MemberEvent =
   /** A member gets a message only if its configuration is from the same change as that of the sender. */
   | (MemberMessage & { readonly changeTermId?: number | undefined })
+  | LogAppended
   | (Heard & { readonly type: 'heard' })
   /** Removes a voter, or promotes a learner. */
   | { readonly type: 'change'; readonly memberId: number }
@@ -63,6 +67,28 @@ export function choiceOf({ configuration, terms }: Disk, commitPosition: number,
   return chooseConfiguration(own, heard);
 }
 
+/**
+ * The disk with which a wiped member starts, after the members with these disks have answered its recovery probe. It
+ * has heard no leader, and has waited as long as it likes. Undefined if it waits for more answers.
+ */
+export function diskAfterWipe(answering: readonly Disk[]): Disk | undefined {
+  const disks = answering.map(({ candidateTermId, entries, isRejoining, terms }) => {
+    const logLeadershipTermId = terms.at(-1)?.leadershipTermId ?? -1;
+    return {
+      candidateTermId: Math.max(candidateTermId, logLeadershipTermId),
+      logLeadershipTermId,
+      logStartPosition: 0,
+      logPosition: entries.length,
+      snapshots: [],
+      isRejoining,
+      hasLostData: isRejoining,
+    };
+  });
+  const waitedMs = Number.POSITIVE_INFINITY;
+  const plan = planRejoin(SETTINGS, { disks, waitedMs, leadershipTermId: -1, hasJavaMember: false });
+  return plan && { candidateTermId: plan.candidateTermId, terms: [], entries: '', isRejoining: plan.isRejoining };
+}
+
 export class SearchedMember {
   readonly member: Member;
   disk: Disk;
@@ -82,25 +108,9 @@ export class SearchedMember {
     }
   }
 
-  /** The state that decides votes, cuts and commits. If the rules get more such state, it must be added here. */
   get key(): string {
-    const { electionState, log, peers, role, votes } = this.member;
-    const { candidateTermId, configuration, entries, terms } = this.disk;
-    const countedPosition = electionState === 'CLOSED' ? log.quorumPosition : -1;
-    return JSON.stringify([
-      [candidateTermId, entries, terms, configuration],
-      electionState === 'CANDIDATE_BALLOT' && peers.voters.map(({ vote }) => vote),
-      electionState === 'FOLLOWER_CATCHUP' ? 'CLOSED' : electionState,
-      [votes.termId, votes.memberId, votes.promisedTermId, votes.latestTermId],
-      [log.end, log.quorumPosition, log.commitPosition],
-      role.name === 'LEADER' && role.voters.map((each) => Math.max(each.confirmedPosition, countedPosition)),
-      role.name === 'FOLLOWER' && [
-        role.leader.leaderMemberId,
-        role.leader.leadershipTermId,
-        role.leaderCommitPosition,
-        role.copyStopPosition,
-      ],
-    ]);
+    const { candidateTermId, configuration, entries, isRejoining, terms } = this.disk;
+    return JSON.stringify([candidateTermId, entries, terms, configuration, isRejoining, stateKey(this.member)]);
   }
 
   handle(event: MemberEvent): void {
@@ -123,11 +133,7 @@ export class SearchedMember {
         this.#nowMs += TIMEOUT_MS;
         break;
       case 'campaign':
-        // Safety must not depend on the pre-vote, so the member gets any support that it wants.
-        for (const { memberId: followerMemberId } of this.member.peers.voters) {
-          this.#step({ ...this.member.canvassPosition(), followerMemberId });
-        }
-        this.#step(TICK);
+        this.#campaign();
         break;
       case 'record':
         this.#write({ entries: this.disk.entries + event.entry });
@@ -146,6 +152,19 @@ export class SearchedMember {
     for (const peer of supporters) {
       peer.vote = true;
     }
+  }
+
+  /**
+   * Safety must not depend on the pre-vote, so the member gets any support that it wants. A rejoining member does
+   * depend on `lastLog`, which therefore keeps what the peer has really said.
+   */
+  #campaign(): void {
+    for (const peer of this.member.peers.voters) {
+      const { lastLog, memberId: followerMemberId } = peer;
+      this.#step({ ...this.member.canvassPosition(), followerMemberId });
+      peer.lastLog = lastLog;
+    }
+    this.#step(TICK);
   }
 
   /** Safety must not depend on the wait for the end of the log, or on who has caught up. */
@@ -250,6 +269,10 @@ export class SearchedMember {
         return [{ type: 'catchupEndpointReady', catchupEndpoint: '' }, { type: 'logJoined' }];
       case 'appendTermEvent':
         return [{ type: 'termEventAppended', logPosition: entries.length }];
+      case 'electionCompleted':
+        // This is no crash point, because a member that still rejoins grants only fewer votes.
+        this.disk = { ...this.disk, isRejoining: false };
+        return [];
       case 'truncationRefused':
         throw new Error(effect.reason);
       default:
