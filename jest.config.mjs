@@ -41,6 +41,7 @@ const common = {
   rootDir,
   transform,
   sandboxInjectedGlobals,
+  setupFiles: ['<rootDir>/tools/jest/property-seed.ts'],
   // Another run may delete these folders while this one lists its files.
   modulePathIgnorePatterns: ['<rootDir>/tests/\\.docs-', '<rootDir>/\\.build/', '<rootDir>/docs/api/'],
   // With these two, test files share the modules of the packages.

@@ -11,14 +11,15 @@ permissions:
 jobs:
   publish:
     runs-on: ubuntu-latest
-    timeout-minutes: 100
+    timeout-minutes: 150
+    environment: npm
     steps:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: 24
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
@@ -27,8 +28,13 @@ jobs:
         with:
           go-version: stable
           cache-dependency-path: tests/interop/go/go.sum
-      # It leaves the packages built, so exactly what has passed is published.
-      - run: bash .ci/run
+      # Network namespaces and loop devices need root. The packages stay built, so exactly what has passed is published.
+      - run: sudo -E env "PATH=$PATH" npm run release-check
+      - uses: ./.github/actions/keep-traces
+        if: always()
+        with:
+          name: release-check
+      - run: sudo -E env "PATH=$PATH" chown --recursive "$USER" . "$HOME/.npm"
       - run: npm run docs
       - uses: actions/upload-artifact@v4
         with:

@@ -40,7 +40,6 @@ jobs:
           cache: npm
       - run: npm test
 
-  # Some other tests of `npm test` need POSIX: they delete mapped files, or use signals and FIFOs.
   windows:
     runs-on: windows-latest
     continue-on-error: true
@@ -49,20 +48,24 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 22
+          node-version: 24
           cache: npm
       - run: npm start
       - run: npm start -- cluster
-      - run: npm test -- conformance packages/client
+      - run: npm test
 
   everything:
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [20, 24]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: ${{ matrix.node }}
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
@@ -73,3 +76,7 @@ jobs:
           cache-dependency-path: tests/interop/go/go.sum
       # The step `chromium` uses the browser of the runner, or installs Chromium.
       - run: bash .ci/run
+      - uses: ./.github/actions/keep-traces
+        if: failure() || cancelled()
+        with:
+          name: traces-${{ matrix.node }}

@@ -43,21 +43,32 @@ export function ensureInstalled(root, level = 'everything') {
   writeFileSync(markerPath, JSON.stringify({ lockHash, level }));
 }
 
-/** Tries once to compile mmap-io, which is optional. Without a compiler that fails, and koffi maps the files. */
+/**
+ * Tries once for each version of Node to compile mmap-io, which is optional. Without a compiler that fails, and koffi
+ * maps the files.
+ */
 export async function compileMmapIo(root) {
   const folder = join(root, 'node_modules', 'mmap-io');
   const markerPath = join(folder, '.aeron-compiled');
-  if (!existsSync(folder) || existsSync(markerPath)) {
+  if (
+    !existsSync(folder) ||
+    (existsSync(markerPath) && readFileSync(markerPath, 'utf8') === process.versions.modules)
+  ) {
     return;
   }
   // The headers of Node 20 and later need a newer C++ standard than its build file requests.
   const standard = Number(process.versions.node.split('.')[0]) >= 22 ? 'c++20' : 'c++17';
   const env = { ...process.env, CXXFLAGS: process.env['CXXFLAGS'] ?? `-std=${standard}` };
+  // node-gyp would download the headers that most installations of Node already have.
+  const prefix = join(process.execPath, '..', '..');
+  if (existsSync(join(prefix, 'include', 'node', 'node.h'))) {
+    env['npm_config_nodedir'] ??= prefix;
+  }
   const { command, first, shell } = npmCommand();
   const child = spawn(command, [...first, 'rebuild', 'mmap-io'], { cwd: root, stdio: 'ignore', env, shell });
   await new Promise((resolve) => child.once('close', resolve));
   // npm removes an optional package whose script has failed.
   if (existsSync(folder)) {
-    writeFileSync(markerPath, '');
+    writeFileSync(markerPath, process.versions.modules);
   }
 }

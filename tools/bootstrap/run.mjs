@@ -10,6 +10,7 @@ import { ensureBundled, ensureDeclared } from './build.mjs';
 import { bundleSim } from './bundle-sim.mjs';
 import { compileMmapIo, ensureInstalled } from './install.mjs';
 import { installInto } from './install-into.mjs';
+import { useMainNode } from './main-node.mjs';
 
 const MINIMUM_NODE = [20, 19];
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
@@ -43,6 +44,10 @@ const tasks = {
 if (!Object.hasOwn(tasks, task ?? '')) {
   console.error(`task=${task} is unknown. Use one of ${Object.keys(tasks).join(', ')}`);
   process.exit(2);
+}
+const nodePath = task === 'bench' ? useMainNode(root) : process.execPath;
+if (nodePath !== process.execPath) {
+  process.exit(spawnSync(nodePath, process.argv.slice(1), { stdio: 'inherit' }).status ?? 1);
 }
 const [level, run] = tasks[task];
 ensureInstalled(root, level);

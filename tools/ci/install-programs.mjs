@@ -1,7 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Installs Debian's Chromium, unless the machine has a browser for the tests. */
+/** Installs those of the named programs that the machine lacks, from Debian's packages. Fails if one stays missing. */
 import { spawnSync } from 'node:child_process';
 import { findChromium } from './chromium.cjs';
+
+/** Any other program is in the package of its own name. */
+const PACKAGES = {
+  chromium: ['chromium', 'fonts-dejavu-core'],
+  ip: ['iproute2'],
+  'mkfs.ext4': ['e2fsprogs'],
+  nft: ['nftables'],
+  nginx: ['nginx-light'],
+};
+
+function missingPrograms() {
+  const isMissing = (name) =>
+    name === 'chromium' ? findChromium() === undefined : spawnSync('which', [name]).status !== 0;
+  return process.argv.slice(2).filter(isMissing);
+}
 
 function aptGet(...args) {
   const options = ['-qq', '-o', 'Acquire::Retries=3', '-o', 'DPkg::Lock::Timeout=120'];
@@ -9,10 +24,14 @@ function aptGet(...args) {
   spawnSync(program, rest, { stdio: 'inherit', env: { ...process.env, DEBIAN_FRONTEND: 'noninteractive' } });
 }
 
-if (findChromium() === undefined) {
+const packages = missingPrograms().flatMap((name) => PACKAGES[name] ?? [name]);
+if (packages.length > 0) {
   aptGet('update'); // can fail for a source that is not needed
-  aptGet('install', '--yes', '--no-install-recommends', 'chromium', 'fonts-dejavu-core');
+  aptGet('install', '--yes', '--no-install-recommends', ...packages);
 }
-const path = findChromium();
-console.log(path ?? 'Chromium could not be installed. Install it, or set CHROMIUM to its path.');
-process.exitCode = path === undefined ? 1 : 0;
+for (const name of missingPrograms()) {
+  console.error(
+    `${name} could not be installed. Install it${name === 'chromium' ? ', or set CHROMIUM to its path' : ''}.`,
+  );
+  process.exitCode = 1;
+}

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Runs the steps of CI and adds up the results. Plain JavaScript: it runs before anything is installed. */
 import { spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { setPriority, tmpdir } from 'node:os';
+import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { constants, setPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 const MINUTE_MS = 60_000;
@@ -15,6 +15,9 @@ const TAIL_LENGTH = 64 * 1024;
 /** Printed by `progress-reporter.mjs`. These lines are repeated at the end, because long logs are cut. */
 const FAILED_TEST = /^failed: .*$/gm;
 
+/** The process groups of the running steps. */
+const runningPids = new Set();
+
 /**
  * Prints the output of each step, its result and its duration, then all durations, and as the last line the sum of the
  * tests. A step that runs no tests counts as one.
@@ -23,14 +26,27 @@ const FAILED_TEST = /^failed: .*$/gm;
  * They get the processor time that the others leave, and their output is printed when they end.
  *
  * @param steps `{ name, command, limitMs, isBackground }`
+ * @param logFolder gets a file with the output of each step.
+ * @param journal if there is one, it stores the results, and a step that has passed according to it does not run again.
  * @returns whether everything passed.
  */
-export async function runSteps(steps, cwd) {
+export async function runSteps(steps, { cwd, logFolder, journal }) {
   const startMs = Date.now();
   const results = [];
+  mkdirSync(logFolder, { recursive: true });
+  stopStepsOnSignals();
   const run = async (step) => {
-    const result = await runStep(step, cwd);
-    results.push({ ...step, ...result });
+    const attempts = journal?.attemptsOf(step.name) ?? [];
+    const earlierFailureCount = attempts.filter(({ isSuccess }) => !isSuccess).length;
+    if (attempts.at(-1)?.isSuccess) {
+      results.push({ ...step, ...attempts.at(-1), earlierFailureCount, isFromJournal: true });
+      console.log(`--- ${step.name}: has already passed at this commit`);
+      return;
+    }
+    const logName = attempts.length === 0 ? `${step.name}.log` : `${step.name}-attempt-${attempts.length + 1}.log`;
+    const ended = await runStep(step, cwd, join(logFolder, logName));
+    const result = journal?.store(ended) ?? ended;
+    results.push({ ...step, ...result, earlierFailureCount });
     const outcome = result.isSuccess ? 'ok' : `FAILED (${result.reason})`;
     const soFar = `${results.filter(({ isSuccess }) => !isSuccess).length} of ${results.length} steps have failed`;
     console.log(
@@ -49,17 +65,29 @@ export async function runSteps(steps, cwd) {
   return printSummary(results, Date.now() - startMs);
 }
 
+/** A step has its own process group, so Ctrl-C does not reach it. */
+function stopStepsOnSignals() {
+  for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM']) {
+    process.once(signal, () => {
+      for (const pid of runningPids) {
+        signalGroup(pid, 'SIGTERM');
+      }
+      process.exit(128 + constants.signals[signal]);
+    });
+  }
+}
+
 function printSummary(results, totalMs) {
   const sum = { passed: 0, failed: 0, skipped: 0 };
   console.log('');
   for (const result of results) {
-    const { passed, failed, skipped } = countsOf(result);
-    sum.passed += passed;
-    sum.failed += failed;
-    sum.skipped += skipped;
-    const name = result.isBackground ? `${result.name} (in the background)` : result.name;
-    console.log(`${result.isSuccess ? 'ok    ' : 'FAILED'} ${duration(result.durationMs).padStart(12)}  ${name}`);
-    for (const line of result.tail.match(FAILED_TEST) ?? []) {
+    const { counts, durationMs, failedTests, isSuccess } = result;
+    sum.passed += counts.passed;
+    // A test file that doesn't load fails the step without a failed test.
+    sum.failed += isSuccess ? 0 : Math.max(1, counts.failed);
+    sum.skipped += counts.skipped;
+    console.log(`${isSuccess ? 'ok    ' : 'FAILED'} ${duration(durationMs).padStart(12)}  ${labelOf(result)}`);
+    for (const line of failedTests) {
       console.log(`    ${line}`);
     }
   }
@@ -68,9 +96,23 @@ function printSummary(results, totalMs) {
   return sum.failed === 0 && sum.passed > 0;
 }
 
-async function runStep({ name, command, limitMs, isBackground }, cwd) {
-  const heldBack = [];
-  const print = (target, text) => (isBackground ? heldBack.push(Buffer.from(text)) : target.write(text));
+function labelOf({ earlierFailureCount, isBackground, isFromJournal, name }) {
+  const notes = [
+    isBackground && 'in the background',
+    isFromJournal && 'in an earlier run',
+    earlierFailureCount > 0 && `earlier failures at this commit: ${earlierFailureCount}`,
+  ].filter(Boolean);
+  return notes.length === 0 ? name : `${name} (${notes.join('; ')})`;
+}
+
+async function runStep({ name, command, limitMs, isBackground }, cwd, logPath) {
+  writeFileSync(logPath, '');
+  const print = (target, text) => {
+    appendFileSync(logPath, text);
+    if (!isBackground) {
+      target.write(text);
+    }
+  };
   print(process.stdout, `--- ${name}: ${command.join(' ')}\n`);
   const folder = mkdtempSync(join(tmpdir(), 'aeron-ci-'));
   const runningTests = join(folder, 'running-tests.json');
@@ -81,9 +123,12 @@ async function runStep({ name, command, limitMs, isBackground }, cwd) {
     env: { ...process.env, AERON_CI_RUNNING_TESTS: runningTests },
     detached: true, // a process group of its own, which can be stopped as a whole
   });
-  if (isBackground && child.pid !== undefined) {
-    lowerPriority(child.pid);
-  }
+  child.once('spawn', () => {
+    runningPids.add(child.pid);
+    if (isBackground) {
+      lowerPriority(child.pid);
+    }
+  });
   let tail = '';
   for (const [source, target] of [
     [child.stdout, process.stdout],
@@ -106,16 +151,24 @@ async function runStep({ name, command, limitMs, isBackground }, cwd) {
     child.once('error', (error) => resolve(error.message));
     child.once('close', (code, signal) => resolve(code ?? signal));
   });
+  runningPids.delete(child.pid);
   clearTimeout(limit);
   clearTimeout(kill);
   rmSync(folder, { recursive: true, force: true });
-  process.stdout.write(Buffer.concat(heldBack));
-  return {
-    isSuccess: status === 0 && !isStopped,
-    reason: isStopped ? 'time limit' : `status ${status}`,
-    durationMs: Date.now() - startMs,
-    tail,
-  };
+  if (isBackground) {
+    process.stdout.write(readFileSync(logPath));
+  }
+  const counts = countsOf(status === 0 && !isStopped, tail);
+  const reason = isStopped ? 'time limit' : failureOf(status, counts);
+  const failedTests = tail.match(FAILED_TEST) ?? [];
+  return { name, isSuccess: reason === undefined, reason, durationMs: Date.now() - startMs, counts, failedTests };
+}
+
+function failureOf(status, { passed }) {
+  if (status !== 0) {
+    return `status ${status}`;
+  }
+  return passed === 0 ? 'all of its tests were skipped' : undefined;
 }
 
 /**
@@ -155,15 +208,13 @@ function signalGroup(pid, signal) {
 }
 
 /** From the last summary line of jest; without one, the step itself counts. */
-function countsOf({ isSuccess, tail }) {
+function countsOf(isSuccess, tail) {
   const summary = [...tail.matchAll(/^Tests:\s+(.*)$/gm)].at(-1)?.[1];
   if (summary === undefined) {
     return { passed: isSuccess ? 1 : 0, failed: isSuccess ? 0 : 1, skipped: 0 };
   }
   const count = (word) => Number(new RegExp(`(\\d+) ${word}`).exec(summary)?.[1] ?? 0);
-  // A test file that doesn't load fails the step without a failed test.
-  const failed = isSuccess ? 0 : Math.max(1, count('failed'));
-  return { passed: count('passed'), failed, skipped: count('skipped') };
+  return { passed: count('passed'), failed: count('failed'), skipped: count('skipped') };
 }
 
 function duration(durationMs) {

@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 const LIMIT_MS = 300;
 const NO_LIMIT_MS = 600_000;
+const logFolder = mkdtempSync(join(tmpdir(), 'aeron-ci-logs-'));
+const OPTIONS = JSON.stringify({ logFolder });
+
+afterAll(() => rmSync(logFolder, { recursive: true }));
 
 /** Runs a program that uses a function of run-steps.mjs, which jest can't import itself. */
-function runScript(name: string, program: string): { status: number | null; stdout: string } {
+function runScript(name: string, program: string): { status: number | null; stdout: string; stderr: string } {
   const url = pathToFileURL(join(__dirname, 'run-steps.mjs')).href;
   const script = `import { ${name} } from '${url}';\n${program}`;
   return spawnSync(process.execPath, ['--input-type=module', '-e', script], { encoding: 'utf8' });
@@ -26,7 +30,7 @@ function run(
     limitMs,
     isBackground: name.startsWith('background'),
   }));
-  const program = `process.exitCode = (await runSteps(${JSON.stringify(all)}, process.cwd())) ? 0 : 1;`;
+  const program = `process.exitCode = (await runSteps(${JSON.stringify(all)}, ${OPTIONS})) ? 0 : 1;`;
   const { status, stdout } = runScript('runSteps', program);
   return { status, lines: stdout.trimEnd().split('\n') };
 }
@@ -48,6 +52,7 @@ describe('steps of CI', () => {
   it.each([
     ['a failed test', jestSummary('1 failed, 3 passed, 4 total', 1), '4 passed, 1 failed'],
     ['a test file that does not load', jestSummary('3 passed, 3 total', 1), '4 passed, 1 failed'],
+    ['tests that are all skipped', jestSummary('2 skipped, 2 total'), '1 passed, 1 failed, 2 skipped'],
     ['a command that fails', 'process.exitCode = 3;', '1 passed, 1 failed'],
   ])('fail because of %s, and the next steps still run', (_, program, sum) => {
     const { status, lines } = run({ failing: program, next: '' });
@@ -60,8 +65,13 @@ describe('steps of CI', () => {
     expect(lines.slice(-6)).toContain('    failed: a.test.ts waits');
   });
 
+  it('keep the output of each step in a file', () => {
+    run({ talking: 'console.error(6 * 7);' });
+    expect(readFileSync(join(logFolder, 'talking.log'), 'utf8')).toMatch(/^42$/m);
+  });
+
   it('fail when a program does not exist', () => {
-    const program = `await runSteps([{ name: 'missing', command: ['no-such-program'], limitMs: 1000 }], '/');`;
+    const program = `await runSteps([{ name: 'missing', command: ['no-such-program'], limitMs: 1000 }], ${OPTIONS});`;
     expect(runScript('runSteps', program).stdout).toMatch(/ENOENT[\s\S]*\n0 passed, 1 failed\n$/);
   });
 
@@ -109,6 +119,68 @@ describe('steps of CI', () => {
     } finally {
       rmSync(folder, { recursive: true, force: true });
     }
+  });
+});
+
+describe('the release check', () => {
+  let repository: string;
+  const git = (...args: string[]) => execFileSync('git', args, { cwd: repository, encoding: 'utf8' }).trim();
+  const commit = () => git('-c', 'user.name=a', '-c', 'user.email=a@localhost', 'commit', '--allow-empty', '-m', repository);
+
+  function check(programs: Readonly<Record<string, string>>, nodeVersion = 'v24.0.0') {
+    const steps = Object.entries(programs).map(([name, program]) => ({
+      name,
+      command: [process.execPath, '-e', program],
+      limitMs: NO_LIMIT_MS,
+    }));
+    const program = `
+      import { Journal } from '${pathToFileURL(join(__dirname, 'journal.mjs'))}';
+      const [cwd, logFolder, steps] = ${JSON.stringify([repository, logFolder, steps])};
+      const journal = new Journal(cwd, logFolder, '${nodeVersion}');
+      process.exitCode = (await runSteps(steps, { cwd, logFolder, journal })) ? 0 : 1;`;
+    return runScript('runSteps', program);
+  }
+
+  const FAIL = 'process.exitCode = 1;';
+
+  beforeEach(() => {
+    repository = mkdtempSync(join(tmpdir(), 'aeron-ci-test-'));
+    git('init', '--quiet');
+    commit();
+  });
+  afterEach(() => rmSync(repository, { recursive: true }));
+
+  it('stores the commit and the result of each step', () => {
+    check({ good: '', bad: FAIL });
+    const head = git('rev-parse', 'HEAD');
+    expect(JSON.parse(readFileSync(join(logFolder, `${head}.json`), 'utf8'))).toMatchObject([
+      { name: 'good', commit: head, isSuccess: true, durationMs: expect.any(Number) },
+      { name: 'bad', commit: head, isSuccess: false, reason: 'status 1' },
+    ]);
+  });
+
+  it.each(['SIGINT', 'SIGKILL'])('resumes with the step in which it got %s', (signal) => {
+    check({ first: jestSummary('5 passed, 5 total'), second: `process.kill(process.ppid, '${signal}'); setTimeout(() => {}, 5000);` });
+    const { status, stdout } = check({ first: FAIL, second: jestSummary('2 passed, 2 total') });
+    expect([status, stdout]).toEqual([0, expect.stringMatching(/first \(in an earlier run\).*\n7 passed, 0 failed\n$/s)]);
+  });
+
+  it('runs a failed step again, and still shows that it has failed', () => {
+    check({ flaky: FAIL });
+    expect(check({ flaky: '' }).stdout).toContain('flaky (earlier failures at this commit: 1)');
+  });
+
+  it('uses no result of another version of Node, or of another commit', () => {
+    check({ only: '' });
+    expect(check({ only: FAIL }, 'v20.19.0').status).toBe(1);
+    commit();
+    expect(check({ only: FAIL }).status).toBe(1);
+  });
+
+  it('fails a step during which a file changes, and refuses to start with that change', () => {
+    const { status, stdout } = check({ editing: "fs.writeFileSync('new.ts', '');" });
+    expect([status, stdout]).toEqual([1, expect.stringContaining('the repository has changed: ?? new.ts')]);
+    expect(check({ other: '' }).stderr).toContain('commit or remove these changes first:\n?? new.ts');
   });
 });
 

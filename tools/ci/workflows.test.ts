@@ -6,11 +6,13 @@ import { parse } from 'yaml';
 
 const root = join(__dirname, '..', '..');
 const folder = join(root, '.github', 'workflows');
-const ANY_MACHINE = ['apt-get', 'git', 'go', 'sed'];
+const ANY_MACHINE = ['apt-get', 'chown', 'git', 'go', 'sed'];
 const SUPPORTED_MAJORS = [20, 22, 24, 26];
+const KEEP_TRACES = './.github/actions/keep-traces';
 
 interface Step {
   readonly id?: string;
+  readonly if?: string;
   readonly uses?: string;
   readonly run?: string;
   readonly with?: Readonly<Record<string, unknown>>;
@@ -106,7 +108,16 @@ describe.each(workflows)('%s', (_file, workflow, text) => {
   it('has steps with either `uses` and a version, or `run`', () => {
     for (const { uses, run } of jobs.flatMap(([, { steps }]) => steps)) {
       expect([uses, run].filter((each) => each !== undefined)).toHaveLength(1);
-      expect(uses ?? 'actions/none@v1').toMatch(/^actions\/[a-z-]+@v\d+$/);
+      expect(uses === undefined || /^[a-z-]+\/[a-z-]+@v\d+$/.test(uses) || existsSync(join(root, uses))).toBe(true);
+    }
+  });
+
+  it('keeps the traces of each list of steps that fails', () => {
+    for (const [, { steps }] of jobs) {
+      const index = steps.findIndex(({ run }) => /\.ci\/run|run (release-check|explore|weekly)/.test(run ?? ''));
+      if (index >= 0) {
+        expect(steps[index + 1]).toMatchObject({ uses: KEEP_TRACES, if: expect.stringMatching(/failure|always/) });
+      }
     }
   });
 
@@ -130,8 +141,8 @@ it('every supported version of Node is tested', () => {
   expect(matrices).toContainEqual(SUPPORTED_MAJORS);
 });
 
-it('a release runs all of CI before it publishes', () => {
-  expect(readFileSync(join(folder, 'release.yml'), 'utf8')).toMatch(/run: bash \.ci\/run\n.*lerna publish/s);
+it('a release runs the release check before it publishes', () => {
+  expect(readFileSync(join(folder, 'release.yml'), 'utf8')).toMatch(/npm run release-check\n.*lerna publish/s);
 });
 
 describe('the test of commands', () => {

@@ -38,7 +38,7 @@ export class Viewer {
   static async launch(): Promise<Viewer> {
     const executablePath = findChromium();
     if (executablePath === undefined) {
-      throw new Error('these tests need Chromium: run node tools/ci/install-chromium.mjs, or set CHROMIUM');
+      throw new Error('these tests need Chromium: run node tools/ci/install-programs.mjs chromium, or set CHROMIUM');
     }
     const browser = await chromium.launch({ executablePath, args: ['--disable-gpu', '--disable-quic'] });
     return new Viewer(
