@@ -57,7 +57,7 @@ it('shows recordings, the disk, and a replay with its reader', async () => {
   }
 });
 
-it('shows members, sessions, and an election on the timeline @nightly', async () => {
+it('shows members, sessions, and an election on the timeline @weekly', async () => {
   await using nodes = await ClusterNodes.start({ properties: SHORT_TIMEOUTS.leader });
   await viewer.open(nodes.folder);
   await viewer.press(/^Clusters/);

@@ -73,7 +73,7 @@ it('a thin client names the URL that it cannot reach, with the error class of th
   expect(error).toMatchObject({ code: 'TIMEOUT', message: expect.stringContaining(url) });
 });
 
-it('a client over UDP waits for a name that does not resolve yet, until its timeout @nightly', async () => {
+it('a client over UDP waits for a name that does not resolve yet, until its timeout @weekly', async () => {
   const script = `const dns = require('node:dns/promises');
     const { lookup } = dns;
     const unknown = Object.assign(new Error('ENOTFOUND'), { syscall: 'getaddrinfo' });
@@ -88,7 +88,7 @@ it('a client over UDP waits for a name that does not resolve yet, until its time
   expect(ended).toMatchObject({ code: 0, stdout: expect.stringMatching(/^TIMEOUT.*ENOTFOUND/) });
 });
 
-it('a process ends by itself when its thin client waits for nothing, and aeron-topics takes a URL @nightly', async () => {
+it('a process ends by itself when its thin client waits for nothing, and aeron-topics takes a URL @weekly', async () => {
   const url = leaderUrl();
   const script = `const client = await (await import('@aeron/services')).connect({ url: '${url}' });
     await (await client.topic('notes')).publish('hello');`;
@@ -202,7 +202,7 @@ it('both report an outage and its end once, and go on', async () => {
   }
 });
 
-it('a leader that is stopped keeps its gateway during the leadership transfer, and no call fails @nightly', async () => {
+it('a leader that is stopped keeps its gateway during the leadership transfer, and no call fails @weekly', async () => {
   await until(async () => (await clients.udp.cluster.members()).every(({ isInStep }) => isInStep), 'all are in step');
   await goThrough('planned', async () => {
     const [child, url] = [nodes.node(leaderId()), leaderUrl()];

@@ -40,7 +40,7 @@ it('goes on committing while its service blocks, and serves on after errors of i
   expect(await nodes.stop(0)).toMatchObject({ code: 0, stderr });
 });
 
-it('runs several services, gives the archive its own thread on request, and ends in order @nightly', async () => {
+it('runs several services, gives the archive its own thread on request, and ends in order @weekly', async () => {
   await using nodes = await ClusterNodes.plan(OPTIONS);
   await nodes.runProgram(0, { 'aeron.archive.threading.mode': 'SHARED' }, [service]);
   const client = await nodes.connect();
@@ -52,7 +52,7 @@ it('runs several services, gives the archive its own thread on request, and ends
   });
 });
 
-it('takes properties files and presets, and names sync level 0 @nightly', async () => {
+it('takes properties files and presets, and names sync level 0 @weekly', async () => {
   await using nodes = await ClusterNodes.plan(OPTIONS);
   await nodes.runProgram(0, {}, ['java.properties']);
   await ask(await nodes.connect(), 'hello');
@@ -62,7 +62,7 @@ it('takes properties files and presets, and names sync level 0 @nightly', async 
   expect(stdout + stderr).toContain('WARNING: aeron.archive.file.sync.level=0');
 });
 
-it('deletes old snapshots by default, because its service takes snapshots @nightly', async () => {
+it('deletes old snapshots by default, because its service takes snapshots @weekly', async () => {
   await using nodes = await ClusterNodes.plan(OPTIONS);
   await nodes.runProgram(0, {
     'aeron.cluster.snapshot.log.bytes': '32',
@@ -75,7 +75,7 @@ it('deletes old snapshots by default, because its service takes snapshots @night
   }
 });
 
-it('runs each part in a process of its own, and reports the end of a service in the words of Java Aeron @nightly', async () => {
+it('runs each part in a process of its own, and reports the end of a service in the words of Java Aeron @weekly', async () => {
   await using nodes = await ClusterNodes.plan(OPTIONS);
   await nodes.runProgram(0, {}, ['--parts', 'driver']);
   const children = [];

@@ -41,7 +41,7 @@ it('runs a service with an enum and an import by its compiled name, and its stac
 it.each([
   ["import './forgotten.ts';", 'forgotten.ts'],
   ['const fee: = 1;', 'Unexpected token'],
-])('names the cause if the service is %s @nightly', async (source, cause) => {
+])('names the cause if the service is %s @weekly', async (source, cause) => {
   await using nodes = await planWith(source);
   expect((await nodes.spawn(0).ended).stderr).toContain(cause);
 });

@@ -73,7 +73,7 @@ it('aeronmd and aeron-archive answer probes and metrics, and refuse a port that 
   expect(await driver.ended).toMatchObject({ signal: null, stdout: expect.stringContaining('Shutting down driver') });
 });
 
-it('a member whose service hangs still answers, and says that it is not healthy @nightly', async () => {
+it('a member whose service hangs still answers, and says that it is not healthy @weekly', async () => {
   const properties = { ...SMALL, 'aeron.cluster.log.channel': 'aeron:udp?term-length=1m' };
   await using nodes = await ClusterNodes.plan({ count: 1, properties });
   const health = await freeAddress();

@@ -66,7 +66,7 @@ it('creates, publishes and tails, as text and as JSON', async () => {
   ]);
 });
 
-it('refuses bad input with one clear line @nightly', async () => {
+it('refuses bad input with one clear line @weekly', async () => {
   const cases = {
     'tail typo': /^1 .*there is no such topic: topic=typo/,
     'create trips --max-age 7': /^2 .*'7' is invalid/,
@@ -84,7 +84,7 @@ it('refuses bad input with one clear line @nightly', async () => {
   }
 });
 
-it('a client that no member answers says that it has no key @nightly', async () => {
+it('a client that no member answers says that it has no key @weekly', async () => {
   const nobody = await freeAddress();
   await expect(connect({ peers: [nobody], connectTimeoutMs: '8s', messageTimeoutNs: '8s' })).rejects.toThrow(
     new RegExp(`^no member has answered: peers=${nobody}\\. .* This client has no key`),
@@ -139,7 +139,7 @@ it('shows lag and dead letters in the tool, the metrics and the view, and sends 
   await working;
 });
 
-it('says why a consumer is stuck, and gets it going @nightly', async () => {
+it('says why a consumer is stuck, and gets it going @weekly', async () => {
   const hooks = await client.topic('hooks');
   let failureCount = 0;
   const working = hooks
@@ -174,7 +174,7 @@ it('a trace goes from the producer into the worker', async () => {
   expect(stdout || stderr).toBe('[["request",null],["charge","process traced"],["process traced","request"]]\n');
 });
 
-it('a standby that joins and a restored backup have the messages and the consumers @nightly', async () => {
+it('a standby that joins and a restored backup have the messages and the consumers @weekly', async () => {
   const clusterTool = async (...args: string[]): Promise<void> =>
     expect(await new Child(PROGRAM, ['cluster-tool', ...args]).ended).toMatchObject({ code: 0 });
   await clusterTool(nodes.directory(0, 'cluster'), 'snapshot');

@@ -137,7 +137,7 @@ it('inspect shows the calls of a running member, and its tables at any position'
   ]);
 });
 
-it('the logs of handlers go to standard error, and a reader that leaves ends the tool @nightly', async () => {
+it('the logs of handlers go to standard error, and a reader that leaves ends the tool @weekly', async () => {
   const scratch = join(nodes.folder, 'scratch');
   const args = [directory, 'inspect', deployed, 'calls', '--json', '--scratch-dir', scratch];
   const start = () => new Child(TOOL, args, { env: { ...process.env, SHOP_LOG: 'info' } });
@@ -152,11 +152,11 @@ it('the logs of handlers go to standard error, and a reader that leaves ends the
   expect(readdirSync(scratch)).toEqual([]);
 });
 
-it('compare fails if there is nothing to compare @nightly', async () => {
+it('compare fails if there is nothing to compare @weekly', async () => {
   expect(await tool(directory, 'compare', deployed, '--to', '0')).toEqual([1, expect.stringContaining('no calls')]);
 });
 
-it('a replay records no spans if the module of the service sets up tracing @nightly', async () => {
+it('a replay records no spans if the module of the service sets up tracing @weekly', async () => {
   const tracing = pathToFileURL(join(__dirname, 'programs', 'console-tracing.mjs'));
   const traced = moduleOf('traced', `shopWith(10);\nimport '${tracing}'`);
   expect(await tool(directory, 'compare', traced)).toEqual([0, expect.stringMatching(/^no difference: .*\n$/)]);
@@ -181,7 +181,7 @@ it('compare names the first difference in a backup, and tries new migrations', a
   ]);
 });
 
-it('compare works with one module and with permissions, and a damaged backup is refused @nightly', async () => {
+it('compare works with one module and with permissions, and a damaged backup is refused @weekly', async () => {
   const backup = join(nodes.folder, 'backup');
   expect(await tool(backup, 'compare', changed)).toEqual([1, expect.stringContaining('do not say which results')]);
   expect(await tool(directory, 'compare', changed)).toEqual([1, expect.stringContaining('another result')]);

@@ -44,7 +44,7 @@ const printed = (child: Child, pattern: RegExp) =>
     LIMIT_MS / 2,
   );
 
-it('three members repair one that goes wrong, count each call once through a kill, and end in order @nightly', async () => {
+it('three members repair one that goes wrong, count each call once through a kill, and end in order @weekly', async () => {
   await using nodes = await plan(3);
   const peers = nodes.addresses;
   const members = nodes.memberIds.map((id) => nodes.serve(id, MEMBER, { peers, step: 1 }));
@@ -70,7 +70,7 @@ it('three members repair one that goes wrong, count each call once through a kil
   expect(ends.map(({ code, signal }) => code ?? signal).sort()).toEqual([0, 0, 'SIGKILL']);
 });
 
-it('by default a member and a client have short terms, which carry the longest value @nightly', async () => {
+it('by default a member and a client have short terms, which carry the longest value @weekly', async () => {
   const mirror = defineService({ version: 1 }).command('echo', v.string(), (_, text) => text);
   const properties = { 'aeron.archive.low.storage.space.threshold': '1m' };
   await using nodes = await ClusterNodes.plan({ count: 1, properties });
@@ -115,7 +115,7 @@ it('a single member that was killed ends its process rather than replay with a c
   expect(await changed.ended).toMatchObject({ code: 1, stderr: expect.stringContaining('other results') });
 });
 
-it('a member with keys serves clients and backups with a trusted key, and no others @nightly', async () => {
+it('a member with keys serves clients and backups with a trusted key, and no others @weekly', async () => {
   await using nodes = await plan(1);
   const { folder, addresses: peers } = nodes;
   const securityPeersFile = join(folder, 'peers.txt');
@@ -145,7 +145,7 @@ it('a member with keys serves clients and backups with a trusted key, and no oth
   expect((await backup.ended).stdout).toMatch(/^key accepted: key=member .*backup is complete/s);
 });
 
-it('serve tells why a member is refused, also if its service first notices the end of the media driver @nightly', async () => {
+it('serve tells why a member is refused, also if its service first notices the end of the media driver @weekly', async () => {
   await using nodes = await plan(2);
   await printed(nodes.serve(0, MEMBER, { step: 1 }), /leads/);
   const errors: string[] = [];

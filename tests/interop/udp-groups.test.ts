@@ -202,7 +202,7 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
       );
     });
 
-    it('waits only for receivers with the group tag in the settings of their driver @nightly', async () => {
+    it('waits only for receivers with the group tag in the settings of their driver @weekly', async () => {
       const channel = MULTICAST.subscription(await freePort());
       await publisher.addExclusivePublication('p', `${channel}|term-length=64k|linger=0s|fc=tagged,g:/2`, streamId);
       await publisher.addSubscription('untagged', channel, streamId);
@@ -230,7 +230,7 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
       ['aeronmd', 'java'],
       ['java', 'aeronmd'],
     ] as const)(
-      'a group tag of the channel overrides that of the driver: %s has it, %s has another @nightly',
+      'a group tag of the channel overrides that of the driver: %s has it, %s has another @weekly',
       async (has, other) => {
         const channel = MULTICAST.subscription(await freePort());
         await receiver(other).addSubscription('s', `${channel}|gtag=5`, streamId);
@@ -285,7 +285,7 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
       it.each([
         ['aeronmd', 'java'],
         ['java', 'aeronmd'],
-      ] as const)('continues to %s after the destination %s was removed @nightly', async (staying, leaving) => {
+      ] as const)('continues to %s after the destination %s was removed @weekly', async (staying, leaving) => {
         const channels = await open(CASTS[2] as Cast, 'max');
         await publisher.removeDestination('p', channels.get(leaving) ?? '');
         await Promise.all([publisher.publish('p', run(0, 300)), receiver(staying).consume('s', run(0, 300))]);
@@ -327,7 +327,7 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
     it.each([
       ['aeronmd', 'java'],
       ['java', 'aeronmd'],
-    ] as const)('lets %s join later than %s, at the position of the publisher @nightly', async (late, early) => {
+    ] as const)('lets %s join later than %s, at the position of the publisher @weekly', async (late, early) => {
       for (const cast of CASTS.slice(0, 2)) {
         const port = await freePort();
         await publisher.addExclusivePublication('p', `${cast.publication(port)}|term-length=64k|linger=0s`, streamId);

@@ -67,7 +67,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
       ]);
     });
 
-    it('lets a killed receiver of one session join again at the position of the publisher @nightly', async () => {
+    it('lets a killed receiver of one session join again at the position of the publisher @weekly', async () => {
       const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}|session-id=${SESSION_ID}`;
       const publisher = await setting.client('node', await setting.driver(publisherDriver, SETTINGS));
       await publisher.addExclusivePublication('p', `${channel}|term-length=64k`, 1);

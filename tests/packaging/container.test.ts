@@ -37,7 +37,7 @@ function servicesOf(file: string): Services {
   return (parse(text, { merge: true, strict: true }) as { services: Services }).services;
 }
 
-/** The cluster needs a network of its own: see tests/cluster/compose.nightly.test.ts. */
+/** The cluster needs a network of its own: see tests/cluster/compose.weekly.test.ts. */
 const COMPOSE_FILES = readdirSync(folder).filter(
   (name) => name.startsWith('compose.') && !['compose.cluster.yaml', 'compose.topics.yaml'].includes(name),
 );
@@ -118,7 +118,7 @@ describe.each(COMPOSE_FILES)('%s', (file) => {
   );
 });
 
-describe('an installation by the commands of the Dockerfile @nightly', () => {
+describe('an installation by the commands of the Dockerfile @weekly', () => {
   let place: string;
   let sharedMemory: string;
   const runners: PageRunner[] = [];

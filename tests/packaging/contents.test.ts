@@ -92,7 +92,7 @@ describe.each(PACKAGES.map(({ folder, manifest }) => [manifest.name, folder]))('
   });
 
   // One script writes the declarations of all packages.
-  it(`has types that resolve for each kind of import${folder === 'client' ? '' : ' @nightly'}`, () => {
+  it(`has types that resolve for each kind of import${folder === 'client' ? '' : ' @weekly'}`, () => {
     const script = join(root, 'tests', 'packaging', 'support', 'check-types.mjs');
     const result = spawnSync(process.execPath, [script, packed.tarball], { encoding: 'utf8' });
     expect({ status: result.status, output: result.stdout + result.stderr }).toEqual({ status: 0, output: '' });

@@ -23,7 +23,7 @@ describe('packed packages', () => {
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   it(
-    'work without mmap-io @nightly',
+    'work without mmap-io @weekly',
     () => {
       const absent = project('absent', { npmOptions: ['--ignore-scripts'] });
       rmSync(join(absent.path, 'node_modules', 'mmap-io'), { recursive: true, force: true });
@@ -33,7 +33,7 @@ describe('packed packages', () => {
   );
 
   it(
-    'install and work if mmap-io cannot be built @nightly',
+    'install and work if mmap-io cannot be built @weekly',
     () => {
       const unbuildable = project('unbuildable', { environment: NO_COMPILER });
       expect(existsSync(join(unbuildable.path, 'node_modules', 'mmap-io', 'build', 'Release', 'mmap-io.node'))).toBe(
@@ -61,7 +61,7 @@ describe('packed packages', () => {
   );
 
   it(
-    'report missing native packages @nightly',
+    'report missing native packages @weekly',
     () => {
       const bare = project('bare', { npmOptions: ['--omit=optional', '--ignore-scripts'] });
       const program =

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Follows README.md literally: runs its code blocks one after the other in a fresh clone of the last commit, and
- * measures the time. This installs from the registry, so it is a step of the nightly run. In CI, `docs-transport` runs
+ * measures the time. This installs from the registry, so it is a step of the weekly run. In CI, `docs-transport` runs
  * the same blocks without a fresh clone.
  */
 import { execFileSync } from 'node:child_process';

@@ -18,7 +18,7 @@ it('a cluster works with all settings that have once broken it', () =>
     'aeron.archive.local.control.stream.id': '12',
   }));
 
-it.each(['{host}', '0.0.0.0'])('a driver with keys at %s may be its own bootstrap neighbor @nightly', (host) =>
+it.each(['{host}', '0.0.0.0'])('a driver with keys at %s may be its own bootstrap neighbor @weekly', (host) =>
   runSeed('settings', 1, {
     ...KEY_PROPERTIES,
     'aeron.driver.resolver.name': 'driver-of-{host}',

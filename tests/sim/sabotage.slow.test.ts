@@ -155,7 +155,7 @@ describe('a race between conductor and sender', () => {
 
   afterEach(() => jest.restoreAllMocks());
 
-  it('fails a fixed seed each time, and that seed passes with the fix @nightly', async () => {
+  it('fails a fixed seed each time, and that seed passes with the fix', async () => {
     confirmDestinationsEarly();
     const { seed, failure } = await firstFailure();
     expect(failure).toContain('sent to a removed destination');

@@ -27,7 +27,7 @@ const pages = [
  * Pages whose paths begin like this start many processes, for features that have other tests. CI only checks their
  * syntax and their types.
  */
-const NIGHTLY_PAGES = [
+const WEEKLY_PAGES = [
   'docs/guides/aeron/archive',
   'docs/guides/aeron/cluster',
   'docs/guides/aeron/coming-from-',
@@ -115,8 +115,8 @@ function describePage(page: string): void {
 
   for (const block of blocksOf(page)) {
     // The type check needs the files that a page writes.
-    const isNightly = NIGHTLY_PAGES.some((start) => page.startsWith(start)) && block.fileName === undefined;
-    it(`${title(block)}${isNightly ? ' @nightly' : ''}`, () => runner.run(block), 2 * LIMIT_MS);
+    const isWeekly = WEEKLY_PAGES.some((start) => page.startsWith(start)) && block.fileName === undefined;
+    it(`${title(block)}${isWeekly ? ' @weekly' : ''}`, () => runner.run(block), 2 * LIMIT_MS);
   }
 }
 

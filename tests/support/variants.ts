@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Many tests apply to each threading mode, transport, version or seed. They run for a few of these variants, one of
- * each kind, so that CI stays short. With AERON_TEST_ALL_VARIANTS=true they run for all, as in `npm run nightly`.
+ * each kind, so that CI stays short. With AERON_TEST_ALL_VARIANTS=true they run for all, as in `npm run weekly`.
  */
 
 const RUNS_ALL = process.env['AERON_TEST_ALL_VARIANTS'] === 'true';

@@ -61,7 +61,7 @@ async function textsOf(archive: ArchiveClient, recordingId: number): Promise<str
 }
 
 describe('aeron-archive', () => {
-  it('keeps all recordings after kill -9, and shuts down on SIGTERM @nightly', () =>
+  it('keeps all recordings after kill -9, and shuts down on SIGTERM @weekly', () =>
     onStage(async (stage) => {
       const place = newPlace(stage);
       const first = await startArchive(stage, place);
@@ -111,7 +111,7 @@ describe('aeron-archive', () => {
       await stopDriver(driver);
     }));
 
-  it('shuts down when a permitted client terminates the media driver @nightly', () =>
+  it('shuts down when a permitted client terminates the media driver @weekly', () =>
     onStage(async (stage) => {
       const place = newPlace(stage);
       const settings = { 'aeron.driver.termination.validator': 'allow', 'aeron.dir.delete.on.shutdown': 'true' };
@@ -122,7 +122,7 @@ describe('aeron-archive', () => {
       expect(existsSync(place.aeronDirectory)).toBe(false);
     }));
 
-  it.each(readdirSync(join(ARCHIVE_PACKAGE, 'presets')))('starts with the preset %s @nightly', (preset) =>
+  it.each(readdirSync(join(ARCHIVE_PACKAGE, 'presets')))('starts with the preset %s @weekly', (preset) =>
     onStage(async (stage) => {
       const archive = await startArchive(stage, newPlace(stage), { args: [preset] });
       await stopDriver(archive);
@@ -137,7 +137,7 @@ describe('aeron-archive', () => {
     [['-Daeron.archive.threading.mode=INVOKER'], 2, /needs an application that calls the invoker/],
     [['-Daeron.threading.mode=INVOKER'], 2, /aeron\.threading\.mode=INVOKER needs an application/],
     [['--existing-driver', '-Daeron.dir=/nonexistent', '-Daeron.driver.timeout=100'], 1, /DRIVER_TIMEOUT/],
-  ] as const)('answers %j @nightly', (args, code, answer) =>
+  ] as const)('answers %j @weekly', (args, code, answer) =>
     onStage(async (stage) => {
       const archiveDirectory = `-Daeron.archive.dir=${stage.newFolder()}`;
       const ended = await stage.start(AERON_ARCHIVE, [archiveDirectory, ...args]).ended;

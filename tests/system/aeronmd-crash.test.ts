@@ -43,7 +43,7 @@ describe('aeronmd', () => {
     });
   });
 
-  it.each(FEW_MODES)('with threading mode %s whose name resolver has no free port @nightly', async (threadingMode) => {
+  it.each(FEW_MODES)('with threading mode %s whose name resolver has no free port @weekly', async (threadingMode) => {
     await onStage(async (stage) => {
       const port = await freePort();
       const holder = createSocket('udp4');

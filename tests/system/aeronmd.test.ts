@@ -74,7 +74,7 @@ describe('aeronmd', () => {
     expect(existsSync(directory)).toBe(true);
   });
 
-  it('deletes its directory on shutdown when told to @nightly', async () => {
+  it('deletes its directory on shutdown when told to @weekly', async () => {
     const directory = newDirectory();
     const child = await startDriver(directory, '-D', 'aeron.dir.delete.on.shutdown=true');
     await child.kill('SIGTERM');
@@ -96,7 +96,7 @@ describe('aeronmd', () => {
     running.delete(shell);
   });
 
-  it('exits with status 0 when a permitted client terminates it @nightly', async () => {
+  it('exits with status 0 when a permitted client terminates it @weekly', async () => {
     const directory = newDirectory();
     const child = await startDriver(directory, '-Daeron.driver.termination.validator=allow');
     expect(requestDriverTermination(platform, directory)).toBe(true);
@@ -131,7 +131,7 @@ describe('aeronmd', () => {
     expect(await child.ended).toMatchObject({ code: 0, stderr: '' });
   });
 
-  it.each(readdirSync(PRESETS))('starts with the preset %s @nightly', async (name) => {
+  it.each(readdirSync(PRESETS))('starts with the preset %s @weekly', async (name) => {
     const directory = newDirectory();
     const child = await startDriver(directory, '-Daeron.print.configuration=true', join(PRESETS, name));
     child.signal('SIGTERM');
@@ -143,19 +143,19 @@ describe('aeronmd', () => {
     expect(stdout).toContain(`${property}=${value}\n`);
   });
 
-  it('finds its presets @nightly', () => {
+  it('finds its presets @weekly', () => {
     const help = execFileSync(process.execPath, [AERONMD, '--help'], { encoding: 'utf8' });
     expect(help).toContain('fan-out.properties');
   });
 
-  it('reports all invalid settings @nightly', async () => {
+  it('reports all invalid settings @weekly', async () => {
     const { code, stderr } = await start('-Daeron.timer.interval=soon', '-Daeron.ipc.mtu.length=100').ended;
     expect(code).toBe(2);
     expect(stderr).toContain('aeron.timer.interval=soon');
     expect(stderr).toContain('aeron.ipc.mtu.length=100');
   });
 
-  it('reports a truncated CnC file @nightly', async () => {
+  it('reports a truncated CnC file @weekly', async () => {
     const directory = newDirectory();
     const child = await startDriver(directory);
     await child.kill('SIGTERM');
@@ -172,12 +172,12 @@ describe('aeronmd', () => {
     ['-v', /^aeronmd <\d+\.\d+\.\d+> major \d+ minor \d+ patch \d+ git \w+\n$/],
     ['-h', /aeron\.mtu\.length=1408/],
     ['--help-all', /aeron\.timer\.interval=1s/],
-  ])('prints the output of %s and exits @nightly', async (option, answer) => {
+  ])('prints the output of %s and exits @weekly', async (option, answer) => {
     expect(await start(option).ended).toMatchObject({ code: 0, stdout: expect.stringMatching(answer), stderr: '' });
   });
 
   it.each([['-Dnonsense'], ['--nonsense'], ['/nonexistent.properties']])(
-    'exits with status 2 for %s @nightly',
+    'exits with status 2 for %s @weekly',
     async (argument) => {
       const { code, stderr } = await start(argument).ended;
       expect(code).toBe(2);
@@ -185,7 +185,7 @@ describe('aeronmd', () => {
     },
   );
 
-  it('warns about a property with a mistyped name @nightly', async () => {
+  it('warns about a property with a mistyped name @weekly', async () => {
     const { code, stderr } = await start('-Daeron.theading.mode=SHARED', '-Daeron.mtu.length=soon').ended;
     expect(code).toBe(2);
     expect(stderr).toMatch(
@@ -194,7 +194,7 @@ describe('aeronmd', () => {
     expect(stderr).toMatch(/aeron\.mtu\.length=soon: [^()]*$/); // the message does not mention the environment
   });
 
-  it('uses a few per cent of a core while idle @nightly', async () => {
+  it('uses a few per cent of a core while idle @weekly', async () => {
     if (process.platform !== 'linux') {
       return;
     }
@@ -230,7 +230,7 @@ describe('an embedded driver in its thread', () => {
     expect(first.aeronDirectoryName).toBe(aeronDirectoryName);
   });
 
-  it('closes when a permitted client terminates it @nightly', async () => {
+  it('closes when a permitted client terminates it @weekly', async () => {
     const aeronDirectoryName = newDirectory();
     const driver = await MediaDriver.launch({ aeronDirectoryName, terminationValidator: 'allow' });
     requestDriverTermination(platform, aeronDirectoryName);

@@ -79,7 +79,7 @@ describe('an embedded driver', () => {
   );
 
   it.each(variants(['SHARED_NETWORK', 'DEDICATED'] as const, (mode) => mode === 'DEDICATED'))(
-    'with threading mode %s whose conductor hangs while the driver closes @nightly',
+    'with threading mode %s whose conductor hangs while the driver closes @weekly',
     async (threadingMode) => {
       const path = suppliersModule(stage.newFolder(), 'conductor', 'hangs');
       const driver = await MediaDriver.launch({

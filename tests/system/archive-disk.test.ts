@@ -86,7 +86,7 @@ whereMountable('the disk of an archive', () => {
       await driver.close();
     }));
 
-  it('is read-only at first: the error names a file in it, and the archive starts as soon as it is writable @nightly', () =>
+  it('is read-only at first: the error names a file in it, and the archive starts as soon as it is writable @weekly', () =>
     onDisk(24 * MIB, async (disk) => {
       const { driver, launch } = await open(disk);
       const remount = (mode: 'ro' | 'rw') => expect(spawnSync('mount', ['-o', `remount,${mode}`, disk]).status).toBe(0);
@@ -121,7 +121,7 @@ whereMountable('the disk of an archive', () => {
       await driver.close();
     }));
 
-  it('holds segments and terms of 1 GiB, at positions beyond 2^40 @nightly', () =>
+  it('holds segments and terms of 1 GiB, at positions beyond 2^40 @weekly', () =>
     // The files are sparse, but the archive would warn of a disk that can't hold its next segment.
     onDisk(2048 * MIB, async (disk) => {
       const TERM_LENGTH = 2 ** 30;

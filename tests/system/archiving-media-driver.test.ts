@@ -55,7 +55,7 @@ describe('an archiving media driver', () => {
       await first.close();
     }));
 
-  it('shuts down completely when the archive or the media driver ends @nightly', () =>
+  it('shuts down completely when the archive or the media driver ends @weekly', () =>
     onStage(async (stage) => {
       for (const end of [
         (it: ArchivingMediaDriver) => it.archive.close(),

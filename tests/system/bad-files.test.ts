@@ -189,7 +189,7 @@ describe('a driver', () => {
     },
   );
 
-  it('refuses the directory of a running driver, which is not affected @nightly', async () => {
+  it('refuses the directory of a running driver, which is not affected @weekly', async () => {
     await onStage(async (own) => {
       const directory = own.newDirectory();
       const driver = await own.startDriver(directory);

@@ -46,7 +46,7 @@ describeOnLinux('a directory that is removed', () => {
     });
   });
 
-  it.each(['archive', 'cluster'])('ends a member with an error: %s @nightly', async (name) => {
+  it.each(['archive', 'cluster'])('ends a member with an error: %s @weekly', async (name) => {
     await onStage(async (stage) => {
       const folder = stage.newFolder();
       const program = await started(stage, 'serve', folder);
@@ -58,7 +58,7 @@ describeOnLinux('a directory that is removed', () => {
 
 describe('in a container', () => {
   itWithMounts(
-    'the directories of driver, archive and cluster can be mount points, also after a kill @nightly',
+    'the directories of driver, archive and cluster can be mount points, also after a kill @weekly',
     async () => {
       await onStage(async (stage) => {
         const folder = stage.newFolder();
@@ -109,7 +109,7 @@ describe('in a container', () => {
     },
   );
 
-  itWithMounts('an embedded driver survives restarts by node --watch in 64 MiB @nightly', () =>
+  itWithMounts('an embedded driver survives restarts by node --watch in 64 MiB @weekly', () =>
     onStage((stage) => expectToSurviveRestarts(stage, 4)),
   );
 });
@@ -140,7 +140,7 @@ describe('options of Node', () => {
     },
   );
 
-  it('--inspect lets aeron.debug.timeout replace the timeouts @nightly', async () => {
+  it('--inspect lets aeron.debug.timeout replace the timeouts @weekly', async () => {
     await onStage(async (stage) => {
       useShippedTimeouts();
       const launch = "MediaDriver.launchEmbedded({ properties: { 'aeron.debug.timeout': '600s' } })";
@@ -162,7 +162,7 @@ itUnless(hasInterfaces ? undefined : 'the test needs network interfaces of its o
   ['auto', 'IPv6'],
   ['dgram', 'IPv4'],
   ['dgram', 'IPv6'],
-])('multicast comes back when its interface is made anew: %s, %s @nightly', (transport, family) =>
+])('multicast comes back when its interface is made anew: %s, %s @weekly', (transport, family) =>
   onStage(async (stage) => {
     const args = [stage.newDirectory(), transport, family];
     const program = stage.start(join(PROGRAMS, 'interface-again.mjs'), args, { command: ['unshare', '-rn'] });

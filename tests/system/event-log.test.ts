@@ -149,7 +149,7 @@ describe('the log of a driver', () => {
     },
   );
 
-  it('is configured by the properties files of aeronmd @nightly', async () => {
+  it('is configured by the properties files of aeronmd @weekly', async () => {
     await onStage(async (stage) => {
       const directory = stage.newDirectory();
       const path = join(stage.newFolder(), 'events.log');
@@ -223,7 +223,7 @@ describe('the log of a driver', () => {
     });
   });
 
-  it('rolls its files, and can be JSON or classic text @nightly', async () => {
+  it('rolls its files, and can be JSON or classic text @weekly', async () => {
     await onStage(async (stage) => {
       for (const [style, pattern] of [
         ['json', /^\{"time":"\d{4}-[^"]+Z","timeNs":\d+,/],
@@ -252,7 +252,7 @@ describe('the log of a driver', () => {
     });
   });
 
-  it('reports events that were lost because the ring was full @nightly', async () => {
+  it('reports events that were lost because the ring was full @weekly', async () => {
     await onStage(async (stage) => {
       const flood = `
         import { driverEvents, installEventLog } from '@aeron/agent';
@@ -299,7 +299,7 @@ describe('a program with an embedded driver', () => {
     },
   );
 
-  it('can use its own reader module, and reports a missing one @nightly', async () => {
+  it('can use its own reader module, and reports a missing one @weekly', async () => {
     await onStage(async (stage) => {
       const program = join(PROGRAMS, 'events-embedded.cjs');
       const file = join(stage.newFolder(), 'own.log');
@@ -326,7 +326,7 @@ describe('a program with an embedded driver', () => {
     });
   });
 
-  it('does not start with invalid settings @nightly', async () => {
+  it('does not start with invalid settings @weekly', async () => {
     await onStage(async (stage) => {
       const env = { ...process.env, AERON_EVENT_BUFFER_LENGTH: '1000' };
       const child = stage.start(join(PROGRAMS, 'events-embedded.cjs'), ['SHARED'], { execArgv: REGISTER, env });

@@ -80,7 +80,7 @@ function expectIntact({ code, stdout, stderr }: Ended, content: Uint8Array): voi
 describe('npm start', () => {
   // The step `start` of CI transfers a long file.
   it.each(variants([0, 3_000_001], (length) => length === 0))(
-    'transfers a file of %i bytes and compares its checksum @nightly',
+    'transfers a file of %i bytes and compares its checksum @weekly',
     async (length) => {
       const content = randomBytes(length);
       const child = transfer(file(`of-${length}.bin`, content));
@@ -101,7 +101,7 @@ describe('npm start', () => {
     expect(await transfer('--help').ended).toMatchObject({ code: 2, stderr: expect.stringMatching(/^usage: /) });
   });
 
-  it.each(['SIGINT', 'SIGTERM'] as const)('leaves no files or processes behind after %s @nightly', async (signal) => {
+  it.each(['SIGINT', 'SIGTERM'] as const)('leaves no files or processes behind after %s @weekly', async (signal) => {
     const child = transfer(longFile());
     await until(() => child.stdout.includes('MiB/s'), 'it is under way');
     child.signal(signal);
@@ -109,7 +109,7 @@ describe('npm start', () => {
     await expectNothingLeft(child);
   });
 
-  it('exits when its output pipe is closed @nightly', async () => {
+  it('exits when its output pipe is closed @weekly', async () => {
     const child = transfer(longFile());
     await until(() => child.stdout.includes('sending'), 'it is under way');
     child.process.stdout?.destroy();
@@ -117,7 +117,7 @@ describe('npm start', () => {
     await expectNothingLeft(child);
   });
 
-  onlyWithProc('fails when the receiver dies @nightly', async () => {
+  onlyWithProc('fails when the receiver dies @weekly', async () => {
     const child = transfer(longFile());
     await until(() => child.stdout.includes('MiB/s'), 'it is under way');
     for (const pid of receiversOf(directoryOf(child))) {
@@ -130,7 +130,7 @@ describe('npm start', () => {
     await expectNothingLeft(child);
   });
 
-  onlyWithProc('ends its receiver when it is killed @nightly', async () => {
+  onlyWithProc('ends its receiver when it is killed @weekly', async () => {
     const child = transfer(longFile());
     await until(() => child.stdout.includes('MiB/s'), 'it is under way');
     const directory = directoryOf(child);

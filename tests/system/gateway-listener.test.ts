@@ -467,7 +467,7 @@ describe('a hostile peer', () => {
     expect([await answerCountOf('a'), await answerCountOf('a'.repeat(9000))]).toEqual([3, 0]);
   });
 
-  onLinux('without a caller holds only so many connections, and all that stay are served @nightly', async () => {
+  onLinux('without a caller holds only so many connections, and all that stay are served @weekly', async () => {
     const { raw, dial, errors } = await start({ peersFile });
     const early = await dial();
     const flood = await Promise.all(Array.from({ length: 2100 }, () => raw('GET /ready HTTP/1.0\r\n', '127.0.0.2')));

@@ -106,7 +106,7 @@ describe('a killed publisher', () => {
     });
   });
 
-  it.concurrent('loses no committed message, at several random moments @nightly', async () => {
+  it.concurrent('loses no committed message, at several random moments @weekly', async () => {
     await onStage(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory);
@@ -187,7 +187,7 @@ describe('a killed subscriber', () => {
 });
 
 describe('a killed client with many resources', () => {
-  it.concurrent('loses all of them, and other clients lose none @nightly', async () => {
+  it.concurrent('loses all of them, and other clients lose none @weekly', async () => {
     const count = 40;
     await onStage(async (stage) => {
       const directory = stage.newDirectory();
@@ -233,7 +233,7 @@ describe('a killed client with many resources', () => {
 });
 
 describe('a client that was killed while it wrote a command', () => {
-  it.concurrent('blocks the commands of others only until its timeout @nightly', async () => {
+  it.concurrent('blocks the commands of others only until its timeout @weekly', async () => {
     await onStage(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory);
@@ -254,7 +254,7 @@ describe('a client that was killed while it wrote a command', () => {
 });
 
 describe('a client that was suspended for longer than its liveness timeout', () => {
-  it.concurrent('gets an error when it resumes, and all its resources are closed @nightly', async () => {
+  it.concurrent('gets an error when it resumes, and all its resources are closed @weekly', async () => {
     await onStage(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory);

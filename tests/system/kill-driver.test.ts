@@ -80,7 +80,7 @@ describe('a killed driver', () => {
     });
   });
 
-  it('does not crash clients that go on until they notice @nightly', async () => {
+  it('does not crash clients that go on until they notice @weekly', async () => {
     await onStage(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory);
@@ -107,7 +107,7 @@ describe('a killed driver', () => {
 });
 
 describe('a stopped driver', () => {
-  it('notifies its clients at once @nightly', async () => {
+  it('notifies its clients at once @weekly', async () => {
     await onStage(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory, { 'aeron.dir.delete.on.shutdown': 'false' });

@@ -19,12 +19,12 @@ const SHORT_MS = 200;
 const ROOT = join(__dirname, '..', '..');
 const whyNoMounts = NOT_LINUX ?? NOT_ROOT;
 
-/** The others mostly check wording, so they run at night. */
+/** The others mostly check wording, so they run weekly. */
 const IN_CI = ['nothing keeps the program alive'];
 
 /** A test with the name that the mistake has in the guide. */
 function mistake(title: string, make: () => Promise<void>): void {
-  it(IN_CI.includes(title) ? title : `${title} @nightly`, make);
+  it(IN_CI.includes(title) ? title : `${title} @weekly`, make);
 }
 
 /** Runs a user's program in a folder where it finds the packages. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A breakpoint or a long callback does not end a program whose driver is in its own process. pauses.nightly.test.ts has
+ * A breakpoint or a long callback does not end a program whose driver is in its own process. pauses.weekly.test.ts has
  * the default timeouts.
  */
 

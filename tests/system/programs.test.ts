@@ -167,7 +167,7 @@ it.each(variants(Object.entries(ROWS), ([name]) => name === 'aeron-stat' || !nam
 );
 
 /**
- * Each case starts a process. The others have tests of their own in CI, such as tools.test.ts, and all run at night.
+ * Each case starts a process. The others have tests of their own in CI, such as tools.test.ts, and all run weekly.
  */
 const IN_CI = ['aeron-archive', 'aeron-key'];
 
@@ -220,7 +220,7 @@ describe.each(variants(Object.entries(ROWS), ([name]) => name === 'aeronmd'))('%
 });
 
 // A controllable driver never sleeps, so only this test has one.
-it('set-controllable-idle-strategy prints one JSON object, and nothing else @nightly', async () => {
+it('set-controllable-idle-strategy prints one JSON object, and nothing else @weekly', async () => {
   const directory = stage.newDirectory();
   const settings = { 'aeron.threading.mode': 'SHARED', 'aeron.shared.idle.strategy': 'controllable' };
   const driver = await stage.startDriver(directory, settings);
@@ -230,7 +230,7 @@ it('set-controllable-idle-strategy prints one JSON object, and nothing else @nig
   expect(() => JSON.parse(stdout)).not.toThrow();
 });
 
-it('the help of aeron-topics serve fits on one screen, and --help-all has the rest @nightly', async () => {
+it('the help of aeron-topics serve fits on one screen, and --help-all has the rest @weekly', async () => {
   const help = async (flag: string) => (await start('aeron-topics', `serve ${flag}`).ended).stdout;
   const [short, long] = await Promise.all([help('--help'), help('--help-all')]);
   expect(short.split('\n').length).toBeLessThan(36);
@@ -238,7 +238,7 @@ it('the help of aeron-topics serve fits on one screen, and --help-all has the re
   expect(long).toMatch(/--gateway-cert <.*aeron\.mtu\.length=/s);
 });
 
-it('a command refuses the options of other commands, and its help leaves them out @nightly', async () => {
+it('a command refuses the options of other commands, and its help leaves them out @weekly', async () => {
   await expectUsageError(
     'cluster-tool',
     'DAMAGED restore NEW NEW --follow',
@@ -248,7 +248,7 @@ it('a command refuses the options of other commands, and its help leaves them ou
   expect(['--to', '--follow'].map((flag) => stdout.includes(`\n  ${flag} `))).toEqual([true, false]);
 });
 
-it('--stack-trace adds the stack to an error @nightly', async () => {
+it('--stack-trace adds the stack to an error @weekly', async () => {
   const { code, stderr } = await start('aeron-key', 'list --peers MISSING --stack-trace').ended;
   expect([code, stderr]).toEqual([1, expect.stringMatching(STACK_FRAME)]);
 });

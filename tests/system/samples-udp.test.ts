@@ -33,7 +33,7 @@ const startFar = (name: string, ...args: string[]) => new Sample(name, ['-p', fa
 const endpoint = async () => `aeron:udp?endpoint=localhost:${await freePort()}`;
 
 describe('over UDP', () => {
-  it('basic publisher and subscriber exchange messages @nightly', async () => {
+  it('basic publisher and subscriber exchange messages @weekly', async () => {
     const ends = ['-c', await endpoint(), '-s', '3001'];
     const subscriber = startFar('basic-subscriber', ...ends);
     const publisher = startNear('basic-publisher', ...ends);
@@ -43,7 +43,7 @@ describe('over UDP', () => {
     expect(subscriber.output).toMatch(/Available image on aeron:udp\?endpoint=localhost:\d+ .* from 127\.0\.0\.1:\d+/);
   });
 
-  it('streaming publishers send to the rate subscriber @nightly', async () => {
+  it('streaming publishers send to the rate subscriber @weekly', async () => {
     const ends = ['-c', await endpoint(), '-s', '3002'];
     const subscriber = startFar('rate-subscriber', ...ends);
     for (const [index, name] of ['streaming-publisher', 'streaming-exclusive-publisher'].entries()) {
@@ -54,7 +54,7 @@ describe('over UDP', () => {
     expect(await subscriber.interrupt()).toBe(0);
   });
 
-  it('ping and pong measure round trips @nightly', async () => {
+  it('ping and pong measure round trips @weekly', async () => {
     const ends = ['-c', await endpoint(), '-C', await endpoint(), '-s', '3003', '-S', '3004'];
     const pong = startFar('pong', ...ends);
     const ping = startNear('ping', ...ends, '-m', '200', '-w', '50');
@@ -65,7 +65,7 @@ describe('over UDP', () => {
 });
 
 describe('multi-destination subscriber', () => {
-  it('prints messages from all of its destinations @nightly', async () => {
+  it('prints messages from all of its destinations @weekly', async () => {
     const [one, other] = [await endpoint(), await endpoint()];
     const subscriber = startFar('basic-mds-subscriber', '-s', '3005', '-c', one, other);
     await subscriber.untilPrinted(/Subscription channel status 1/);
@@ -85,7 +85,7 @@ describe('multi-destination subscriber', () => {
 });
 
 describe('response client and server', () => {
-  it('answer each client on a separate stream @nightly', async () => {
+  it('answer each client on a separate stream @weekly', async () => {
     const control = `aeron:udp?control=localhost:${await freePort()}`;
     const ends = ['-c', await endpoint(), '-s', '3006', '-d', control, '-r', '3007'];
     const server = startFar('response-server', ...ends);
@@ -167,7 +167,7 @@ describe('file sender and receiver', () => {
     expect(existsSync(join(folder, 'elsewhere'))).toBe(false);
   });
 
-  it('report invalid arguments @nightly', async () => {
+  it('report invalid arguments @weekly', async () => {
     const missing = startNear('file-sender', join(folder, 'nothing'));
     expect(await missing.status).toBe(1);
     expect(missing.output).toMatch(/file-sender: .*ENOENT/);

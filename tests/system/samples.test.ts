@@ -40,7 +40,7 @@ describe('basic publisher and subscriber', () => {
     expect(subscriber.output).toContain('Shutting down...');
   });
 
-  it('report missing subscribers, and exit after the last message @nightly', async () => {
+  it('report missing subscribers, and exit after the last message @weekly', async () => {
     const publisher = start('basic-publisher', '-c', 'aeron:ipc', '-s', '2002', '-m', '1', '-f', '-l', '20ms');
     expect(await publisher.status).toBe(0);
     expect(publisher.output).toContain('Using message of 1376 bytes');
@@ -53,7 +53,7 @@ describe('basic publisher and subscriber', () => {
 });
 
 describe.each(['streaming-publisher', 'streaming-exclusive-publisher'])('%s', (name) => {
-  it('sends the given number of messages to the rate subscriber @nightly', async () => {
+  it('sends the given number of messages to the rate subscriber @weekly', async () => {
     const subscriber = start('rate-subscriber', '-c', 'aeron:ipc', '-s', '2003', '-f', '50');
     const publisher = start(name, '-c', 'aeron:ipc', '-s', '2003', '-m', '20000', '-L', '2k');
     expect(await publisher.status).toBe(0);
@@ -68,7 +68,7 @@ describe.each(['streaming-publisher', 'streaming-exclusive-publisher'])('%s', (n
 });
 
 describe('ping and pong', () => {
-  it('measure round trips @nightly', async () => {
+  it('measure round trips @weekly', async () => {
     const pong = start('pong', '-c', 'aeron:ipc', '-C', 'aeron:ipc', '-s', '2004', '-S', '2005');
     const ends = ['-c', 'aeron:ipc', '-C', 'aeron:ipc', '-s', '2004', '-S', '2005'];
     const ping = start('ping', ...ends, '-m', '500', '-w', '100', '-e');
@@ -86,21 +86,21 @@ describe('embedded samples', () => {
     ['embedded-ipc-throughput', []],
     ['embedded-ipc-throughput', ['-e']],
     ['embedded-buffer-claim-ipc-throughput', []],
-  ])('%s %j receives every message @nightly', async (name, more) => {
+  ])('%s %j receives every message @weekly', async (name, more) => {
     const sample = new Sample(name, ['-m', '20000', ...more]);
     expect(await sample.status).toBe(0);
     expect(sample.output).toMatch(/Total: .* totals 20000 messages/);
     expect(sample.output).toContain('Publisher back pressure ratio: ');
   });
 
-  it('embedded-ipc-throughput runs until it is interrupted @nightly', async () => {
+  it('embedded-ipc-throughput runs until it is interrupted @weekly', async () => {
     const sample = new Sample('embedded-ipc-throughput', []);
     await sample.untilPrinted(/msgs\/sec/);
     expect(await sample.interrupt()).toBe(0);
     expect(sample.output).toMatch(/Total: .* totals \d+ messages/);
   });
 
-  it('embedded-ping-pong measures round trips @nightly', async () => {
+  it('embedded-ping-pong measures round trips @weekly', async () => {
     const sample = new Sample('embedded-ping-pong', ['-m', '200', '-w', '100']);
     expect(await sample.status).toBe(0);
     expect(sample.output).toMatch(/Total count +=\s+200\]/);
@@ -118,7 +118,7 @@ describe('every sample', () => {
     expect(sample.output).toContain(`Usage: ${name} [options]`);
   });
 
-  it('reads options, -D properties and the environment, in this order of precedence @nightly', async () => {
+  it('reads options, -D properties and the environment, in this order of precedence @weekly', async () => {
     const environment = { AERON_SAMPLE_CHANNEL: 'aeron:ipc?alias=env', AERON_SAMPLE_STREAMID: '2006' };
     const args = ['-p', driver.aeronDirectoryName, '-Daeron.sample.streamId=2007', '-m', '1'];
     const publisher = new Sample('basic-publisher', args, environment);
@@ -126,21 +126,21 @@ describe('every sample', () => {
     expect(publisher.output).toContain('Publishing to aeron:ipc?alias=env on stream id 2007');
   });
 
-  it('reports invalid options @nightly', async () => {
+  it('reports invalid options @weekly', async () => {
     const sample = start('streaming-publisher', '-L', '4', '-m', 'many');
     expect(await sample.status).toBe(1);
     expect(sample.output).toContain('streaming-publisher: CONFIGURATION: 2 invalid settings');
     expect(sample.output).toContain('--length=4: less than 8');
   });
 
-  it('reports a missing driver @nightly', async () => {
+  it('reports a missing driver @weekly', async () => {
     const args = ['-p', join(driver.aeronDirectoryName, 'nobody'), '-Daeron.driver.timeout=100'];
     const sample = new Sample('rate-subscriber', args);
     expect(await sample.status).toBe(1);
     expect(sample.output).toContain('rate-subscriber: DRIVER_TIMEOUT: ');
   });
 
-  it('exits with an error when its driver ends @nightly', async () => {
+  it('exits with an error when its driver ends @weekly', async () => {
     const own = await MediaDriver.launchEmbedded();
     const sample = new Sample('rate-subscriber', ['-p', own.aeronDirectoryName, '-c', 'aeron:ipc']);
     await sample.untilPrinted(/totals 0 messages/);

@@ -156,7 +156,7 @@ it('aeron-key makes no key without a role', async () => {
   expect(await aeronKey('new', 'backup.key', '--role', 'replica')).toMatch(/^added replica \w+ backup/);
 });
 
-it('aeron-key gives two keys one name on request, and loses no change of concurrent calls @nightly', async () => {
+it('aeron-key gives two keys one name on request, and loses no change of concurrent calls @weekly', async () => {
   const list = async () =>
     (await aeronKey('list'))
       .trim()
@@ -190,7 +190,7 @@ itWithMounts('a revocation reaches a peers file that is mounted alone, or the dr
 );
 
 itUnless(NOT_LINUX)(
-  'keys work behind a port that is published on the loopback, as that of a container is @nightly',
+  'keys work behind a port that is published on the loopback, as that of a container is @weekly',
   async () => {
     await aeronKey('new', 'inner.key', '--addresses', '127.0.0.1', ...MEMBER);
     const [outside, inside] = [await freePort(), await freePort()];

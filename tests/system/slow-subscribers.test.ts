@@ -36,7 +36,7 @@ describe('a publisher goes on without a slow untethered subscriber', () => {
   it.each([
     ['with timeouts on the subscription', '', `|${TIMEOUTS}`],
     ['with timeouts on the publication', `?${TIMEOUTS}`, ''],
-  ])('that is the only one, %s @nightly', async (_name, onPublication, onSubscription) => {
+  ])('that is the only one, %s @weekly', async (_name, onPublication, onSubscription) => {
     const streamId = nextStreamId++;
     const slow = await node.aeron.addSubscription(`aeron:ipc?tether=false${onSubscription}`, streamId);
     const publication = await node.aeron.addPublication(`aeron:ipc${onPublication}`, streamId);

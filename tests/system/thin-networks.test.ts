@@ -127,7 +127,7 @@ describe('an identity provider', () => {
     expect([await verdictOn(await next.sign()), await verdictOn(await sign())]).toEqual([200, 200]);
   });
 
-  it('that hangs delays only the tokens with unknown keys @nightly', async () => {
+  it('that hangs delays only the tokens with unknown keys @weekly', async () => {
     const { provider, sign, statusOf } = await startWithProvider('one');
     await statusOf(await sign());
     provider.hangs = true;
@@ -232,7 +232,7 @@ describe('a forward proxy', () => {
     await until(() => sessions.size === 2, 'both clients');
   });
 
-  onLinux('is named without its password, and keeps no process alive @nightly', async () => {
+  onLinux('is named without its password, and keeps no process alive @weekly', async () => {
     const { run } = await startBehindProxy();
     expect(await run('192.0.2.1', 'http://me:wrong@')).toContain('status=407 proxy=127.0.0.1:');
     expect(await run('192.0.2.1', 'socks5://me:secret@')).toContain('proxy=socks5://127.0.0.1:');
@@ -282,8 +282,8 @@ it.each([{}, { getBuiltinModule: process.getBuiltinModule }])(
 
 it.each([
   ['in parts', true, 0],
-  ['in parts on a slow network @nightly', true, 150],
-  ['whole on a slow network @nightly', false, 150],
+  ['in parts on a slow network @weekly', true, 150],
+  ['whole on a slow network @weekly', false, 150],
 ])('a long frame arrives %s', async (_, needsParts, pauseMs) => {
   const { port, sessions } = await start();
   const open = await webSocketsTo([socketUrlOf(await tunnelTo(port, pauseMs))]);
@@ -306,7 +306,7 @@ it.each([
   expect(events).toEqual([true]);
 });
 
-onLinux('a stopped process keeps its session only while its own kernel reaches the gateway @nightly', async () => {
+onLinux('a stopped process keeps its session only while its own kernel reaches the gateway @weekly', async () => {
   const [direct, tunnelled] = [await start(), await start()];
   const freeze = async (url: string, sessions: Set<unknown>): Promise<number> => {
     const { child } = startClient({ url });

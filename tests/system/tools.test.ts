@@ -92,7 +92,7 @@ async function output(tool: string, ...args: string[]): Promise<string> {
 const json = async (tool: string, ...args: string[]) => JSON.parse(await output(tool, '--json', ...args));
 
 describe('a tool', () => {
-  it.each(TOOLS)('%s prints its help @nightly', async (tool) => {
+  it.each(TOOLS)('%s prints its help @weekly', async (tool) => {
     const [help, refused] = await Promise.all([output(tool, '--help'), run(tool, '--nonsense')]);
     expect(help).toMatch(new RegExp(`^Usage: ${tool} [\\s\\S]*--json`));
     const stderr = `${tool}: unknown option '--nonsense'\n--help shows what is expected.\n`;
@@ -108,18 +108,18 @@ describe('a tool', () => {
       ['aeron-stat', '-u', 'soon'],
       'CONFIGURATION: invalid setting: --update=soon: expected a duration such as 500ms or 7d (ns, us, ms, s, m, h, d), or a number of ms',
     ],
-  ])('reports the error in %j @nightly', async ([tool = '', ...args], problem) => {
+  ])('reports the error in %j @weekly', async ([tool = '', ...args], problem) => {
     const stderr = `${tool}: ${problem}\n--help shows what is expected.\n`;
     expect(await run(tool, ...args)).toMatchObject({ code: 2, stdout: '', stderr });
   });
 
-  it("accepts Java Aeron's options for help, and prints its version @nightly", async () => {
+  it("accepts Java Aeron's options for help, and prints its version @weekly", async () => {
     const [help, ...others] = await Promise.all(['--help', '-h', '-help', '-?'].map((o) => output('driver-tool', o)));
     expect(others).toEqual([help, help, help]);
     expect(await output('driver-tool', '-v')).toMatch(/^driver-tool <\d+\.\d+\.\d+> git \w+\n$/);
   });
 
-  it('finds the directory by option, property or environment, in this order @nightly', async () => {
+  it('finds the directory by option, property or environment, in this order @weekly', async () => {
     const { pid } = driver;
     const other = { AERON_DIR: join(parent, 'none') };
     for (const args of [['-d', directory], [`-Daeron.dir=${directory}`], ['-Daeron.dir=/none', '-d', directory]]) {
@@ -128,7 +128,7 @@ describe('a tool', () => {
     expect(await output('driver-tool', 'pid')).toBe(`${pid}\n`);
   });
 
-  it('says what to do if there is no driver @nightly', async () => {
+  it('says what to do if there is no driver @weekly', async () => {
     const { code, stdout, stderr } = await run('stream-stat', '-t', '0', '-d', join(parent, 'aeron-none'));
     expect([code, stdout]).toEqual([1, '']);
     expect(stderr).toMatch(/^stream-stat: CNC_NOT_READY: no CnC file: path=.*aeron-none\/cnc\.dat\n/);
@@ -136,7 +136,7 @@ describe('a tool', () => {
     expect(stderr).toContain(`Other directories with driver files: ${directory}\n`);
   });
 
-  it('reports a file of another version and a damaged file @nightly', async () => {
+  it('reports a file of another version and a damaged file @weekly', async () => {
     const broken = join(parent, 'broken');
     mkdirSync(broken);
     const content = readFileSync(cncFilePath(directory));
@@ -166,14 +166,14 @@ describe('a tool', () => {
     });
   });
 
-  it('prints times in the time zone of the user @nightly', async () => {
+  it('prints times in the time zone of the user @weekly', async () => {
     const { stdout } = await start('error-stat', [], { TZ: 'Asia/Kolkata' }).ended;
     expect(stdout).toMatch(/from \d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{3}\+0530 to /);
     const text = (await start('driver-tool', [], { TZ: 'America/St_Johns' }).ended).stdout;
     expect(text).not.toBe((await start('driver-tool', [], { TZ: 'Asia/Kolkata' }).ended).stdout);
   });
 
-  it('prints what its guide shows @nightly', async () => {
+  it('prints what its guide shows @weekly', async () => {
     const folder = join(parent, 'bin');
     mkdirSync(folder);
     for (const tool of TOOLS) {
@@ -216,7 +216,7 @@ describe('aeron-stat', () => {
     expect(text).toContain(`64 - sub-pos: ${subscription.registrationId} ${sessionId} ${STREAM} aeron:ipc @0`);
   });
 
-  it('filters counters, as text and as JSON @nightly', async () => {
+  it('filters counters, as text and as JSON @weekly', async () => {
     const { counters } = await json('aeron-stat', 'watch=false', 'type=^[1-9]', `session=^${exclusive.sessionId}$`);
     const labels = counters
       .map(({ label }: { label: string }) => label.split(':')[0])
@@ -230,7 +230,7 @@ describe('aeron-stat', () => {
     });
   });
 
-  it('refuses unknown arguments @nightly', async () => {
+  it('refuses unknown arguments @weekly', async () => {
     for (const [argument, message] of [
       ['nonsense', 'name=pattern format'],
       ['colour=red', "Unrecognised argument: 'colour=red'"],
@@ -248,7 +248,7 @@ describe('aeron-stat', () => {
   it.each([
     ['SIGINT', 130],
     ['SIGTERM', 143],
-  ] as const)('repeats its output as plain text in a pipe, until %s @nightly', async (signal, status) => {
+  ] as const)('repeats its output as plain text in a pipe, until %s @weekly', async (signal, status) => {
     const stat = start('aeron-stat', ['-u', '50', 'type=^1$']);
     await until(() => stat.stdout.split('--\n').length > 3, 'three looks');
     stat.signal(signal);
@@ -258,14 +258,14 @@ describe('aeron-stat', () => {
     expect(stdout.endsWith('--\n')).toBe(true);
   });
 
-  it('exits when its output pipe is closed @nightly', async () => {
+  it('exits when its output pipe is closed @weekly', async () => {
     const stat = start('aeron-stat', ['-u', '20']);
     await until(() => stat.stdout !== '', 'the first look');
     stat.process.stdout?.destroy();
     expect(await stat.ended).toMatchObject({ code: 0, stderr: '' });
   });
 
-  it('waits for a driver that is starting, and follows its successor @nightly', async () => {
+  it('waits for a driver that is starting, and follows its successor @weekly', async () => {
     const late = join(parent, 'aeron-late');
     const stat = start('aeron-stat', ['-u', '50', '-t', '30000', '-d', late, 'type=^0$', 'identity=^0$']);
     const startDriver = async () => {
@@ -338,7 +338,7 @@ onTerminal('aeron-stat on a terminal', () => {
     });
   });
 
-  it('prints plain text if the terminal has no size @nightly', async () => {
+  it('prints plain text if the terminal has no size @weekly', async () => {
     await onScreen(async ({ shown, signal }) => {
       await until(() => shown().split('Aeron Stat').length > 2, 'the second look');
       expect(shown()).toContain('Bytes sent');
@@ -351,7 +351,7 @@ onTerminal('aeron-stat on a terminal', () => {
     ['Ctrl-C', ({ press }) => press('\u0003'), 0],
     ['SIGINT', ({ signal }) => signal('SIGINT'), 130],
     ['SIGTERM', ({ signal }) => signal('SIGTERM'), 143],
-  ])('restores the terminal after %s @nightly', async (_name, end, expected) => {
+  ])('restores the terminal after %s @weekly', async (_name, end, expected) => {
     const { status, screen } = await onScreen(async (look) => {
       await until(() => look.shown().includes('1-8 of '), 'the first page');
       end(look);
@@ -363,7 +363,7 @@ onTerminal('aeron-stat on a terminal', () => {
   });
 });
 
-describe('the tools for streams @nightly', () => {
+describe('the tools for streams @weekly', () => {
   it('print positions', async () => {
     const { sessionId, registrationId } = publication;
     const text = await output('stream-stat');
@@ -404,7 +404,7 @@ describe('error-stat', () => {
     expect(await json('error-stat')).toMatchObject({ distinctErrorCount: 1, errors: [{ observationCount: 1 }] });
   });
 
-  it('reads other files that contain an error log @nightly', async () => {
+  it('reads other files that contain an error log @weekly', async () => {
     const file = join(parent, 'errors.dat');
     writeFileSync(file, Buffer.alloc(4096));
     expect(await output('error-stat', '-f', file, '-o', '1k')).toBe(
@@ -415,7 +415,7 @@ describe('error-stat', () => {
   });
 });
 
-describe('log-inspector @nightly', () => {
+describe('log-inspector @weekly', () => {
   it('prints the frames of a publication', async () => {
     const log = join(directory, 'publications', `${publication.registrationId}.logbuffer`);
     const text = await output('log-inspector', '-f', 'ascii', log, '10');
@@ -442,7 +442,7 @@ describe('log-inspector @nightly', () => {
 
 describe('tools that control a driver', () => {
   // A controllable driver never sleeps, so only this test has one.
-  it('change how it idles @nightly', () =>
+  it('change how it idles @weekly', () =>
     onStage(async (stage) => {
       const own = stage.newDirectory();
       await stage.startDriver(own, { 'aeron.threading.mode': 'SHARED', 'aeron.shared.idle.strategy': 'controllable' });

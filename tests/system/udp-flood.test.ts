@@ -268,7 +268,7 @@ describe.each(variants(['SHARED', 'DEDICATED'] as const, (mode) => mode === 'SHA
       await until(() => attack.countersOf(RECEIVER_POSITION_TYPE_ID).length === 0, 'the images to end');
     });
 
-    it('requests SETUP frames from a limited number of unknown sessions @nightly', async () => {
+    it('requests SETUP frames from a limited number of unknown sessions @weekly', async () => {
       attack = await Attack.begin(driver);
       const port = await freePort();
       await attack.peer.client.subscription(STREAM, { channel: `aeron:udp?endpoint=127.0.0.1:${port}` });
@@ -289,7 +289,7 @@ describe.each(variants(['SHARED', 'DEDICATED'] as const, (mode) => mode === 'SHA
       expect(attack.memoryLength - before).toBeLessThan(MEMORY_GROWTH_MAX);
     });
 
-    it('resends requested data at most once per linger time, no matter how many NAKs arrive @nightly', async () => {
+    it('resends requested data at most once per linger time, no matter how many NAKs arrive @weekly', async () => {
       const port = await freePort();
       attack = await Attack.begin(driver, port);
       const { client } = attack.peer;

@@ -73,7 +73,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
   });
 
   it.each(variants<Side>(['near', 'far'], (side) => side === 'near'))(
-    'disconnect when the link is down on the %s side, and reconnect when it is up @nightly',
+    'disconnect when the link is down on the %s side, and reconnect when it is up @weekly',
     async (side) => {
       await open({ ...SHORT_TIMEOUTS.sender, ...SHORT_TIMEOUTS.receiver });
       const streams = await openStreams();
@@ -96,7 +96,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
     },
   );
 
-  it('report unreachable channels and destinations, and go on @nightly', async () => {
+  it('report unreachable channels and destinations, and go on @weekly', async () => {
     await open();
     const { near, far } = scene;
     const aeron = await Aeron.connect({ aeronDirectoryName: near.directory });
@@ -126,7 +126,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
     expect(scene.stage.view(far.directory).system('ERRORS')).toBe(0);
   });
 
-  it('deliver all data over a slow link whose queue drops datagrams @nightly', async () => {
+  it('deliver all data over a slow link whose queue drops datagrams @weekly', async () => {
     await open();
     namespaces.setQueue('near', 'tbf', 'rate', '40mbit', 'burst', '2kb', 'limit', '3kb');
     const channel = `${(await channels())[0]}|term-length=1m`;

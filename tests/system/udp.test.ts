@@ -186,7 +186,7 @@ describe('a driver with several threads', () => {
   };
 
   it.each(['SHARED_NETWORK', 'DEDICATED'] as const)(
-    'reports the crash of a thread, shuts down and disconnects its clients: %s @nightly',
+    'reports the crash of a thread, shuts down and disconnects its clients: %s @weekly',
     async (threadingMode) => {
       const suppliersModule = moduleOf('crash', 'exports.suppliers = { flowControl: () => process.exit(7) };');
       const { driver, aeron, errors } = await loopback.node({ threadingMode, suppliersModule });

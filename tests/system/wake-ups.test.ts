@@ -60,7 +60,7 @@ describeUnless(NOT_LINUX)('no wake-up is lost', () => {
     });
   });
 
-  it('when all wake pipes are in use, and they are free again after their owner was killed @nightly', async () => {
+  it('when all wake pipes are in use, and they are free again after their owner was killed @weekly', async () => {
     await onStage(async (stage) => {
       const { start, ping } = await scene(stage);
       await start(['echo']);

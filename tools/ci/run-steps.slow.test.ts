@@ -125,7 +125,8 @@ describe('steps of CI', () => {
 describe('the release check', () => {
   let repository: string;
   const git = (...args: string[]) => execFileSync('git', args, { cwd: repository, encoding: 'utf8' }).trim();
-  const commit = () => git('-c', 'user.name=a', '-c', 'user.email=a@localhost', 'commit', '--allow-empty', '-m', repository);
+  const commit = () =>
+    git('-c', 'user.name=a', '-c', 'user.email=a@localhost', 'commit', '--allow-empty', '-m', repository);
 
   function check(programs: Readonly<Record<string, string>>, nodeVersion = 'v24.0.0') {
     const steps = Object.entries(programs).map(([name, program]) => ({
@@ -160,9 +161,15 @@ describe('the release check', () => {
   });
 
   it.each(['SIGINT', 'SIGKILL'])('resumes with the step in which it got %s', (signal) => {
-    check({ first: jestSummary('5 passed, 5 total'), second: `process.kill(process.ppid, '${signal}'); setTimeout(() => {}, 5000);` });
+    check({
+      first: jestSummary('5 passed, 5 total'),
+      second: `process.kill(process.ppid, '${signal}'); setTimeout(() => {}, 5000);`,
+    });
     const { status, stdout } = check({ first: FAIL, second: jestSummary('2 passed, 2 total') });
-    expect([status, stdout]).toEqual([0, expect.stringMatching(/first \(in an earlier run\).*\n7 passed, 0 failed\n$/s)]);
+    expect([status, stdout]).toEqual([
+      0,
+      expect.stringMatching(/first \(in an earlier run\).*\n7 passed, 0 failed\n$/s),
+    ]);
   });
 
   it('runs a failed step again, and still shows that it has failed', () => {

@@ -35,7 +35,7 @@ function problemWith(page: string, link: string): string | undefined {
 }
 
 /** Output of commands, which a fresh clone lacks. */
-const WRITTEN_BY_COMMANDS: readonly string[] = ['.build/tail', 'docs/api'];
+const WRITTEN_BY_COMMANDS: readonly string[] = ['.build/runs', '.build/tail', 'docs/api'];
 
 const foldersOf = (path: string): string[] =>
   readdirSync(path, { withFileTypes: true }).flatMap((entry) => (entry.isDirectory() ? [entry.name] : []));

@@ -28,7 +28,7 @@ class SharedEnvironment {
 
   handleTestEvent({ name }, { rootDescribeBlock }) {
     if (name === 'run_start' && ['quick', 'slow'].includes(this.#before.variables['AERON_TEST_TIER'])) {
-      removeNightlyTests(rootDescribeBlock);
+      removeWeeklyTests(rootDescribeBlock);
     }
   }
 
@@ -50,9 +50,9 @@ class SharedEnvironment {
 }
 
 /** They are removed and not skipped, so that a skipped test still means that the machine lacks something. */
-function removeNightlyTests(block) {
+function removeWeeklyTests(block) {
   block.children = block.children.filter(
-    (child) => !child.name.endsWith(' @nightly') && (child.type === 'test' || removeNightlyTests(child).length > 0),
+    (child) => !child.name.endsWith(' @weekly') && (child.type === 'test' || removeWeeklyTests(child).length > 0),
   );
   return block.children;
 }

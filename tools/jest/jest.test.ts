@@ -11,7 +11,7 @@ const load = createRequire(__filename);
 describe('the tier of a test file', () => {
   const filter: (paths: string[], tier: string) => { filtered: string[] } = load('./tiers.cjs');
   const tiersOf = (path: string): string[] =>
-    ['quick', 'slow', 'nightly'].filter((tier) => filter([join(root, path)], tier).filtered.length > 0);
+    ['quick', 'slow', 'weekly'].filter((tier) => filter([join(root, path)], tier).filtered.length > 0);
 
   it.each([
     ['packages/core/src/a.test.ts', 'quick'],
@@ -22,11 +22,11 @@ describe('the tier of a test file', () => {
     ['tests/sim/cluster-nodes/swarm/a.test.ts', 'slow'],
     ['tests/system/a.test.ts', 'slow'],
     ['tests/system/a.quick.test.ts', 'quick'],
-    ['tests/interop/a.nightly.test.ts', 'nightly'],
-    ['tests/readme/a.test.ts', 'nightly'],
+    ['tests/interop/a.weekly.test.ts', 'weekly'],
+    ['tests/readme/a.test.ts', 'weekly'],
   ])('%s is only %s', (path, tier) => expect(tiersOf(path)).toEqual([tier]));
 
-  it('must exist', () => expect(() => filter([], 'weekly')).toThrow('tier=weekly'));
+  it('must exist', () => expect(() => filter([], 'hourly')).toThrow('tier=hourly'));
 });
 
 it.each([
@@ -44,8 +44,8 @@ it.each([
       process.env.LEFT_BEHIND = 'true';
     });
     it('is the first user of the package', () => expect(Shared.useCount++).toBe(0));
-    it('is dear @nightly', () => {});
-    describe('all of these @nightly', () => { it('are dear', () => {}); });`;
+    it('is dear @weekly', () => {});
+    describe('all of these @weekly', () => { it('are dear', () => {}); });`;
     const files = {
       'package.json': '{}',
       'packages/a/shared.ts': 'export class Shared { static useCount = 0; answer() { return 42; } }',

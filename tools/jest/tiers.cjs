@@ -3,20 +3,20 @@
  * When a test file runs (docs/internals/testing.md#tiers). Its suffix says so, as in `replay.slow.test.ts`. Without
  * one, its folder does.
  *
- *     quick      `npm test`, CI and the nightly run
- *     slow       CI and the nightly run
- *     nightly    only the nightly run
+ *     quick      `npm test`, CI and the weekly run
+ *     slow       CI and the weekly run
+ *     weekly     the weekly run; the release check names a few of these files
  *
- * The tiers quick and slow also leave out each test whose title ends with `@nightly`: see environment.cjs.
+ * The tiers quick and slow also leave out each test whose title ends with `@weekly`: see environment.cjs.
  */
 const { join, relative, sep } = require('node:path');
 
-const TIERS = ['quick', 'slow', 'nightly'];
-const SUFFIX = /\.(quick|slow|nightly)\.test\.ts$/;
+const TIERS = ['quick', 'slow', 'weekly'];
+const SUFFIX = /\.(quick|slow|weekly)\.test\.ts$/;
 /** For a file without such a suffix, the first row that matches its path counts. All other files are quick. */
 const DEFAULT_TIERS = [
   [/[/.]allocation\.test\.ts$/, 'slow'],
-  [/^tests\/readme\//, 'nightly'],
+  [/^tests\/readme\//, 'weekly'],
   [/^tests\/(sim\/cluster-nodes|system|cluster|browser|packaging|interop)\//, 'slow'],
 ];
 

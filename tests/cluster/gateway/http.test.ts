@@ -128,7 +128,7 @@ it('resumes a stream at another gateway, also one that has had no message', asyn
   expect((await stream.data(3))[2]).toMatchObject({ code: 'UNKNOWN_TOPIC' });
 });
 
-it('a stream that is not read holds up no other of its caller @nightly', async () => {
+it('a stream that is not read holds up no other of its caller @weekly', async () => {
   const topic = await client.topic('long', { schema: v.string() });
   const stalled = await follow('/topics/long/messages?');
   stalled.response.pause();
@@ -138,7 +138,7 @@ it('a stream that is not read holds up no other of its caller @nightly', async (
   [stalled, reading].forEach(({ response }) => void response.destroy());
 });
 
-it('gives a message of many values to many streams and to a page @nightly', async () => {
+it('gives a message of many values to many streams and to a page @weekly', async () => {
   const topic = await client.topic('crowded', { schema: v.unknown() });
   const streams = await Promise.all(Array.from({ length: 20 }, () => follow('/topics/crowded/messages?from=now')));
   const value = Array(1000).fill({ text: '\0'.repeat(50) });

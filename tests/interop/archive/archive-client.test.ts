@@ -100,7 +100,7 @@ describe('an ArchiveClient of a Java archive', () => {
     expect(await archive.listRecordingSubscriptions(0, 10, '')).toEqual([]);
   });
 
-  it('connects again when the archive is back @nightly', async () => {
+  it('connects again when the archive is back @weekly', async () => {
     const before = await setting.archive('java');
     const { aeronDirectory, archiveDirectory } = before;
     const archive = await ArchiveClient.connect({ aeronDirectoryName: aeronDirectory });

@@ -132,7 +132,7 @@ it('protected recordings are read, truncated, extended and purged by Java Aeron,
   await replay(extended, 220);
 });
 
-it('Java Aeron reads and extends a recording that has an owner, and the owner still holds afterwards @nightly', async () => {
+it('Java Aeron reads and extends a recording that has an owner, and the owner still holds afterwards @weekly', async () => {
   const keysOf = (name: string) => ({
     'aeron.security.key.file': join(folder, `${name}.key`),
     'aeron.security.peers.file': join(folder, 'peers.txt'),

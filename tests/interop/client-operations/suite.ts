@@ -116,7 +116,7 @@ export function describeClientOperations(kind: DriverKind): void {
       expect((await a.describe('p')).position).toBeGreaterThan(50 * 65536);
     });
 
-    it('continues when one of two publishers is killed during a write @nightly', async () => {
+    it('continues when one of two publishers is killed during a write @weekly', async () => {
       const driver = await setting.driver(kind, QUICK);
       const doomed = await setting.client(from, driver);
       const survivor = await setting.client(to, driver);

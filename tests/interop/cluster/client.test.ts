@@ -80,7 +80,7 @@ describe('a ClusterClient of a Java cluster', () => {
     });
   });
 
-  it('opens another session after the whole cluster was restarted @nightly', async () => {
+  it('opens another session after the whole cluster was restarted @weekly', async () => {
     await using client = await connect();
     const before = Number.parseInt(await ask(client, 'before'), 10);
     const lost = once(client, 'sessionLost');

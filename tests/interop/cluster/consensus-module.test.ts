@@ -55,7 +55,7 @@ it.each(variants(CLOCKS, ([clock]) => clock === 'Millisecond'))(
 );
 
 it(
-  'a service keeps its files under a Java module, and Java Aeron loads a snapshot that names them @nightly',
+  'a service keeps its files under a Java module, and Java Aeron loads a snapshot that names them @weekly',
   async () => {
     const kinds = ['Java module, our service', 'ours', 'java'] as const;
     await using nodes = await startMixedNodes([kinds[0]], { service: join(__dirname, 'programs/journal-service.mjs') });
@@ -118,7 +118,7 @@ it(
 );
 
 it(
-  "a Java module's nanoseconds pass our service and reach our client with all digits @nightly",
+  "a Java module's nanoseconds pass our service and reach our client with all digits @weekly",
   async () => {
     const properties = { 'aeron.cluster.clock': 'io.aeron.cluster.NanosecondClusterClock' };
     await using nodes = await startMixedNodes(['Java module, our service'], { properties });

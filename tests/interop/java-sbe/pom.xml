@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Java Aeron's SBE generator, for tests/interop/sbe-schemas.nightly.test.ts. -->
+<!-- Java Aeron's SBE generator, for tests/interop/sbe-schemas.weekly.test.ts. -->
 <project>
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.aeron.typescript</groupId>

@@ -13,7 +13,7 @@ import { eventually } from '../support/wait.ts';
 jest.setTimeout(120_000);
 
 describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
-  it('loss-stat fails like Java Aeron without a report @nightly', async () => {
+  it('loss-stat fails like Java Aeron without a report @weekly', async () => {
     const directory = freshDirectory();
     const theirs = await failureOf(javaTool(version, directory, ['LossStat']));
     const ours = await failureOf(ownTool(directory, ['loss-stat']));

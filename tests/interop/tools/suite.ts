@@ -115,7 +115,7 @@ export function describeTools(driverKind: DriverKind): void {
       expect(lines.at(-2)).toMatch(/^[1-9]\d* distinct errors observed\.$/);
     });
 
-    it('error-stat prints the same errors of another file @nightly', async () => {
+    it('error-stat prints the same errors of another file @weekly', async () => {
       const file = join(directory, 'errors');
       const offset = 64;
       const cnc = mapCncFile(nodePlatform(), cncFilePath(directory), { access: 'read-only' });
@@ -143,7 +143,7 @@ export function describeTools(driverKind: DriverKind): void {
       await compare(['driver-tool', 'pid'], ['DriverTool', 'pid'], asItIs);
     });
 
-    it('all tools print exactly the same for the directory of an ended driver @nightly', async () => {
+    it('all tools print exactly the same for the directory of an ended driver @weekly', async () => {
       const left = `${directory}-left`;
       // The named pipes of our driver can't be copied, and no tool reads them.
       cpSync(directory, left, { recursive: true, filter: (path) => path !== join(directory, 'wake') });
@@ -179,7 +179,7 @@ export function describeTools(driverKind: DriverKind): void {
       expect(lines.some((line) => /^\d+: DATA Header\{frame-length=[1-9]/.test(line))).toBe(true);
     });
 
-    it('log-inspector prints the same with all of its settings @nightly', async () => {
+    it('log-inspector prints the same with all of its settings @weekly', async () => {
       const folder = join(directory, 'images');
       const log = join(folder, readdirSync(folder)[0] ?? '');
       const theirs = await javaTool(version, directory, ['LogInspector', log, '8'], {

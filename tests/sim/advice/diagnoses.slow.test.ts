@@ -23,7 +23,7 @@ it.each([
   ['a copy that fails is no reason to salvage', 27],
   ['heavy loss is no proof of a wrong clock or MTU', 5],
 ])(
-  '%s @nightly',
+  '%s @weekly',
   async (_, seed) => {
     await new DiagnosesRun(seed).run();
   },

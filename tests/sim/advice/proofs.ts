@@ -53,7 +53,7 @@ export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, 
     ['RESTORE', 'NO_SOURCE'],
   ],
   'cluster/src/module/recovery/start-member.ts': [
-    ['reconfigure', by('tests/cluster/backup-seed.nightly.test.ts', 'reconfigure changes term length')],
+    ['reconfigure', by('tests/cluster/backup-seed.weekly.test.ts', 'reconfigure changes term length')],
   ],
   'cluster/src/module/recovery/wait-reporter.ts': [
     ['FORCE', 'MAJORITY_LOST'],

@@ -188,7 +188,7 @@ describe.each(keyModes)('with hasKeys=%s', (hasKeys) => {
   );
 });
 
-it('an archive that stalls or pings rarely keeps its session, and a lost one is reported @nightly', async () => {
+it('an archive that stalls or pings rarely keeps its session, and a lost one is reported', async () => {
   const { stage, vault, client, reports } = await open({ sessionLivenessCheckIntervalNs: '4s' });
   const { session } = client;
   await stage.advance(4000, 5);
@@ -236,7 +236,7 @@ it('a client that closes says if the archive has not confirmed its last messages
   expect(reports.join()).toContain('closes before the last messages were recorded: recordingId=0');
 });
 
-it('a reader that gets no replay says so, and goes on when there is one @nightly', async () => {
+it('a reader that gets no replay says so, and goes on when there is one', async () => {
   const { stage, client, read, publish, reports } = await open({ maxConcurrentReplays: 1 });
   await publish(client, await stage.settle(client.addRecordedPublication(ORDERS, 1001)), 'a');
   const first = client.consume(0, { name: 'first' })[Symbol.asyncIterator]();
@@ -286,7 +286,7 @@ it('a copy keeps its times, also when it is continued, and a consumer goes on in
   expect(await stage.settle(read(atCopy, 2))).toEqual(['c', 'd']);
 });
 
-it('a copy that follows an active recording gets the times of what is old, and of what is new @nightly', async () => {
+it('a copy that follows an active recording gets the times of what is old, and of what is new', async () => {
   const { stage, start, client, read, publish } = await open();
   const copy = await (await start('mirror', true)).connect('mirror');
   const recorded = await stage.settle(client.addRecordedPublication(ORDERS, 1001));
@@ -304,7 +304,7 @@ it('a copy that follows an active recording gets the times of what is old, and o
   }
 });
 
-it('an archive says once that its age limit does not reach the last segment of a slow stream @nightly', async () => {
+it('an archive says once that its age limit does not reach the last segment of a slow stream', async () => {
   const { stage, client, publish, notices } = await open({ retentionMaxAgeNs: '3s', retentionIntervalNs: '1s' });
   const recorded = await stage.settle(client.addRecordedPublication(ORDERS, 1001));
   await publish(client, recorded, 'personal data');

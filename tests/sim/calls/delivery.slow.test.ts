@@ -109,7 +109,7 @@ describe('closing a client', () => {
     expect(errors).toEqual([]);
   });
 
-  it.each(['subscription', 'driver'])('does not wait for a receiver whose %s was closed @nightly', async (what) => {
+  it.each(['subscription', 'driver'])('does not wait for a receiver whose %s was closed', async (what) => {
     const { stage, aeron, farDriver, subscription, errors, offerAll, received } = await openStream();
     const position = offerAll();
     await stage.until(() => received() === position);
@@ -145,7 +145,7 @@ it('a closed publication stays until it has its receipts, however short its ling
   expect([await stage.settle(aeron.close().then(received)), errors]).toEqual([position, []]);
 });
 
-it('a driver that closes does not wait for a stream that ends meanwhile @nightly', async () => {
+it('a driver that closes does not wait for a stream that ends meanwhile', async () => {
   const { stage, publication, subscription, offerAll, received } = await openStream();
   const position = offerAll();
   await stage.until(() => received() === position);
@@ -159,7 +159,7 @@ it('a driver that closes does not wait for a stream that ends meanwhile @nightly
   request.mockRestore();
 });
 
-it('a flush does not wait for a destination that was removed @nightly', async () => {
+it('a flush does not wait for a destination that was removed', async () => {
   const { stage, publication, offerAll } = await openStream('aeron:udp?control-mode=manual|term-length=256k');
   await stage.settle(publication.removeDestination(DESTINATION));
   expect(offerAll()).toBeGreaterThan(0);
@@ -190,7 +190,7 @@ it('a responder that drains answers the requests that it is handling', async () 
   expect([(await stage.settle(response, 5)).text(), responder.isClosed, errors]).toEqual(['answer', true, []]);
 });
 
-it('a requester that stops reading delays no other @nightly', async () => {
+it('a requester that stops reading delays no other', async () => {
   const { stage, aeron } = await openScene();
   const channels = {
     requestChannel: 'aeron:ipc?term-length=1m',

@@ -73,7 +73,7 @@ it.each([
 });
 
 it.each(['clients:0', 'clients:9500'])(
-  'a stalled client of a cluster delays no other, with egress to %s @nightly',
+  'a stalled client of a cluster delays no other, with egress to %s @weekly',
   async (endpoint) => {
     const service = (): ClusteredService => ({
       onSessionMessage: (session) => session?.send('x'.repeat(4000)),

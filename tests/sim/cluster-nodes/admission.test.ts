@@ -70,7 +70,7 @@ function run(
 }
 
 it.each(['request', 'query'] as const)(
-  'answers a light call beside a batch of kind %s, which outlasts all timeouts @nightly',
+  'answers a light call beside a batch of kind %s, which outlasts all timeouts',
   (way) =>
     run({ properties: { 'aeron.cluster.session.timeout': '2s' } }, async (cluster, light, connect) => {
       const heavy = await connect();
@@ -88,7 +88,7 @@ it.each(['request', 'query'] as const)(
     }),
 );
 
-it('lets a timeout that the caller has chosen end a call that waits @nightly', () =>
+it('lets a timeout that the caller has chosen end a call that waits', () =>
   run({}, async (_cluster, _light, connect) => {
     const heavy = await connect();
     const batch = new Batch(100, () => heavy.request(`${++nextId} 20 0 `, nextId, { timeoutMs: 500 }));
@@ -113,7 +113,7 @@ it('shares the time equally between keys, whatever their calls cost and however 
     await expectLightCalls(cluster, () => call(sibling, 0), 500);
   }));
 
-it('answers a light call when the calls of another caller turn from cheap to costly @nightly', () =>
+it('answers a light call when the calls of another caller turn from cheap to costly', () =>
   run({}, async (cluster, light, connect) => {
     const heavy = await connect();
     await new Batch(1000, () => call(heavy, 0)).ended;
@@ -124,7 +124,7 @@ it('answers a light call when the calls of another caller turn from cheap to cos
     await expectLightCalls(cluster, light);
   }));
 
-it('answers a light call beside a caller that keeps opening sessions, and beside long messages @nightly', () =>
+it('answers a light call beside a caller that keeps opening sessions, and beside long messages', () =>
   run({}, async (cluster, light, connect) => {
     const attack = async (): Promise<void> => {
       for (let i = 0; i < 8; i++) {
@@ -136,7 +136,7 @@ it('answers a light call beside a caller that keeps opening sessions, and beside
     await Promise.all([attack(), expectLightCalls(cluster, light, 2500)]);
   }));
 
-it('keeps the sessions that share a publication with one that is held back @nightly', () =>
+it('keeps the sessions that share a publication with one that is held back', () =>
   run({ properties: { 'aeron.cluster.session.timeout': '2s' } }, async (cluster, _light, connect) => {
     const [heavy, idle] = [await connect({ isIngressExclusive: false }), await connect({ isIngressExclusive: false })];
     await new Batch(200, () => call(heavy, 20)).ended;
@@ -159,7 +159,7 @@ it('handles what a held-back client has delivered before it closes, and then end
 it.each<[string, number, (cluster: Stage) => void]>([
   ['whose key is revoked', 5000, revokeHeavy],
   ['whose machine has died', 12_000, ({ world }) => world.host('heavy').losePower('kept')],
-])('drops the waiting work of a caller %s @nightly', (_, limitMs, end) =>
+])('drops the waiting work of a caller %s', (_, limitMs, end) =>
   run({}, async (cluster, _light, connect) => {
     const heavy = await connect();
     new Batch(1000, () => call(heavy, 100));
@@ -172,7 +172,7 @@ it.each<[string, number, (cluster: Stage) => void]>([
   }),
 );
 
-it('goes on after a change of the leader during an overload, and fails no query that had to wait for long @nightly', () =>
+it('goes on after a change of the leader during an overload, and fails no query that had to wait for long', () =>
   run(
     {
       nodes: 3,
@@ -190,7 +190,7 @@ it('goes on after a change of the leader during an overload, and fails no query 
     },
   ));
 
-it('keeps a lone caller busy over a long distance @nightly', () =>
+it('keeps a lone caller busy over a long distance', () =>
   run({ nodes: 3 }, async (cluster, _light, connect) => {
     const heavy = await connect();
     cluster.delay(75);
@@ -216,7 +216,7 @@ it.each([30, 7000])(
     }),
 );
 
-it('bounds the memory for all sessions of a caller that reads no answers @nightly', () =>
+it('bounds the memory for all sessions of a caller that reads no answers', () =>
   run({ properties: { 'aeron.cluster.service.egress.queue.bytes': '200k' } }, async (cluster, light, connect) => {
     // All answers of one session fit its own limit, so only that of the caller can close it.
     const clients = await Promise.all(Array.from({ length: 16 }, () => connect()));
@@ -234,7 +234,7 @@ it('bounds the memory for all sessions of a caller that reads no answers @nightl
     expect(Math.max(...(lengths ?? []))).toBeLessThan(200 * 1024);
   }));
 
-it('is not ready, and says why, while its service is far behind @nightly', () =>
+it('is not ready, and says why, while its service is far behind', () =>
   run({ nodes: 3 }, async (cluster, _light, connect) => {
     const follower = cluster.nodes.find((node) => node !== cluster.leader) as Stage['nodes'][number];
     const heavy = await connect();

@@ -76,7 +76,7 @@ it('each limit of driver, archive and consensus module has its counter', () =>
     expect(missing).toEqual([]);
   }));
 
-it('a publisher is told why its stream is refused, and a place is free again when a stream has gone @nightly', () =>
+it('a publisher is told why its stream is refused, and a place is free again when a stream has gone', () =>
   onMember({ 'aeron.driver.peer.max.streams': '3' }, async ({ cluster, member, remote, errorFrames }) => {
     await member.addSubscription(CHANNEL, 1);
     const long = await remote.addExclusivePublication(`${CHANNEL}|term-length=256m`, 1);
@@ -102,7 +102,7 @@ it.each([
     'remote',
     'aeron:udp?endpoint=clients:7000|owner=address:10.9.9.9',
   ],
-] as const)('%s goes on at speed within the memory of its peer @nightly', (_, from, to, channel) =>
+] as const)('%s goes on at speed within the memory of its peer', (_, from, to, channel) =>
   onMember({ 'aeron.driver.peer.max.memory.bytes': '2m', 'aeron.term.buffer.length': '4m' }, async (scene) => {
     const { cluster, member } = scene;
     const subscription = await scene[to].addSubscription(channel.replace(/\|owner=.*/, ''), 1);
@@ -124,7 +124,7 @@ it.each([
   }),
 );
 
-it('padding takes no memory, and peers get only a part of the free space @nightly', () =>
+it('padding takes no memory, and peers get only a part of the free space', () =>
   onMember({}, async ({ cluster, member, remote, errorFrames }) => {
     await attack(cluster, false, 'padding', 1500);
     expect(Math.max(...counters(member, /^log-mem: \S+ 10737\d+ /))).toBeLessThan(MIB / 2);
@@ -137,7 +137,7 @@ it('padding takes no memory, and peers get only a part of the free space @nightl
     await cluster.until(() => errorFrames.some((text) => text.includes('shared memory for all peers')));
   }));
 
-it('a gap that is never filled is asked for seldom @nightly', () =>
+it('a gap that is never filled is asked for seldom', () =>
   onMember(
     {},
     async ({ cluster, member }) => {
@@ -173,7 +173,7 @@ it("a client can't reserve memory with its response channel, and is told if its 
     expect(Math.max(...counters(member, /^log-mem/))).toBeLessThan(MIB);
   }));
 
-it('one address leaves a tenth of the sessions to others, also after an election @nightly', () =>
+it('one address leaves a tenth of the sessions to others, also after an election', () =>
   simulate({ service, properties: { 'aeron.cluster.max.sessions': '10' } }, async (cluster) => {
     const clients = await Promise.all(Array.from({ length: 9 }, () => cluster.connect()));
     await expect(cluster.connect()).rejects.toThrow(/concurrent session limit.*aeron.cluster.peer.max.sessions/);
@@ -183,7 +183,7 @@ it('one address leaves a tenth of the sessions to others, also after an election
     expect((await attack(cluster, false, 'calls', 1500)).client.openedCount).toBe(1);
   }));
 
-it('ingress has places for the images of each peer, of which a long term takes several @nightly', () =>
+it('ingress has places for the images of each peer, of which a long term takes several', () =>
   onMember({ 'aeron.cluster.ingress.channel': 'aeron:udp?peer-images=4' }, async (scene) => {
     const { cluster, member, remote, errorFrames } = scene;
     const add = (termLength: string) => remote.addExclusivePublication(`${INGRESS}|term-length=${termLength}`, 101);
@@ -198,7 +198,7 @@ it('ingress has places for the images of each peer, of which a long term takes s
     await cluster.until(() => waiting.isConnected, 5000);
   }));
 
-it('a client beyond the limit on connect requests gets its session in the next period @nightly', () =>
+it('a client beyond the limit on connect requests gets its session in the next period', () =>
   onMember({}, async ({ cluster, member }) => {
     await attack(cluster, false, 'calls', 500); // the limit needs the session of another peer
     const startMs = cluster.nowMs;
@@ -210,7 +210,7 @@ it('a client beyond the limit on connect requests gets its session in the next p
     expect(cluster.nowMs - startMs).toBeLessThan(6000);
   }));
 
-it('the consensus channel assembles the long messages of a stranger one after the other @nightly', () =>
+it('the consensus channel assembles the long messages of a stranger one after the other', () =>
   onMember({}, async ({ cluster, member, remote }) => {
     const add = () => remote.addExclusivePublication(`${CONSENSUS}|term-length=16m`, 108);
     const publications = [await add(), await add()];
@@ -220,7 +220,7 @@ it('the consensus channel assembles the long messages of a stranger one after th
     expect(refusals(member, 'CONSENSUS_ASSEMBLY')).toBeGreaterThan(0);
   }));
 
-it('long messages beyond the limit for assembly all arrive, one after the other @nightly', () =>
+it('long messages beyond the limit for assembly all arrive, one after the other', () =>
   onMember({ 'aeron.cluster.peer.max.assembly.bytes': '4k' }, async ({ cluster, member }) => {
     const clients = await Promise.all([1, 2, 3].map(() => cluster.connect()));
     const answers = clients.map((client) => new Promise((resolve) => client.on('message', resolve)));
@@ -237,9 +237,6 @@ it('a message without an end is dropped when it is longer than its term allows',
     expect([...client.refusals].join()).toContain('a message is longer than its term length allows');
   }));
 
-it.each([1, 2])(
-  'an honest client of a typed service is served beside the hostile one: seed=%i @nightly',
-  async (seed) => {
-    expect((await fuzzClient(seed, 25)).openedCount).toBeGreaterThan(0);
-  },
-);
+it.each([1, 2])('an honest client of a typed service is served beside the hostile one: seed=%i', async (seed) => {
+  expect((await fuzzClient(seed, 25)).openedCount).toBeGreaterThan(0);
+});

@@ -62,7 +62,7 @@ it.each(skews)(
     }),
 );
 
-it('follows a quorum forward, runs on when all clocks go back, and ends no session and no term @nightly', () =>
+it('follows a quorum forward, runs on when all clocks go back, and ends no session and no term', () =>
   play(3, async (cluster, error) => {
     const leader = await cluster.awaitLeader();
     const termId = leader.leadershipTermId;
@@ -78,7 +78,7 @@ it('follows a quorum forward, runs on when all clocks go back, and ends no sessi
     expect(leader.counter('CLIENT_TIMEOUTS')?.get()).toBe(0);
   }));
 
-it('makes up for a downtime at once, although one member is missing and another has lost its clock @nightly', () =>
+it('makes up for a downtime at once, although one member is missing and another has lost its clock', () =>
   play(3, async (cluster, error) => {
     const [first, second] = cluster.nodes as [SimulatedNode, SimulatedNode];
     await error();
@@ -92,7 +92,7 @@ it('makes up for a downtime at once, although one member is missing and another 
     expect(Math.abs((await error()) - DAY_MS)).toBeLessThan(CLOSE_MS);
   }));
 
-it('a single member follows a step only when it has lasted for a minute @nightly', () =>
+it('a single member follows a step only when it has lasted for a minute', () =>
   play(1, async (cluster, error) => {
     const leader = await cluster.awaitLeader();
     leader.stepClock(DAY_MS);
@@ -112,7 +112,7 @@ it('three members with the nanosecond clock elect a leader, commit, and fail ove
     expect(await count(client)).toBe(2);
   }));
 
-it('a member that has lost its disk copies a snapshot whose time is in ns @nightly', () =>
+it('a member that has lost its disk copies a snapshot whose time is in ns', () =>
   simulate({ service, nodes: 3, properties: NANOSECOND_CLOCK }, async (cluster) => {
     await count(await cluster.connect());
     await cluster.snapshot();

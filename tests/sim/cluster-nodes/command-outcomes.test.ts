@@ -42,7 +42,7 @@ it('a removal that waits for a leader is withdrawn by Ctrl-C', () =>
     expect(await client.members()).toHaveLength(3);
   }));
 
-it('at whatever time a change is interrupted, the tool tells the truth @nightly', () =>
+it('at whatever time a change is interrupted, the tool tells the truth', () =>
   simulate(options, async (cluster) => {
     const client = await cluster.connect();
     const outcomes = new Set<string>();
@@ -63,7 +63,7 @@ it('at whatever time a change is interrupted, the tool tells the truth @nightly'
     expect(outcomes.size).toBe(4);
   }));
 
-it('a change may still happen if the leader has the request and stands still, or the member itself does @nightly', () =>
+it('a change may still happen if the leader has the request and stands still, or the member itself does', () =>
   simulate(options, async (cluster) => {
     const leader = await cluster.awaitLeader();
     const follower = cluster.nodes.find((node) => node !== leader) as SimulatedNode;
@@ -75,14 +75,14 @@ it('a change may still happen if the leader has the request and stands still, or
     expect(await interrupted(cluster, follower, ['add-member', 'node9:9100'], 500)).toEqual(mayHappen);
   }));
 
-it('an added name that does not resolve gets a warning @nightly', () =>
+it('an added name that does not resolve gets a warning', () =>
   simulate({ ...options, nodes: 1 }, async (cluster) => {
     const leader = await cluster.awaitLeader();
     expect((await tool(cluster, leader, ['add-member', 'no.such.host.invalid:9000']))[1]).toContain('does not resolve');
     expect((await tool(cluster, leader, ['add-member', '10.9.9.9:9000']))[1]).not.toContain('does not resolve');
   }));
 
-it('members shows, at any member, who leads, who is reachable and who is behind @nightly', () =>
+it('members shows, at any member, who leads, who is reachable and who is behind', () =>
   simulate(options, async (cluster) => {
     const client = await cluster.connect();
     const leader = await cluster.awaitLeader();

@@ -121,7 +121,7 @@ it('a rolling upgrade to other rules keeps a confirmed result, because the first
   });
 });
 
-it('all members go on if no majority agrees @nightly', () =>
+it('all members go on if no majority agrees', () =>
   simulate(options, async (cluster) => {
     const client = await cluster.connect();
     await cluster.settle();
@@ -133,7 +133,7 @@ it('all members go on if no majority agrees @nightly', () =>
     expect(cluster.nodes.map((node) => reports(node) !== '' && sumOf(node).total)).toEqual([5, 6, 7]);
   }));
 
-it('correct services raise no alarm through faults, also if they answer only as leader, or name their member @nightly', () => {
+it('correct services raise no alarm through faults, also if they answer only as leader, or name their member', () => {
   const answering = (answerOf: (cluster: Cluster) => string[]) => (): Sum => ({
     ...createSum(),
     onSessionMessage(session) {

@@ -89,7 +89,7 @@ it('neither uses nor deletes the log of another cluster, if only the archive is 
   });
 });
 
-it('a member whose empty log was filled from another member takes it for its own at the next start @nightly', () =>
+it('a member whose empty log was filled from another member takes it for its own at the next start', () =>
   run(1, async (cluster, [leader, emptied]) => {
     const client = await cluster.connect();
     await count(client);

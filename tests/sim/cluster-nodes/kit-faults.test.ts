@@ -31,7 +31,7 @@ it('damages files for good, and loses the data of a failed sync', () =>
     expect(stored).toThrow('ENOENT');
   }));
 
-it('crashes at a disk call and in an election state, and slows syncs down @nightly', async () => {
+it('crashes at a disk call and in an election state, and slows syncs down', async () => {
   const { trace } = await simulate({ service, nodes: 1 }, async (cluster) => {
     const node = cluster.leader as SimulatedNode;
     const client = await cluster.connect();
@@ -53,7 +53,7 @@ it('crashes at a disk call and in an election state, and slows syncs down @night
   expect(trace.join()).toMatch(/crashes: operation=.*crashes: electionState=CLOSED/s);
 });
 
-it('drops the log, or long datagrams @nightly', () =>
+it('drops the log, or long datagrams', () =>
   simulate({ service }, async (cluster) => {
     const client = await cluster.connect();
     const leader = await cluster.awaitLeader();
@@ -67,7 +67,7 @@ it('drops the log, or long datagrams @nightly', () =>
     }
   }));
 
-it('still sees a node whose driver has paused for longer than a client may be silent @nightly', () =>
+it('still sees a node whose driver has paused for longer than a client may be silent', () =>
   simulate({ service, nodes: 3 }, async (cluster) => {
     const node = cluster.nodes.find(({ role }) => role === 'FOLLOWER') as SimulatedNode;
     // `node.aeron` pauses with the driver, so it misses 10.02 s. That would close a client in another process.

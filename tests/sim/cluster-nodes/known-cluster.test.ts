@@ -28,18 +28,16 @@ async function fork(cluster: SimulatedCluster, node: SimulatedNode): Promise<voi
   cluster.heal();
 }
 
-it.each(['leader', 'follower'])(
-  'a client that was given only the %s goes on without it after a blackout @nightly',
-  (kind) =>
-    simulateService({ service, stepMs: 8 }, async ({ cluster, connect }) => {
-      const named = cluster.nodes.find((node) => (node === cluster.leader) === (kind === 'leader')) as SimulatedNode;
-      const client = await connect(only(named));
-      await client.add('first');
-      cluster.nodes.map((node) => node.losePower());
-      cluster.nodes.filter((node) => node !== named).map((node) => node.start());
-      await client.add('second', { timeoutMs: 120_000 });
-      expect(await client.ids()).toEqual(['first', 'second']);
-    }),
+it.each(['leader', 'follower'])('a client that was given only the %s goes on without it after a blackout', (kind) =>
+  simulateService({ service, stepMs: 8 }, async ({ cluster, connect }) => {
+    const named = cluster.nodes.find((node) => (node === cluster.leader) === (kind === 'leader')) as SimulatedNode;
+    const client = await connect(only(named));
+    await client.add('first');
+    cluster.nodes.map((node) => node.losePower());
+    cluster.nodes.filter((node) => node !== named).map((node) => node.start());
+    await client.add('second', { timeoutMs: 120_000 });
+    expect(await client.ids()).toEqual(['first', 'second']);
+  }),
 );
 
 it('clients stay with their incarnation while one of its members answers, and say when they change', () =>

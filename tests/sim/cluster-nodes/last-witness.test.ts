@@ -84,7 +84,7 @@ it.each(damages)('a member notices the loss of its last commit, with a power cut
   }),
 );
 
-it('a commit takes one sync on each member, and the other syncs go by time @nightly', () =>
+it('a commit takes one sync on each member, and the other syncs go by time', () =>
   run(async (cluster) => {
     const client = await cluster.connect();
     await cluster.advance(2000);
@@ -112,7 +112,7 @@ it('a commit takes one sync on each member, and the other syncs go by time @nigh
     }
   }));
 
-it('at sync level 0, a member with the only snapshot of a lost log raises an alarm, and follows after a restart @nightly', () =>
+it('at sync level 0, a member with the only snapshot of a lost log raises an alarm, and follows after a restart', () =>
   run(
     async (cluster, [leader, ...others]) => {
       const client = await cluster.connect();
@@ -201,7 +201,7 @@ it.each<[string, readonly string[]]>([
   }),
 );
 
-it('a member that has copied snapshots copies the rest of their term, and not the log before them @nightly', () =>
+it('a member that has copied snapshots copies the rest of their term, and not the log before them', () =>
   run(async (cluster, [leader, node]) => {
     const client = await cluster.connect();
     await client.request('before', () => true);
@@ -216,7 +216,7 @@ it('a member that has copied snapshots copies the rest of their term, and not th
     expect([content.includes('before'), content.includes('after')]).toEqual([false, true]);
   }));
 
-it('a member gets over an unreadable sector in each of its files @nightly', () =>
+it('a member gets over an unreadable sector in each of its files', () =>
   run(async (cluster, [, node]) => {
     const answered = await count(await cluster.connect());
     await cluster.snapshot();
@@ -230,7 +230,7 @@ it('a member gets over an unreadable sector in each of its files @nightly', () =
     }
   }));
 
-it('a member gets over an unreadable catalog before it has any recording @nightly', () =>
+it('a member gets over an unreadable catalog before it has any recording', () =>
   run(async (cluster, [, node]) => {
     const answered = await count(await cluster.connect());
     node.wipeDisk();

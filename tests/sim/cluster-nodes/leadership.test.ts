@@ -49,7 +49,7 @@ describe('a dead leader', () => {
       expect(errors).toContainEqual(expect.objectContaining({ code: 'CLUSTER_ELECTION' }));
     }));
 
-  it('is awaited for as long as an explicit timeout says @nightly', () =>
+  it('is awaited for as long as an explicit timeout says', () =>
     play(
       async (scene) => {
         scene.leader.kill();
@@ -59,7 +59,7 @@ describe('a dead leader', () => {
     ));
 });
 
-it('a majority that restarts does not wait a minute for the rest @nightly', () =>
+it('a majority that restarts does not wait a minute for the rest', () =>
   play(async ({ cluster, follower, leader }) => {
     const startMs = cluster.nowMs;
     for (const node of cluster.nodes) {
@@ -71,7 +71,7 @@ it('a majority that restarts does not wait a minute for the rest @nightly', () =
     expect(cluster.nowMs - startMs).toBeLessThan(6000);
   }));
 
-it('keeps its leader through growing stalls, and when a follower returns @nightly', () =>
+it('keeps its leader through growing stalls, and when a follower returns', () =>
   play(async ({ client, cluster, follower, leader }) => {
     const { leadershipTermId } = leader;
     cluster.partition(follower);
@@ -94,7 +94,7 @@ describe.each([
   it.each([
     ['while the others serve', false],
     ['when the majority needs it', true],
-  ])('%s @nightly', (_, isNeeded) =>
+  ])('%s', (_, isNeeded) =>
     play(async ({ client, cluster, follower, leader }) => {
       follower.kill();
       await count(client);
@@ -148,7 +148,7 @@ async function keepAsking(scene: Scene, durationMs: number): Promise<number> {
 }
 
 describe('a slow disk', () => {
-  it.each([100, 2000])('of %i ms makes the leader transfer leadership, and no request is repeated @nightly', (syncMs) =>
+  it.each([100, 2000])('of %i ms makes the leader transfer leadership, and no request is repeated', (syncMs) =>
     play(async (scene) => {
       const { cluster, client, leader } = scene;
       const before = await count(client);
@@ -167,7 +167,7 @@ describe('a slow disk', () => {
   it.each<[string, (scene: Scene) => readonly SimulatedNode[]]>([
     ['all members', ({ cluster }) => cluster.nodes],
     ['the leader and a follower', ({ leader, follower }) => [leader, follower]],
-  ])('on %s changes no leader @nightly', (_, slowOf) =>
+  ])('on %s changes no leader', (_, slowOf) =>
     play(async (scene) => {
       const termId = scene.leader.leadershipTermId;
       for (const [index, node] of slowOf(scene).entries()) {
@@ -180,7 +180,7 @@ describe('a slow disk', () => {
 });
 
 describe('a leader that clients can not reach', () => {
-  it.each(['to', 'from'])('transfers leadership if the path %s it is cut @nightly', (direction) =>
+  it.each(['to', 'from'])('transfers leadership if the path %s it is cut', (direction) =>
     play(async (scene) => {
       const { cluster, leader } = scene;
       cluster.cut(direction === 'to' ? 'clients' : leader, direction === 'to' ? leader : 'clients');
@@ -192,7 +192,7 @@ describe('a leader that clients can not reach', () => {
     }),
   );
 
-  it('gives leadership back to a slow member that they do reach, which keeps it @nightly', () =>
+  it('gives leadership back to a slow member that they do reach, which keeps it', () =>
     play(async (scene) => {
       const { cluster, leader } = scene;
       leader.disk.slowSyncs(200);
@@ -208,7 +208,7 @@ describe('a leader that clients can not reach', () => {
       expect([cluster.leader?.id, leader.leadershipTermId]).toEqual([leader.id, termId]);
     }));
 
-  it('stays while clients come and go through the followers @nightly', () =>
+  it('stays while clients come and go through the followers', () =>
     play(async ({ cluster, client, leader, follower }) => {
       const termId = leader.leadershipTermId;
       await client.close();
@@ -241,7 +241,7 @@ describe('an MTU black hole that only an answer meets', () => {
     });
   }
 
-  it('lets short answers pass, although they were first sent in long datagrams @nightly', () =>
+  it('lets short answers pass, although they were first sent in long datagrams', () =>
     playBlackHole(async (cluster) => {
       const client = await cluster.connect();
       let answerCount = 0;
@@ -250,7 +250,7 @@ describe('an MTU black hole that only an answer meets', () => {
       await cluster.until(() => answerCount === BURST_COUNT, 1000);
     }));
 
-  it('holds up an answer that is too long for the path, and those behind it, until the path is repaired @nightly', () =>
+  it('holds up an answer that is too long for the path, and those behind it, until the path is repaired', () =>
     playBlackHole(async (cluster) => {
       const { leader } = cluster;
       const client = await cluster.connect();
@@ -270,7 +270,7 @@ describe('an MTU black hole that only an answer meets', () => {
       expect(answers).toEqual([LONG_ANSWER, 'short']);
     }));
 
-  it('is avoided by a smaller MTU in the egress channel of the client @nightly', () =>
+  it('is avoided by a smaller MTU in the egress channel of the client', () =>
     playBlackHole(async (cluster) => {
       const client = await cluster.connect({ egressChannel: 'aeron:udp?endpoint=clients:0|mtu=1152' });
       expect((await client.request('long', () => true)).text()).toBe(LONG_ANSWER);
@@ -330,7 +330,7 @@ describe('while the log waits for the copy of a snapshot', () => {
     return cluster.nodes.find(isNewLeaderInSnapshot) as SimulatedNode;
   }
 
-  it('a leader that alone does not finish is not ready, and steps down @nightly', () =>
+  it('a leader that alone does not finish is not ready, and steps down', () =>
     playInSnapshot(async (scene) => {
       const { cluster, leader } = scene;
       finishCopies(cluster.nodes.filter((node) => node !== leader));
@@ -341,7 +341,7 @@ describe('while the log waits for the copy of a snapshot', () => {
       expect(hasReported(leader, 'does not finish its snapshot')).toBe(true);
     }));
 
-  it('a leader whose disk stalls is not ready, and steps down @nightly', () =>
+  it('a leader whose disk stalls is not ready, and steps down', () =>
     playInSnapshot(async (scene) => {
       const { cluster, leader } = scene;
       leader.disk.slowSyncs(Number.POSITIVE_INFINITY);
@@ -353,7 +353,7 @@ describe('while the log waits for the copy of a snapshot', () => {
       expect(hasReported(leader, 'its archive does not record the log')).toBe(true);
     }));
 
-  it('a leader stays while the others need as long as it does @nightly', () =>
+  it('a leader stays while the others need as long as it does', () =>
     playInSnapshot(async ({ cluster, leader }) => {
       const { leadershipTermId } = leader;
       await cluster.throughout(15_000, () => {
@@ -362,7 +362,7 @@ describe('while the log waits for the copy of a snapshot', () => {
       });
     }));
 
-  it('a new leader that replays the entry and alone does not finish steps down @nightly', () =>
+  it('a new leader that replays the entry and alone does not finish steps down', () =>
     playInSnapshot(async ({ cluster }) => {
       const stalled = await restartInSnapshot(cluster);
       finishCopies(cluster.nodes.filter((node) => node !== stalled));
@@ -374,7 +374,7 @@ describe('while the log waits for the copy of a snapshot', () => {
       expect(stalled.service).toMatchObject({ count: answered });
     }));
 
-  it('a new leader that replays the entry stays while the others need as long as it does @nightly', () =>
+  it('a new leader that replays the entry stays while the others need as long as it does', () =>
     playInSnapshot(async ({ cluster }) => {
       const leader = await restartInSnapshot(cluster);
       await cluster.throughout(15_000, () => {
@@ -384,7 +384,7 @@ describe('while the log waits for the copy of a snapshot', () => {
     }));
 });
 
-it('a follower catches up under steady load, also after an interrupted attempt @nightly', () =>
+it('a follower catches up under steady load, also after an interrupted attempt', () =>
   play(async ({ client, cluster, follower, leader }) => {
     const loadUntil = async (isDone: () => boolean): Promise<void> => {
       for (const endMs = cluster.nowMs + 10_000; !isDone(); await cluster.advance(5)) {
@@ -402,7 +402,7 @@ it('a follower catches up under steady load, also after an interrupted attempt @
     expect(hasReported(leader, 'clashing sessionId')).toBe(false);
   }));
 
-it('a second catch-up does not clash with one that a slow archive has not begun yet @nightly', () =>
+it('a second catch-up does not clash with one that a slow archive has not begun yet', () =>
   play(async ({ client, cluster, follower, leader }) => {
     follower.kill();
     await count(client);
@@ -418,7 +418,7 @@ it('a second catch-up does not clash with one that a slow archive has not begun 
     expect(hasReported(leader, 'clashing sessionId')).toBe(false);
   }));
 
-it('a follower that dies in a long catch-up does not wait for the rest of the old replay @nightly', () =>
+it('a follower that dies in a long catch-up does not wait for the rest of the old replay', () =>
   play(
     async ({ client, cluster, follower }) => {
       client.on('message', () => undefined);
@@ -439,33 +439,30 @@ it('a follower that dies in a long catch-up does not wait for the rest of the ol
 it.each([
   ['the leader resends what it has missed', 20, false],
   ['it catches up again if it has missed too much', 600, true],
-])(
-  'if the live log reaches a follower only some time after it has caught up, %s @nightly',
-  (_, messageCount, rejoins) =>
-    play(
-      async ({ client, cluster, follower, leader }) => {
-        const { logEndpoint } =
-          parseClusterMembers(leader.properties['aeron.cluster.members'] ?? '')[follower.id] ?? {};
-        follower.kill();
-        leader.kill();
-        leader.start();
-        await client.request('in a new term', () => true, { isRepeatable: true, timeoutMs: 60_000 });
-        await cluster.advance(6000);
-        cluster.world.network.filters.push(({ targetPort }) => logEndpoint?.endsWith(`:${targetPort}`) === true);
-        follower.start();
-        await cluster.until(() => follower.role === 'FOLLOWER');
-        await Promise.all(Array.from({ length: messageCount }, () => client.request('x'.repeat(1000), () => true)));
-        await cluster.advance(3000);
-        cluster.heal();
-        await cluster.until(() => countOf(follower) === countOf(leader));
-        expect(hasReported(follower, 'does not resend')).toBe(rejoins);
-      },
-      { 'aeron.cluster.log.channel': 'aeron:udp?term-length=4m' },
-    ),
+])('if the live log reaches a follower only some time after it has caught up, %s', (_, messageCount, rejoins) =>
+  play(
+    async ({ client, cluster, follower, leader }) => {
+      const { logEndpoint } = parseClusterMembers(leader.properties['aeron.cluster.members'] ?? '')[follower.id] ?? {};
+      follower.kill();
+      leader.kill();
+      leader.start();
+      await client.request('in a new term', () => true, { isRepeatable: true, timeoutMs: 60_000 });
+      await cluster.advance(6000);
+      cluster.world.network.filters.push(({ targetPort }) => logEndpoint?.endsWith(`:${targetPort}`) === true);
+      follower.start();
+      await cluster.until(() => follower.role === 'FOLLOWER');
+      await Promise.all(Array.from({ length: messageCount }, () => client.request('x'.repeat(1000), () => true)));
+      await cluster.advance(3000);
+      cluster.heal();
+      await cluster.until(() => countOf(follower) === countOf(leader));
+      expect(hasReported(follower, 'does not resend')).toBe(rejoins);
+    },
+    { 'aeron.cluster.log.channel': 'aeron:udp?term-length=4m' },
+  ),
 );
 
 // A follower that waits falls further behind. If the leader then fails, nothing commits until it has caught up.
-it('a follower does not wait for a part of the log that the leader can no longer resend @nightly', () =>
+it('a follower does not wait for a part of the log that the leader can no longer resend', () =>
   play(
     async ({ client, cluster, follower, leader }) => {
       const { logEndpoint } = parseClusterMembers(leader.properties['aeron.cluster.members'] ?? '')[follower.id] ?? {};
@@ -487,7 +484,7 @@ it('a follower does not wait for a part of the log that the leader can no longer
 it.each([
   ['archive', 13_000],
   ['service', 4000],
-] as const)('a follower that is far behind keeps its log while its %s is blocked @nightly', (part, blockedMs) =>
+] as const)('a follower that is far behind keeps its log while its %s is blocked', (part, blockedMs) =>
   play(
     async ({ client, cluster, follower, leader }) => {
       await cluster.settle();

@@ -12,7 +12,7 @@ import { createTally as service } from './tally-service.ts';
 const LEADER_KILLS = Number(process.env['AERON_SIM_KILLS'] ?? 12);
 
 it.each(variants([3, 5, 7], (nodes) => nodes === 7))(
-  '%i members serve without the largest minority, not without one more, and after a power failure of all @nightly',
+  '%i members serve without the largest minority, not without one more, and after a power failure of all',
   (nodes) =>
     simulate({ service, nodes, seed: SEED }, async (cluster) => {
       const client = await cluster.connect();
@@ -33,7 +33,7 @@ it.each(variants([3, 5, 7], (nodes) => nodes === 7))(
     }),
 );
 
-it('ten services restart from their snapshots @nightly', () =>
+it('ten services restart from their snapshots', () =>
   simulate({ service: Array.from({ length: 10 }, () => service), seed: SEED }, async (cluster) => {
     await cluster.runFaults({ durationMs: 0, message: (_, index) => `${index}` });
     await cluster.until(() => cluster.nodes.every(({ services }) => services.every(({ isComplete }) => isComplete)));
@@ -42,7 +42,7 @@ it('ten services restart from their snapshots @nightly', () =>
 /** A member that starts waits this long for an absent one. */
 const QUICK_START = { 'aeron.cluster.leader.heartbeat.timeout': '2s', 'aeron.cluster.startup.canvass.timeout': '4s' };
 
-it('messages of three services are applied once over many terms, and an absent member catches up on all of them @nightly', () =>
+it('messages of three services are applied once over many terms, and an absent member catches up on all of them', () =>
   simulate({ service: [service, service, service], seed: SEED, properties: QUICK_START }, async (cluster) => {
     const client = await cluster.connect();
     cluster.nodes[2]?.kill();
@@ -67,7 +67,7 @@ it.each([
   ['LEADER', 'receive'],
   ['FOLLOWER', 'send'],
   ['FOLLOWER', 'receive'],
-])("the others serve while a %s can't %s @nightly", (role, direction) =>
+])("the others serve while a %s can't %s", (role, direction) =>
   simulate({ service, seed: SEED }, async (cluster) => {
     const client = await cluster.connect();
     const victim = cluster.random.pick(cluster.nodes.filter((node) => node.role === role));
@@ -101,7 +101,7 @@ it('members whose disks are all full at once lose nothing, and serve again when 
     },
   ));
 
-it('with a storage reserve, full members take no messages, but keep sessions, elect and take snapshots @nightly', () => {
+it('with a storage reserve, full members take no messages, but keep sessions, elect and take snapshots', () => {
   const properties = { 'aeron.cluster.storage.reserve.bytes': '4m', 'aeron.cluster.session.timeout': '3s' };
   return simulate({ service, seed: SEED, properties }, async (cluster) => {
     const client = await cluster.connect();

@@ -176,7 +176,7 @@ it.each(variants(['purged', 'damaged', 'intact'], (log) => log === 'damaged'))(
     }),
 );
 
-it.each(['a start', 'salvage'])('%s helps if the catalog ends the log before the snapshots @nightly', (remedy) => {
+it.each(['a start', 'salvage'])('%s helps if the catalog ends the log before the snapshots', (remedy) => {
   const trace: string[] = [];
   return simulateService({ service, stepMs: 8, log: (line) => trace.push(line) }, async ({ cluster, connect }) => {
     await (await connect()).add();

@@ -40,7 +40,7 @@ async function addVoter(cluster: Cluster, client: ClusterClient): Promise<void> 
   await cluster.poll(async () => !(await roles(client)).includes('learner'));
 }
 
-it('a change that has waited for a snapshot is refused if a voter has died meanwhile @nightly', () => {
+it('a change that has waited for a snapshot is refused if a voter has died meanwhile', () => {
   let gate: Promise<void> | undefined;
   const service = (): Counter => ({
     ...createCounter(),
@@ -161,7 +161,7 @@ it('a removed member that is started again does not repair a member with its old
     await cluster.until(() => initialMember.isReady && initialMember.service.count === answered);
   }));
 
-it('a removed member can begin a new cluster, and then no longer tells a supervisor to delete its data @nightly', () =>
+it('a removed member can begin a new cluster, and then no longer tells a supervisor to delete its data', () =>
   run({ nodes: 2 }, async (cluster, client) => {
     const [initialMember, removed] = cluster.nodes as [Node, Node];
     const answered = await count(client);

@@ -65,7 +65,7 @@ async function expectService(cluster: Cluster, client: ClusterClient): Promise<v
   );
 }
 
-it('one member grows to three, and all are replaced, while a client keeps its session @nightly', () =>
+it('one member grows to three, and all are replaced, while a client keeps its session', () =>
   run({ nodes: 1 }, async (cluster, client) => {
     const [initialMember] = cluster.nodes as [Node];
     const { clusterSessionId } = client.session ?? {};
@@ -136,7 +136,7 @@ it('a standby neither votes nor is waited for, until it is promoted', () =>
     await expectService(cluster, client);
   }));
 
-it('a busy standby does not blame its own recording when the log of the leader ends @nightly', () =>
+it('a busy standby does not blame its own recording when the log of the leader ends', () =>
   run({ nodes: 2 }, async (cluster, client) => {
     const standby = await join(cluster, client, true);
     const leader = await cluster.awaitLeader();
@@ -149,7 +149,7 @@ it('a busy standby does not blame its own recording when the log of the leader e
     expect(standby.errors.join()).not.toContain('recording');
   }));
 
-it('a distant or stopped standby does not slow the answers @nightly', () =>
+it('a distant or stopped standby does not slow the answers', () =>
   run({ stepMs: 2 }, async (cluster, client) => {
     const p99Ms = async (): Promise<number> => {
       const waits: number[] = [];
@@ -173,7 +173,7 @@ it('a distant or stopped standby does not slow the answers @nightly', () =>
     expect(cluster.leader?.leadershipTermId).toBe(leadershipTermId);
   }));
 
-it('refuses a change that would cost the quorum, and replaces a dead member @nightly', () =>
+it('refuses a change that would cost the quorum, and replaces a dead member', () =>
   run({ allowsNodeFailures: true }, async (cluster, client) => {
     const leader = await cluster.awaitLeader();
     const [dead, alive] = cluster.nodes.filter((node) => node !== leader) as [Node, Node];
@@ -212,7 +212,7 @@ it('refuses a change that would cost the quorum, and replaces a dead member @nig
     await expectService(cluster, client);
   }));
 
-it('a member without a majority names the silent voters, also to a tool that would remove them @nightly', () => {
+it('a member without a majority names the silent voters, also to a tool that would remove them', () => {
   const lines: string[] = [];
   return run({ stepMs: 20, log: (line) => lines.push(line) }, async (cluster) => {
     const [survivor, ...lost] = cluster.nodes as [Node, Node, Node];
@@ -226,7 +226,7 @@ it('a member without a majority names the silent voters, also to a tool that wou
   });
 });
 
-it('members move by a new address in their settings, all at once, or by a request @nightly', () =>
+it('members move by a new address in their settings, all at once, or by a request', () =>
   run({}, async (cluster, client) => {
     const leader = await cluster.awaitLeader();
     const [first, second] = cluster.nodes.filter((node) => node !== leader) as [Node, Node];
@@ -306,7 +306,7 @@ it('with keys, nobody joins through an ingress that is open to clients without k
   });
 });
 
-it('initial members that may have different member lists refuse a change, which would give all of them one list @nightly', () => {
+it('initial members that may have different member lists refuse a change, which would give all of them one list', () => {
   const prepare = ({ nodes }: SimulatedCluster): void => {
     for (const { id, properties } of nodes) {
       const port = 9003 + 100 * id;
@@ -446,7 +446,7 @@ it('an empty member believes only the cluster that its settings name', () => {
   });
 });
 
-it('refuses addresses at which no member can be reached, and bears a name that does not resolve @nightly', () =>
+it('refuses addresses at which no member can be reached, and bears a name that does not resolve', () =>
   run({}, async (cluster, client) => {
     const five = (first: string): string => `${first},d:2,d:3,d:4,d:5`;
     const wrong = ['0.0.0.0:9000', '[::]:9000', '224.0.1.1:9000', '10.0.0.256:9000', 'localhost:9000', 'a=b:9000'];

@@ -124,7 +124,7 @@ it('purges what a dry run has listed, and a stopped member returns by a snapshot
     await site.expectEqualServices();
   }));
 
-it('bounds the disk use, and members with new disks rejoin and lead @nightly', () =>
+it('bounds the disk use, and members with new disks rejoin and lead', () =>
   onSite(RETENTION, async (site) => {
     const { cluster, followers, leader } = site;
     await site.handTo(followers[0]);
@@ -143,7 +143,7 @@ it('bounds the disk use, and members with new disks rejoin and lead @nightly', (
     }
   }));
 
-it('keeps the disks bounded while a member is away, which then forms a majority with one other @nightly', () =>
+it('keeps the disks bounded while a member is away, which then forms a majority with one other', () =>
   onSite(RETENTION, async (site) => {
     const { cluster, followers, leader } = site;
     const [away, other] = followers;
@@ -171,7 +171,7 @@ it('does not lose entries that only a stopped member still has', () =>
     await site.expectEqualServices();
   }));
 
-it('says what is missing after a purge by hand, and repairs it @nightly', () =>
+it('says what is missing after a purge by hand, and repairs it', () =>
   onSite({}, async (site) => {
     const { cluster, followers, leader } = site;
     await followers[0].stop();

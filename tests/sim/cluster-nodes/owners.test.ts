@@ -157,7 +157,7 @@ it('the authenticator and the authorisation service see the name of the key', ()
   });
 });
 
-it('an extension knows the principal of a session from a snapshot @nightly', () => {
+it('an extension knows the principal of a session from a snapshot', () => {
   const controls = new Map<number, ConsensusModuleControl>();
   const module = (memberId: number) => ({
     extension: {
@@ -192,7 +192,7 @@ it('after a restart of the whole cluster nobody inherits a session, and its owne
     expect(text(session?.encodedPrincipal)).toBe('clients');
   }));
 
-it('the authorisation service of an archive sees the name of the key @nightly', () =>
+it('the authorisation service of an archive sees the name of the key', () =>
   simulate({ service, nodes: 1, properties: KEY_PROPERTIES, prepare }, async (cluster) => {
     const names = new Set<string>();
     const controlChannel = 'aeron:udp?endpoint=node0:7000|term-length=64k|security=clients';

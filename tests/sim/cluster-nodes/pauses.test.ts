@@ -77,7 +77,7 @@ const many = (last: string) => [...Array<string>(2000).fill('-1'), last];
 it.each<[string, (count: string) => ReturnType<NonNullable<ClusteredService['onTakeSnapshot']>>]>([
   ['nothing', () => []],
   ['a generator', (text) => many(text).values()],
-])('a call takes at most twice as long during the snapshot of a service that returns %s @nightly', (_, contentsOf) => {
+])('a call takes at most twice as long during the snapshot of a service that returns %s', (_, contentsOf) => {
   const service = () => {
     const counter = createCounter();
     counter.onTakeSnapshot = () => contentsOf(String(counter.count));
@@ -89,7 +89,7 @@ it.each<[string, (count: string) => ReturnType<NonNullable<ClusteredService['onT
   });
 });
 
-it.each([5000])('a typed command takes at most twice as long during a snapshot: rowCount=%i @nightly', (rowCount) => {
+it.each([5000])('a typed command takes at most twice as long during a snapshot: rowCount=%i', (rowCount) => {
   const service = defineService({ version: 1, state: { rows: table<number, number>() } }).command(
     'fill',
     v.number(),
@@ -145,7 +145,7 @@ it('a snapshot has the state of its entry, although the service has gone on', ()
     expect(cluster.nodes.map(snapshotCount)).toEqual([0, 0, 0]); // a replay would have taken it again
   }));
 
-it('a new leader takes no snapshot before its last one is stored, and serves clients meanwhile @nightly', () => {
+it('a new leader takes no snapshot before its last one is stored, and serves clients meanwhile', () => {
   let gate: Promise<void> | undefined;
   async function* write(text: string) {
     await gate;
@@ -172,7 +172,7 @@ it('a new leader takes no snapshot before its last one is stored, and serves cli
   });
 });
 
-it('a follower stores its snapshot before it ends, although the leader has finished long before @nightly', () => {
+it('a follower stores its snapshot before it ends, although the leader has finished long before', () => {
   const gates = new Map<unknown, Promise<void>>();
   const service = () => {
     const counter = createCounter();
@@ -197,7 +197,7 @@ it('a follower stores its snapshot before it ends, although the leader has finis
   });
 });
 
-it('a member counts its pauses, and names a slow disk and a slow snapshot @nightly', () => {
+it('a member counts its pauses, and names a slow disk and a slow snapshot', () => {
   const lines: string[] = [];
   let gate: Promise<void> | undefined;
   const service = () => ({

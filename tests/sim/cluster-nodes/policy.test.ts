@@ -30,7 +30,7 @@ it('a new member with other settings is not added, and learns all differences', 
     },
   ));
 
-it('a setting changes by one restart after the other, with a warning, but a member with an empty disk must have it @nightly', () =>
+it('a setting changes by one restart after the other, with a warning, but a member with an empty disk must have it', () =>
   simulate(options, async (cluster) => {
     const [first, second, third] = cluster.nodes as [Node, Node, Node];
     for (const node of [first, second]) {

@@ -85,7 +85,7 @@ it.each(memberCounts)('%i members answer queries in batches, and the log does no
   }),
 );
 
-it('a query waits for a service that is behind @nightly', () =>
+it('a query waits for a service that is behind', () =>
   simulate({ service }, async (cluster) => {
     const client = await connect(cluster);
     const leader = await cluster.awaitLeader();
@@ -126,7 +126,7 @@ function readFromDeposedLeader(): Promise<unknown> {
 
 it('a deposed leader answers no query, and the next one does', readFromDeposedLeader);
 
-it('the check notices a leader that answers without its quorum @nightly', async () => {
+it('the check notices a leader that answers without its quorum', async () => {
   jest.spyOn(ReadBarrier.prototype, 'isConfirmed').mockReturnValue(true);
   await expect(readFromDeposedLeader()).rejects.toThrow('stale read: 0 barrier');
 });
@@ -152,7 +152,7 @@ it("a query can't act on the cluster", () =>
     expect(hasReported(await cluster.awaitLeader(), 'scheduleTimer is not possible in onQuery')).toBe(true);
   }));
 
-it('a service that stalls holds the client back, and loses nothing @nightly', () =>
+it('a service that stalls holds the client back, and loses nothing', () =>
   simulate({ service }, async (cluster) => {
     const client = await connect(cluster);
     const leader = await cluster.awaitLeader();
@@ -175,7 +175,7 @@ it('a service that stalls holds the client back, and loses nothing @nightly', ()
     expect(leader.service.queryCount).toBe(count + 1);
   }));
 
-it('no read is older than an answer before it, under random faults @nightly', () =>
+it('no read is older than an answer before it, under random faults', () =>
   simulate({ service, seed: 7, stepMs: 4 }, async (cluster) => {
     const clients = [await connect(cluster), await connect(cluster)];
     let newest = 0;

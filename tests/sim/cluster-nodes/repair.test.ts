@@ -156,7 +156,7 @@ it.each(damages)('a running follower gets an intact log back after it was %s', (
   }),
 );
 
-it('a running member whose archive directory is deleted ends, and the next start repairs it @nightly', () =>
+it('a running member whose archive directory is deleted ends, and the next start repairs it', () =>
   onSite(
     3,
     async (site) => {
@@ -168,7 +168,7 @@ it('a running member whose archive directory is deleted ends, and the next start
     true,
   ));
 
-it('two of five members repair frame headers at once, and then delete their old logs @nightly', () =>
+it('two of five members repair frame headers at once, and then delete their old logs', () =>
   onSite(5, async (site) => {
     const [first, second] = site.followers;
     await Promise.all([first.stop(), second.stop()]);
@@ -177,7 +177,7 @@ it('two of five members repair frame headers at once, and then delete their old 
     await site.cluster.until(() => [first, second].every(({ disk }) => !disk.files().includes(path)));
   }));
 
-it('a leader that finds damage transfers leadership, and repairs it without a supervisor @nightly', () =>
+it('a leader that finds damage transfers leadership, and repairs it without a supervisor', () =>
   onSite(3, async (site) => {
     await site.followers[0].stop();
     await site.write();

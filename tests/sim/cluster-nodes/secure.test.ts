@@ -137,7 +137,7 @@ it('a client cannot have the leader write to a member, or answer without securit
     expect(await count(client)).toBe(1);
   }));
 
-it('a connect request with a long text is not kept @nightly', () =>
+it('a connect request with a long text is not kept', () =>
   simulate({ service: createCounter, nodes: 1, properties: KEY_PROPERTIES, prepare: giveKeys }, async (cluster) => {
     await cluster.connect(); // it starts the driver of the clients
     const leader = await cluster.awaitLeader();
@@ -155,12 +155,12 @@ it('a connect request with a long text is not kept @nightly', () =>
     await cluster.until(() => hasReported(leader, 'one of its texts is too long'));
   }));
 
-it('a client can run with the key of a member @nightly', () =>
+it('a client can run with the key of a member', () =>
   simulate(
     { service: createCounter, properties: KEY_PROPERTIES, prepare: (cluster) => giveKeys(cluster, 'member') },
     async (cluster) => expect(await count(await cluster.connect())).toBe(1),
   ));
 
-it('a run under faults and attacks keeps its promises @nightly', async () => {
+it('a run under faults and attacks keeps its promises', async () => {
   expect((await runSeed('cluster-secure', 1)).actions.get('attack')).toBeGreaterThan(100);
 });

@@ -35,7 +35,7 @@ async function backUp({ cluster }: FileSite): Promise<(node: FileNode) => Promis
   };
 }
 
-it('members and a standby repair one file from each other while they run, also with bad sectors and lost files @nightly', () =>
+it('members and a standby repair one file from each other while they run, also with bad sectors and lost files', () =>
   onFileSite(PURGING, async (site) => {
     const { cluster, leader, followers } = site;
     await writeAndPurge(site);
@@ -102,7 +102,7 @@ it('without any copy the cluster serves and replaces a member, until a backup re
     expect(await repair(wiped)).toMatch(/^0 .*repairedBytes=0/);
   }));
 
-it('a member whose damage only another one has found learns of it, and gets the block after a repair of the third @nightly', () =>
+it('a member whose damage only another one has found learns of it, and gets the block after a repair of the third', () =>
   onFileSite(PURGING, async (site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);
@@ -118,7 +118,7 @@ it('a member whose damage only another one has found learns of it, and gets the 
     await site.expectWhole();
   }));
 
-it('damage that a backup reports restarts no member, until one reads it and writes it again for all @nightly', () =>
+it('damage that a backup reports restarts no member, until one reads it and writes it again for all', () =>
   onFileSite({ stepMs: 8 }, async (site) => {
     const { cluster, followers } = site;
     const stage = new BackupStage(cluster as unknown as BackupStage['cluster']);
@@ -135,7 +135,7 @@ it('damage that a backup reports restarts no member, until one reads it and writ
     await site.expectWhole();
   }));
 
-it('a member alone writes again what its log has, also from before its newest snapshot @nightly', () =>
+it('a member alone writes again what its log has, also from before its newest snapshot', () =>
   onFileSite({ nodes: 1, stepMs: 8 }, async (site) => {
     const { cluster, leader } = site;
     await site.append('a', 70_000);
@@ -148,7 +148,7 @@ it('a member alone writes again what its log has, also from before its newest sn
     expect(hasReported(leader, 'stays damaged')).toBe(false);
   }));
 
-it('a member alone starts and goes on without its files, and the advised repair brings them back @nightly', () =>
+it('a member alone starts and goes on without its files, and the advised repair brings them back', () =>
   onFileSite({ ...PURGING, nodes: 1, allowsNodeFailures: true }, async (site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);
@@ -174,7 +174,7 @@ it('a member alone starts and goes on without its files, and the advised repair 
     expect([await site.call('check a'), site.holes(leader, 'a1')]).toEqual(['70100', '70000-70100']);
   }));
 
-it('members whose entry needs a block without any copy wait, and go on after a repair of one of them @nightly', () =>
+it('members whose entry needs a block without any copy wait, and go on after a repair of one of them', () =>
   onFileSite(PURGING, async (site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);

@@ -14,7 +14,7 @@ async function copiesOf(site: FileSite, node: FileNode): Promise<string[]> {
   return [...new Set(writes)];
 }
 
-it('a start copies only the missing and the short file, and keeps its snapshots @nightly', () =>
+it('a start copies only the missing and the short file, and keeps its snapshots', () =>
   onFileSite(PURGING, async (site) => {
     const [node] = site.followers;
     await writeAndPurge(site);
@@ -52,7 +52,7 @@ it('an empty disk, a member that joins and a standby get all files, and one left
     await site.expectWhole();
   }));
 
-it('a file whose last sector is bad gets its rest, and that sector @nightly', () =>
+it('a file whose last sector is bad gets its rest, and that sector', () =>
   onFileSite(PURGING, async (site) => {
     const [behind, other] = site.followers;
     await site.append('gone', 100);
@@ -80,7 +80,7 @@ it('a read of a damaged block ends the entry without an answer, even if the serv
     expect(cluster.nodes.some((node) => hasReported(node, 'diverged'))).toBe(false);
   }));
 
-it('a member alone repairs from its log what lies after a snapshot, and otherwise says what to do @nightly', () =>
+it('a member alone repairs from its log what lies after a snapshot, and otherwise says what to do', () =>
   onFileSite({ ...PURGING, nodes: 1, allowsNodeFailures: true }, async (site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);
@@ -119,7 +119,7 @@ it('the scrub finds a flipped bit that nobody reads, and the repair passes over 
     await site.expectWhole();
   }));
 
-it('members that each lack other files repair each other, in whatever order they start @nightly', () =>
+it('members that each lack other files repair each other, in whatever order they start', () =>
   onFileSite(PURGING, async (site) => {
     const { cluster } = site;
     await writeAndPurge(site);
@@ -140,7 +140,7 @@ it('members that each lack other files repair each other, in whatever order they
     await site.expectWhole();
   }));
 
-it('a member whose files differ is outvoted at the next snapshot, and writes them again @nightly', () =>
+it('a member whose files differ is outvoted at the next snapshot, and writes them again', () =>
   onFileSite({ ...PURGING, checksDeterminism: false }, async (site) => {
     const { cluster } = site;
     const [node] = site.followers;
@@ -153,7 +153,7 @@ it('a member whose files differ is outvoted at the next snapshot, and writes the
     await site.expectWhole();
   }));
 
-it('retention keeps a deleted file while a member copies it @nightly', () =>
+it('retention keeps a deleted file while a member copies it', () =>
   onFileSite(PURGING, async (site) => {
     const { cluster } = site;
     const [node, other] = site.followers;

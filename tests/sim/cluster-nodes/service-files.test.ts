@@ -34,7 +34,7 @@ it('a start reads no file, cuts them back to its snapshot, and replays the rest,
     expect(cluster.nodes.some((node) => hasReported(node, 'damaged') || hasReported(node, 'diverged'))).toBe(false);
   }));
 
-it('short appends share their writes, and a snapshot syncs only what has changed, while the log goes on @nightly', () =>
+it('short appends share their writes, and a snapshot syncs only what has changed, while the log goes on', () =>
   onFileSite({ nodes: 1 }, async (site) => {
     const { cluster, leader } = site;
     await site.append('old', 1000, 20);
@@ -92,7 +92,7 @@ it('a deleted file stays until no kept snapshot names it, also through a restart
     await site.expectWhole();
   }));
 
-it('at a low disk the leader takes those snapshots at once, and no more @nightly', () =>
+it('at a low disk the leader takes those snapshots at once, and no more', () =>
   onFileSite(
     {
       stepMs: 4,
@@ -150,7 +150,7 @@ it('after a failed sync the member restarts, and writes the bytes again', () =>
     await site.expectWhole();
   }));
 
-it('a start that takes long, as with many files, ends although the replay of its empty snapshot is over by then @nightly', () => {
+it('a start that takes long, as with many files, ends although the replay of its empty snapshot is over by then', () => {
   let pause: (() => Promise<void>) | undefined;
   const service = () => {
     const { onStart, ...rest } = createService();

@@ -212,7 +212,7 @@ it('at the limit of sessions, a client may replace only its own', () =>
     },
   ));
 
-it('a client learns whether the network has failed or the cluster was restarted @nightly', () =>
+it('a client learns whether the network has failed or the cluster was restarted', () =>
   simulate({ service, nodes: 1, properties: { 'aeron.cluster.session.timeout': '1500ms' } }, async (cluster) => {
     const node = await cluster.awaitLeader();
     const client = await cluster.connect();
@@ -251,7 +251,7 @@ it('a session has a counter, and the service answers with the parameters of the 
     },
   ));
 
-it('a leader whose ingress port is taken serves clients as soon as it is free @nightly', () =>
+it('a leader whose ingress port is taken serves clients as soon as it is free', () =>
   simulate({ service, nodes: 1 }, async (cluster) => {
     const node = await cluster.awaitLeader();
     node.kill();
@@ -263,7 +263,7 @@ it('a leader whose ingress port is taken serves clients as soon as it is free @n
     expect(await count(await cluster.connect())).toBe(1);
   }));
 
-it('a client that has missed the end of its session is told again when it sends @nightly', () =>
+it('a client that has missed the end of its session is told again when it sends', () =>
   simulate({ service, nodes: 1, properties: { 'aeron.cluster.session.timeout': '200ms' } }, async (cluster) => {
     const node = await cluster.awaitLeader();
     const options = {
@@ -278,7 +278,7 @@ it('a client that has missed the end of its session is told again when it sends 
     expect(client.closeReason?.message).toContain('the session is already closed');
   }));
 
-it('admin requests are answered although their client had no room @nightly', () =>
+it('admin requests are answered although their client had no room', () =>
   simulate({ service, nodes: 1 }, async (cluster) => {
     const { aeron } = await cluster.awaitLeader();
     const egressChannel = 'aeron:udp?endpoint=node0:0|term-length=64k';

@@ -27,14 +27,14 @@ it('a member of another cluster is refused, and causes no election', () =>
     expect(cluster.leader?.leadershipTermId).toBe(leadershipTermId);
   }));
 
-it('a second module with the same cluster id does not start beside the first @nightly', () =>
+it('a second module with the same cluster id does not start beside the first', () =>
   simulate({ service, nodes: 1 }, async (cluster) => {
     const { host, properties } = await cluster.awaitLeader();
     const options = { platform: cluster.world.platform(host.name), properties, clusterDirectoryName: '/data/other' };
     await expect(ConsensusModule.launch(options)).rejects.toThrow('already has a consensus module');
   }));
 
-it("Java Aeron's settings for its timer wheel are accepted, and reported once as ignored @nightly", () =>
+it("Java Aeron's settings for its timer wheel are accepted, and reported once as ignored", () =>
   simulate({ service, nodes: 1 }, async (cluster) => {
     const node = await cluster.awaitLeader();
     const notices: string[] = [];
@@ -81,7 +81,7 @@ it('timers count in the unit of the clock, and a log of another unit is refused'
   });
 });
 
-it('a member copies a missed term over the response channel of the archive @nightly', () =>
+it('a member copies a missed term over the response channel of the archive', () =>
   simulate({ service }, async (cluster) => {
     const client = await cluster.connect();
     const late = cluster.nodes.find((node) => node !== cluster.leader) as SimulatedNode;
@@ -96,7 +96,7 @@ it('a member copies a missed term over the response channel of the archive @nigh
     expect(hasReported(late, 'no progress')).toBe(false);
   }));
 
-it('a member says that its log keeps the old term length @nightly', async () => {
+it('a member says that its log keeps the old term length', async () => {
   const { trace } = await simulate({ service, nodes: 1 }, async (cluster) => {
     const node = await cluster.awaitLeader();
     node.kill();
@@ -118,7 +118,7 @@ it('an empty member takes the format of the log from the cluster, whatever its o
     expect(hasReported(odd, "the leader's log has")).toBe(false);
   }));
 
-it("an empty member says that the cluster's log does not fit its /dev/shm, and joins when it does @nightly", () =>
+it("an empty member says that the cluster's log does not fit its /dev/shm, and joins when it does", () =>
   simulate(
     { service, allowsNodeFailures: true, properties: { 'aeron.cluster.log.channel': 'aeron:udp?term-length=16m' } },
     async (cluster) => {
@@ -139,7 +139,7 @@ it("an empty member says that the cluster's log does not fit its /dev/shm, and j
     },
   ));
 
-it('without the divergence check, a service that offers only on the leader is reported and repaired at the next snapshot @nightly', () => {
+it('without the divergence check, a service that offers only on the leader is reported and repaired at the next snapshot', () => {
   const careless = () => {
     const base = service();
     base.onSessionOpen = () => {
@@ -184,7 +184,7 @@ describe('a changed number of services', () => {
     }
   }
 
-  it('is refused by its name after a purge, and going back works @nightly', () =>
+  it('is refused by its name after a purge, and going back works', () =>
     simulate(options, async (cluster) => {
       const { nodes } = cluster;
       restartWith(nodes, 1);
@@ -203,7 +203,7 @@ describe('a changed number of services', () => {
       expect(await count(await cluster.connect())).toBe(41);
     }));
 
-  it('has a way on if only one member has purged its log @nightly', () =>
+  it('has a way on if only one member has purged its log', () =>
     simulate(options, async (cluster) => {
       const { nodes } = cluster;
       const purging = nodes[0] as (typeof nodes)[number];
@@ -229,7 +229,7 @@ describe('a changed number of services', () => {
       expect(advice).toContain('with empty directories');
     }));
 
-  it('works while the log is whole, and the service can be removed again @nightly', () =>
+  it('works while the log is whole, and the service can be removed again', () =>
     simulate(options, async (cluster) => {
       restartWith(cluster.nodes, 1);
       await count(await cluster.connect());
@@ -242,7 +242,7 @@ describe('a changed number of services', () => {
     }));
 });
 
-it('a client is told that IPC ingress needs a setting @nightly', () =>
+it('a client is told that IPC ingress needs a setting', () =>
   simulate({ service, nodes: 1 }, async (cluster) => {
     const { aeron } = await cluster.awaitLeader();
     const connecting = ClusterClient.connect({
@@ -253,7 +253,7 @@ it('a client is told that IPC ingress needs a setting @nightly', () =>
     await expect(connecting).rejects.toThrow('aeron.cluster.ingress.ipc.allowed=true');
   }));
 
-it('a member gives a reason at each moment at which it is not ready @nightly', () =>
+it('a member gives a reason at each moment at which it is not ready', () =>
   simulate({ service, nodes: 1 }, async (cluster) => {
     const node = await cluster.awaitLeader();
     node.kill();
@@ -281,7 +281,7 @@ describe('a member that begins a new cluster with another MTU', () => {
     return odd;
   }
 
-  it('names the setting, and its advice works @nightly', () =>
+  it('names the setting, and its advice works', () =>
     simulate(options, async (cluster) => {
       const odd = await startOddMember(cluster);
       odd.properties['aeron.cluster.log.channel'] += '|mtu=1408';
@@ -290,7 +290,7 @@ describe('a member that begins a new cluster with another MTU', () => {
       await cluster.until(() => odd.isReady);
     }));
 
-  it('takes the format of the log when it copies an earlier term @nightly', () =>
+  it('takes the format of the log when it copies an earlier term', () =>
     simulate(options, async (cluster) => {
       const odd = await startOddMember(cluster);
       await count(await cluster.connect());

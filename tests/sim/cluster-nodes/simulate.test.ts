@@ -23,7 +23,7 @@ it('names the first entry to which two members give different answers', async ()
   );
 });
 
-it('finds state that differs without any effect on answers @nightly', async () => {
+it('finds state that differs without any effect on answers', async () => {
   let shared = 0;
   const service = (): ClusteredService => ({
     onSessionMessage: () => undefined,
@@ -55,7 +55,7 @@ it.each([
   [{ service: createTally, seed: Number.NaN }, 'seed=NaN'],
 ])('refuses wrong options: %#', (options, message) => expect(simulate(options)).rejects.toThrow(message));
 
-it('lets each agent of a node fall behind the others @nightly', async () => {
+it('lets each agent of a node fall behind the others', async () => {
   const stoppedLags = new Set<SimulatedLag>();
   const allLags = new Set<SimulatedLag>();
   const { isStopped } = SimulatedLag.prototype;

@@ -77,7 +77,7 @@ it("a snapshot that can't be read back does not count", () =>
     await cluster.snapshot();
   }));
 
-it('with retention, a disk that fills up causes a warning, a snapshot and a purge @nightly', () => {
+it('with retention, a disk that fills up causes a warning, a snapshot and a purge', () => {
   const properties = {
     'aeron.cluster.storage.reserve.bytes': '2m',
     'aeron.cluster.retention.snapshots': '1',
@@ -94,7 +94,7 @@ it('with retention, a disk that fills up causes a warning, a snapshot and a purg
   });
 });
 
-it('a validator lets the next major version use the snapshot, the log and the peers of the one before @nightly', () => {
+it('a validator lets the next major version use the snapshot, the log and the peers of the one before', () => {
   const module = () => ({
     appVersionValidator: (own: number, found: number) => Math.abs((own >> 16) - (found >> 16)) <= 1,
   });
@@ -114,7 +114,7 @@ it('a validator lets the next major version use the snapshot, the log and the pe
   });
 });
 
-it('an async generator writes many messages in each duty cycle, in order @nightly', () => {
+it('an async generator writes many messages in each duty cycle, in order', () => {
   const service = () => ({
     ...createCounter(),
     async *onTakeSnapshot() {

@@ -32,7 +32,7 @@ it('a member refuses the log of another minor version, unless that is switched o
     expect([node.service.count, hasReported(node, 'applies entries of another version')]).toEqual([1, true]);
   }));
 
-it('a rolling upgrade to another minor version stops at the first member, and one after a shutdown works @nightly', () =>
+it('a rolling upgrade to another minor version stops at the first member, and one after a shutdown works', () =>
   simulate(options, async (cluster) => {
     const client = await cluster.connect();
     await count(client);

@@ -73,7 +73,7 @@ it('lets no other publication use a relayed session, even with the same name', (
     expect(onAnswer).not.toHaveBeenCalled();
   }));
 
-it('answers a light caller while a heavy one has more waiting than the leader keeps @nightly', () =>
+it('answers a light caller while a heavy one has more waiting than the leader keeps', () =>
   run(async ({ cluster, gateways }) => {
     const onHeld = jest.spyOn(Sessions.prototype, 'onHeld');
     const [light, heavy] = [await gateways.connect(shop, 'light'), await gateways.connect(shop, 'heavy')];
@@ -87,7 +87,7 @@ it('answers a light caller while a heavy one has more waiting than the leader ke
     ]);
   }));
 
-it('stops reading from a client that reads no answers, and serves the others @nightly', () =>
+it('stops reading from a client that reads no answers, and serves the others', () =>
   run(async ({ cluster, gateways }) => {
     const light = await gateways.connect(shop, 'light');
     const deaf = gateways.open({ onOpen: () => undefined, onFrame: () => undefined, onClose: () => undefined });
@@ -159,7 +159,7 @@ it('reads once for all callers that may follow a topic, and gives a revoked one 
     expect(seen).toEqual(['a,b,c', ...others.map(() => 'a,b,c,secret')]);
   }));
 
-it('copies a long message at most twice where code decides who reads, and still asks that code for each caller @nightly', () => {
+it('copies a long message at most twice where code decides who reads, and still asks that code for each caller', () => {
   const banned = new Set<string>();
   const service = shop.allow('*', ({ caller }) => !banned.has(caller));
   const script = async ({ cluster, gateways, operator }: Stage): Promise<void> => {
@@ -205,7 +205,7 @@ it('shares filtered events only among the connections of one caller, also when t
     expect(loops.map(({ items }) => items.map(({ offset }) => offset))).toEqual([[0], [0, 2], [0, 2], [1]]);
   }));
 
-it('reads a backlog with several queries on their way, then joins the shared read, unless the right has gone @nightly', () =>
+it('reads a backlog with several queries on their way, then joins the shared read, unless the right has gone', () =>
   run(async ({ cluster, gateways, operator }) => {
     const news = await operator.topic('news');
     await Promise.all(range(3000).map(() => news.publish('x'.repeat(50))));
@@ -249,7 +249,7 @@ async function openRawFollower({ cluster, gateways, operator }: Stage) {
   return { socket, lengths, ask };
 }
 
-it('keeps the session of the gateway when one caller makes many shared reads catch up at once @nightly', () => {
+it('keeps the session of the gateway when one caller makes many shared reads catch up at once', () => {
   const script = async (stage: Stage): Promise<void> => {
     const { cluster, operator } = stage;
     const { lengths, ask } = await openRawFollower(stage);
@@ -270,7 +270,7 @@ it('keeps the session of the gateway when one caller makes many shared reads cat
   return run(script, 1, { 'aeron.cluster.service.egress.queue.bytes': '128k' });
 });
 
-it('copies a shared message for the loops of a connection only as fast as that reads @nightly', () =>
+it('copies a shared message for the loops of a connection only as fast as that reads', () =>
   run(async (stage) => {
     const { cluster, operator } = stage;
     const { socket, lengths, ask } = await openRawFollower(stage);
@@ -288,7 +288,7 @@ it('copies a shared message for the loops of a connection only as fast as that r
     await cluster.until(() => lengths.length === 400);
   }));
 
-it('begins more shared reads than fit into its window, and stops them all when their caller hangs up @nightly', () =>
+it('begins more shared reads than fit into its window, and stops them all when their caller hangs up', () =>
   run(async (stage) => {
     const { cluster, operator } = stage;
     const { socket, lengths, ask } = await openRawFollower(stage);
@@ -305,7 +305,7 @@ it('begins more shared reads than fit into its window, and stops them all when t
     expect(onAnswer).not.toHaveBeenCalled();
   }));
 
-it('sends a short answer before the long ones that wait for the stream of the gateway @nightly', () =>
+it('sends a short answer before the long ones that wait for the stream of the gateway', () =>
   run(async ({ cluster, gateways }) => {
     const light = await gateways.connect(shop, 'light');
     const readers = await Promise.all(range(80).map((index) => gateways.connect(shop, `reader${index}`)));

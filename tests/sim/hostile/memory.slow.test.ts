@@ -110,7 +110,7 @@ it('peers that never finish their messages lose their images, and a modest one g
   );
 });
 
-it('a responder stops reading a peer that takes no responses on many streams, and answers another one @nightly', async () => {
+it('a responder stops reading a peer that takes no responses on many streams, and answers another one', async () => {
   const stage = await ArchiveStage.open();
   const [server, hostile, honest] = [await connect(stage), await connect(stage), await connect(stage)];
   const channels = { requestChannel: 'aeron:ipc?term-length=64k', requestStreamId: 1, responseStreamId: 2 };
@@ -137,7 +137,7 @@ it('a responder stops reading a peer that takes no responses on many streams, an
 describe('a service', () => {
   const session = (id: number) => ({ id, encodedPrincipal: new Uint8Array(0) });
 
-  it('keeps little of the reads that wait, however long their filters are @nightly', async () => {
+  it('keeps little of the reads that wait, however long their filters are', async () => {
     const state = new ServiceState(memoryFiles());
     state.topics.create(
       { kind: 'messages', name: 't', owner: '', isOwnerMember: true, settings: DEFAULT_SETTINGS },
@@ -161,7 +161,7 @@ describe('a service', () => {
     readers.onNewLeader();
   });
 
-  it('at a standby keeps little of the queries of 1,200 readers @nightly', async () => {
+  it('at a standby keeps little of the queries of 1,200 readers', async () => {
     const readers = new StandbyReaders({
       sessions: { add: ({ clusterSessionId }: { clusterSessionId: number }) => session(clusterSessionId) },
       callbacks: { attempt: () => 'wait' },
@@ -206,7 +206,7 @@ describe('an archive', () => {
     await expect(stage.settle(client.request('ListRecordingsForUriRequest', fields))).rejects.toThrow('too long');
   });
 
-  it('counts the answers to waits that a client does not read @nightly', async () => {
+  it('counts the answers to waits that a client does not read', async () => {
     const limitCounters = { POSITION_WAITS: { increment: () => undefined } };
     const added: { doWork(nowNs: number): number }[] = [];
     const dependencies = {

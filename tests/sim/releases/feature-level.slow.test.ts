@@ -60,7 +60,7 @@ it('rises only when all voters can run it and no operator holds it, and then ref
     expect([a.isReady, await client.balance('a')]).toEqual([true, 999n]);
   }));
 
-it('rises together with a version of the service, and refuses to skip a release @nightly', () =>
+it('rises together with a version of the service, and refuses to skip a release @weekly', () =>
   run(1, async (cluster, deploy) => {
     const node = await cluster.awaitLeader();
     const client = await connect(cluster, bankV2);

@@ -133,7 +133,7 @@ it('each file has a format header, and a newer one stops members and tools befor
     await cluster.recover();
   }));
 
-it('a member that is given a newer snapshot stops, and does not copy it again and again @nightly', () =>
+it('a member that is given a newer snapshot stops, and does not copy it again and again', () =>
   run(3, async (cluster) => {
     const client = await connect(cluster, shop);
     await client.place('first');

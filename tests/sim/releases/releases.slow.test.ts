@@ -81,11 +81,11 @@ async function replayWith(name: string, change: (source: string) => string) {
   return readFileSync(outfile, 'utf8');
 }
 
-it('passes with all texts reworded @nightly', async () => {
+it('passes with all texts reworded', async () => {
   expect((await replayWith('reworded', reworded)).split('(reworded)').length).toBeGreaterThan(300);
 });
 
-it('fails with a changed rule, and says what to do @nightly', () =>
+it('fails with a changed rule, and says what to do', () =>
   expect(
     replayWith('changed', (source) => source.replace('untilMs: nowMs + leaseMs', 'untilMs: nowMs + leaseMs + 1')),
   ).rejects.toThrow(/the state differs after an entry.*Raise newestLevel/s));

@@ -3,7 +3,7 @@
 import { as, authenticator, follow, range, run, texts } from './stage.ts';
 
 describe('a single consumer', () => {
-  it('has one active instance, and the next goes on behind the last message that was done @nightly', () =>
+  it('has one active instance, and the next goes on behind the last message that was done @weekly', () =>
     run(async ({ client, cluster, connect }) => {
       const topic = await client.topic('t');
       const instances = await Promise.all(range(2).map(async () => (await connect()).topic('t')));
@@ -57,7 +57,7 @@ describe('a single consumer', () => {
       expect(store.epochs).toHaveLength(3);
     }));
 
-  it('ends if its client is closed during a slow message @nightly', () =>
+  it('ends if its client is closed during a slow message @weekly', () =>
     run(
       async ({ client, cluster }) => {
         const topic = await client.topic('t');
@@ -71,7 +71,7 @@ describe('a single consumer', () => {
       { nodes: 1 },
     ));
 
-  it('belongs to its topic, keeps its kind, and can be reset and dropped @nightly', () =>
+  it('belongs to its topic, keeps its kind, and can be reset and dropped @weekly', () =>
     run(async ({ client, cluster }) => {
       const [orders, refunds] = await Promise.all([client.topic('orders'), client.topic('refunds')]);
       await Promise.all([orders.publish('o0'), orders.publish('o1'), refunds.publish('r0')]);
@@ -191,7 +191,7 @@ describe('shared work', () => {
       expect(reports).toEqual([expect.stringMatching(/offset=0 delivery=1\/5.*Raise deadline/)]);
     }));
 
-  it('resolves an extend that is on its way when its handler ends @nightly', () =>
+  it('resolves an extend that is on its way when its handler ends @weekly', () =>
     run(async ({ client, cluster }) => {
       const topic = await client.topic('t');
       await Promise.all(range(4).map((n) => topic.publish(`${n}`)));
@@ -206,7 +206,7 @@ describe('shared work', () => {
       expect(results.filter(Boolean)).toEqual([]);
     }));
 
-  it('gives back at once what a worker that stops has not begun, and ends when retention has passed it @nightly', () =>
+  it('gives back at once what a worker that stops has not begun, and ends when retention has passed it @weekly', () =>
     run(async ({ client, cluster }) => {
       const topic = await client.topic('t');
       await Promise.all(range(500).map((n) => topic.publish(`${n}`)));
@@ -271,7 +271,7 @@ it('each topic says who may publish, read, consume and manage it', () => {
   );
 });
 
-it('passes on the name of an instance that has ended together with the leader, in spite of bursts and snapshots @nightly', () =>
+it('passes on the name of an instance that has ended together with the leader, in spite of bursts and snapshots @weekly', () =>
   run(async ({ client, cluster, connect }) => {
     const [first, second] = [await connect(), await connect()];
     const orders = await client.topic('orders');

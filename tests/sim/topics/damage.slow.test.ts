@@ -68,7 +68,7 @@ async function workOff({ cluster }: Stage, topic: Topic, handle: (offset: number
   return { offsets: offsets.sort((a, b) => a - b), error };
 }
 
-it('a single server names the damaged message, serves all others, and passes over it once the loss is accepted @nightly', () =>
+it('a single server names the damaged message, serves all others, and passes over it once the loss is accepted', () =>
   run(async (stage) => {
     const { client, cluster } = stage;
     const [node] = cluster.nodes as [Node];
@@ -108,7 +108,7 @@ it('a replay gives the same results, dead letters too, after a file that the wor
     expect(await readAll(clicks)).toEqual({ offsets: without(...range(26)) });
   }, SINGLE));
 
-it('a worker that was given a damaged message gives it back, and that counts as no delivery @nightly', () =>
+it('a worker that was given a damaged message gives it back, and that counts as no delivery', () =>
   run(async (stage) => {
     const [node] = stage.cluster.nodes as [Node];
     await workOff(stage, await stage.client.topic('clicks', { maxBytes: '1m' }));
@@ -121,7 +121,7 @@ it('a worker that was given a damaged message gives it back, and that counts as 
     expect([...first.offsets, ...second.offsets].sort((a, b) => a - b)).toEqual(range(COUNT));
   }, SINGLE));
 
-it('verify has the members asked again, so it finds no damage just after a repair of a follower @nightly', () =>
+it('verify has the members asked again, so it finds no damage just after a repair of a follower', () =>
   run(
     async (stage) => {
       const { client, cluster } = stage;
@@ -136,7 +136,7 @@ it('verify has the members asked again, so it finds no damage just after a repai
     { ...SINGLE, nodes: 3 },
   ));
 
-it('readers and workers notice nothing while each message has one intact copy @nightly', () =>
+it('readers and workers notice nothing while each message has one intact copy', () =>
   run(
     async (stage) => {
       const { cluster } = stage;

@@ -77,7 +77,7 @@ it('keeps the messages of seven producers once and in their order, for three rea
     await cluster.snapshot();
   }));
 
-it('gives the next leader the loops that have begun at a leader that is cut off @nightly', () =>
+it('gives the next leader the loops that have begun at a leader that is cut off', () =>
   run(
     async ({ client, cluster }) => {
       const topic = await client.topic('t');
@@ -88,7 +88,7 @@ it('gives the next leader the loops that have begun at a leader that is cut off 
     { stepMs: 16, timeLimitMs: 60_000, properties: { 'aeron.cluster.leader.heartbeat.timeout': '10s' } },
   ));
 
-it('batches concurrent calls, and adds nothing to the log for reading @nightly', () =>
+it('batches concurrent calls, and adds nothing to the log for reading', () =>
   run(async ({ client, cluster }) => {
     const topic = await client.topic('t');
     const before = cluster.entryCount;
@@ -184,7 +184,7 @@ it('ends a live loop whose last message a restore has taken, although its oldest
     { nodes: 1, stepMs: 16 },
   ));
 
-it('deletes by age from a slow topic, also if the limit comes later, and tells a reader of the gap @nightly', () =>
+it('deletes by age from a slow topic, also if the limit comes later, and tells a reader of the gap', () =>
   run(async ({ client, cluster }) => {
     const topic = await client.topic('slow');
     const before = new Date(client.cluster.config.platform.clock.epochMs() - 1000);
@@ -229,7 +229,7 @@ it('deletes by size, and with keepUnread refuses to publish instead of passing a
     { nodes: 1 },
   ));
 
-it('serves reads at a standby, into the live tail, and nothing that writes @nightly', () =>
+it('serves reads at a standby, into the live tail, and nothing that writes', () =>
   run(
     async ({ client, cluster, connectStandby }) => {
       const standby = cluster.addNode({ standby: true });
@@ -251,7 +251,7 @@ it('serves reads at a standby, into the live tail, and nothing that writes @nigh
     { properties: { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' } },
   ));
 
-it('at a full disk refuses to publish, but reads, consumes and deletes @nightly', () =>
+it('at a full disk refuses to publish, but reads, consumes and deletes', () =>
   run(
     async ({ client, cluster }) => {
       const [kept, large] = await Promise.all([client.topic('kept'), client.topic('large')]);
@@ -286,7 +286,7 @@ it('confirms the publishes of a client that closes without waiting for them', ()
     await expect(topic.publish('late')).rejects.toMatchObject({ code: 'CLOSED', outcome: 'not-applied' });
   }));
 
-it('a publish waits for as long as its timeout says, also beside those with the default @nightly', () =>
+it('a publish waits for as long as its timeout says, also beside those with the default', () =>
   run(async ({ client, cluster }) => {
     const orders = await client.topic('orders');
     await orders.publish('first');
@@ -306,7 +306,7 @@ it('a publish waits for as long as its timeout says, also beside those with the 
 it.each([
   ['64k', 6],
   ['1m', 16],
-])('fills a batch up to what a log with terms of %s takes @nightly', (termLength, batchCount) =>
+])('fills a batch up to what a log with terms of %s takes', (termLength, batchCount) =>
   run(
     async ({ connect, reports }) => {
       const client = await connect({ ingressChannel: 'aeron:udp?term-length=1m' });
@@ -325,7 +325,7 @@ it.each([
   ),
 );
 
-it('refreshes the metrics of 1,000 topics only once a second @nightly', () =>
+it('refreshes the metrics of 1,000 topics only once a second', () =>
   run(async ({ cluster, client }) => {
     await Promise.all(range(1000).map((index) => client.topic(`t${index}`)));
     const topic = await client.topic('t0');

@@ -54,7 +54,7 @@ it('the first publish after a restore survives a crash, although the backup does
     { nodes: 1, stepMs: 1 },
   ));
 
-it('admission learns what the queries about topics cost, so that many share a round with the followers @nightly', () =>
+it('admission learns what the queries about topics cost, so that many share a round with the followers @weekly', () =>
   run(
     async ({ client, cluster }) => {
       const topic = await client.topic('t');
@@ -71,7 +71,7 @@ it('admission learns what the queries about topics cost, so that many share a ro
     { stepMs: 1 },
   ));
 
-it('a read goes on at a leader whose terms are shorter than those of the one before @nightly', () =>
+it('a read goes on at a leader whose terms are shorter than those of the one before @weekly', () =>
   run(async ({ client, cluster, connect }) => {
     const first = await cluster.awaitLeader();
     for (const node of cluster.nodes) {
@@ -97,7 +97,7 @@ it('a read goes on at a leader whose terms are shorter than those of the one bef
     expect(offsets).toEqual(range(100));
   }));
 
-it('a message does not wait while a worker is idle, after another was woken without room @nightly', () =>
+it('a message does not wait while a worker is idle, after another was woken without room @weekly', () =>
   run(
     async ({ client, cluster, connect }) => {
       const topic = await client.topic('t');
@@ -130,7 +130,7 @@ it('a message does not wait while a worker is idle, after another was woken with
     { nodes: 1 },
   ));
 
-it.each([12, 32])('the third instance takes over if the second stops %d ms after the first @nightly', (delay) =>
+it.each([12, 32])('the third instance takes over if the second stops %d ms after the first @weekly', (delay) =>
   run(
     async ({ client, cluster, connect }) => {
       const topic = await client.topic('t');

@@ -87,7 +87,7 @@ it('each message has one effect, in order, through failovers, crashes of the sin
     await cluster.snapshot();
   }));
 
-it('a spare takes over from a sink that stops, and from one that has lost its session @nightly', () =>
+it('a spare takes over from a sink that stops, and from one that has lost its session @weekly', () =>
   run(1, async (simulation) => {
     const { cluster } = simulation;
     const [first, second, third] = [await program(simulation), await program(simulation), await program(simulation)];
@@ -132,7 +132,7 @@ it('a sink goes on after a restore, which takes back its position with its effec
     expect(reports).toContainEqual(expect.stringContaining('the cluster was restored'));
   }));
 
-it('a refused message is done, and one that the command cannot take stops the sink until the advised reset @nightly', () =>
+it('a refused message is done, and one that the command cannot take stops the sink until the advised reset @weekly', () =>
   run(1, async (simulation) => {
     const { client, orders, publish, effects, isDone } = await program(simulation);
     const loose = await client.topic('orders', { schema: v.any() });
@@ -178,7 +178,7 @@ it('a sink and a timer wait while a limit is reached, and lose nothing', () =>
     expect([placed, published?.sort((a, b) => a - b)]).toEqual([range(1202), range(1203)]);
   }));
 
-it('a new version takes its topic from the client that has made it, and its migration can publish @nightly', () => {
+it('a new version takes its topic from the client that has made it, and its migration can publish @weekly', () => {
   const first = defineService({ version: 1, topics: true });
   const second = first.upgrade({
     version: 2,

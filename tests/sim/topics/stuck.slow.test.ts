@@ -50,7 +50,7 @@ it('shows a waiting retry with its key, attempt, error and time, and as no overd
     ]);
   }));
 
-it('counts the backlog of one slow key as overdue @nightly', () =>
+it('counts the backlog of one slow key as overdue @weekly', () =>
   run(async ({ client, cluster }) => {
     const topic = await client.topic('hooks');
     await Promise.all(Array.from({ length: 20 }, () => topic.publish('x', { key: 'a' })));
@@ -116,7 +116,7 @@ it('evicts a worker that hangs, whose message goes to another at once', () =>
     await expect(client.admin.evict('hooks', 'sender', id)).rejects.toMatchObject({ code: 'INVALID_INPUT' });
   }));
 
-it('a message that is skipped while it hangs does not come again @nightly', () =>
+it('a message that is skipped while it hangs does not come again @weekly', () =>
   run(async ({ client, cluster }) => {
     const topic = await client.topic('hooks');
     const seen: number[] = [];
@@ -132,7 +132,7 @@ it('a message that is skipped while it hangs does not come again @nightly', () =
     expect(seen).toEqual([0, 1]);
   }));
 
-it('evicts the instance of a single consumer, and skips its next message @nightly', () =>
+it('evicts the instance of a single consumer, and skips its next message @weekly', () =>
   run(async ({ client, cluster }) => {
     const topic = await client.topic('hooks');
     const first = follow((signal) => topic.consume('journal', { signal }));

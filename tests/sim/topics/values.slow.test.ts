@@ -76,7 +76,7 @@ it('a topic refuses the other encoding, also after a restart, and no other messa
     await expect((await client.topic('lines', { schema: Trip })).publish({ km: 1 })).rejects.toThrow('encoding=bytes');
   }, ALONE));
 
-it('the command line publishes what the readers of a topic can decode @nightly', () =>
+it('the command line publishes what the readers of a topic can decode @weekly', () =>
   run(async ({ client }) => {
     await tool(client, 'create trips');
     expect(await tool(client, 'publish trips {"km":3}')).toContain('Add --typed');
@@ -91,7 +91,7 @@ it('the command line publishes what the readers of a topic can decode @nightly',
     expect(await texts((await client.topic('lines')).read({ end: 'now' }))).toEqual(['one', '{}']);
   }, ALONE));
 
-it('a program starts after an operator has configured its topic, and undoes nothing @nightly', () =>
+it('a program starts after an operator has configured its topic, and undoes nothing @weekly', () =>
   run(async ({ client, cluster, reports }) => {
     const start = async (name: string) =>
       (await client.topic(name, { maxAge: '7d', maxBytes: '10g', access: { read: ['ann'] } })).info();
@@ -108,7 +108,7 @@ it('a program starts after an operator has configured its topic, and undoes noth
     expect(await tool(client, 'create cabs', { maxAge: '2d' })).toContain('exists with other settings');
   }, ALONE));
 
-it('the settings are the same in whichever order the programs start, and a further start adds nothing to the log @nightly', () =>
+it('the settings are the same in whichever order the programs start, and a further start adds nothing to the log @weekly', () =>
   run(async ({ client, cluster }) => {
     const programs: TopicOptions<typeof Trip | undefined>[] = [
       { maxBytes: null },

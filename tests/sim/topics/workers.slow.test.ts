@@ -41,7 +41,7 @@ describe('finished work counts', () => {
   it.each([
     ['each reports when it has computed', false],
     ['all report only after the lease', true],
-  ])('for ten jobs that block the event loop for longer than a deadline, if %s @nightly', (_, writes) =>
+  ])('for ten jobs that block the event loop for longer than a deadline, if %s @weekly', (_, writes) =>
     run(async (stage) => {
       const { client, reports } = stage;
       const own = await stage.connect();
@@ -57,7 +57,7 @@ describe('finished work counts', () => {
     }, ONE),
   );
 
-  it('after its deadline, also while another worker repeats it, and each repeat has its reason @nightly', () =>
+  it('after its deadline, also while another worker repeats it, and each repeat has its reason @weekly', () =>
     run(async (stage) => {
       const { client, cluster, reports } = stage;
       const [topic, output] = [await client.topic('t'), await client.topic('out')];
@@ -75,7 +75,7 @@ describe('finished work counts', () => {
       expect(reports[0]).toMatch(/offset=0 delivery=1\/5 reason=deadline/);
     }, ONE));
 
-  it('while the disks are full, and the worker waits for them @nightly', () =>
+  it('while the disks are full, and the worker waits for them @weekly', () =>
     run(
       async (stage) => {
         const { client, cluster, reports } = stage;
@@ -102,7 +102,7 @@ describe('finished work counts', () => {
       { 'aeron.cluster.session.blocked.timeout': '11s' },
       ['slow', 'next', 'slow'],
     ],
-  ])('for a consumer with a spare, which %s @nightly', (_, properties, expected) =>
+  ])('for a consumer with a spare, which %s @weekly', (_, properties, expected) =>
     run(
       async (stage) => {
         const { client, cluster, reports } = stage;
@@ -183,7 +183,7 @@ describe('a bad message harms only its key', () => {
     }, ONE));
 
   it.each([1, 3])(
-    'if it kills the process, with another one and maxDeliveries=%d, beside a second consumer @nightly',
+    'if it kills the process, with another one and maxDeliveries=%d, beside a second consumer @weekly',
     (maxDeliveries) =>
       run(async (stage) => {
         const { client, cluster, connect, reports } = stage;
@@ -218,7 +218,7 @@ describe('a bad message harms only its key', () => {
       }, ONE),
   );
 
-  it('if it fails the schema, and its dead letter can be read @nightly', () =>
+  it('if it fails the schema, and its dead letter can be read @weekly', () =>
     run(async (stage) => {
       const open = (...kinds: string[]) => stage.client.topic('t', { schema: v.object({ kind: v.picklist(kinds) }) });
       const [newer, topic] = [await open('car', 'bike'), await open('car')];
@@ -236,7 +236,7 @@ describe('a bad message harms only its key', () => {
       expect((await topic.consume('c').next()).value?.offset).toBe(2);
     }, ONE));
 
-  it('if it is deleted while it waits @nightly', () =>
+  it('if it is deleted while it waits @weekly', () =>
     run(async (stage) => {
       const { client, cluster, reports } = stage;
       const topic = await client.topic('t', { maxAge: '2s' });
@@ -257,7 +257,7 @@ describe('a bad message harms only its key', () => {
   it.each([
     ['waits for a retry', true],
     ['waits for a worker', false],
-  ])('if it was sent back, and its dead letter is deleted while it %s @nightly', (_, isTried) =>
+  ])('if it was sent back, and its dead letter is deleted while it %s @weekly', (_, isTried) =>
     run(async (stage) => {
       const { client, cluster, reports } = stage;
       const topic = await client.topic('t', { maxAge: '2s' });
@@ -279,7 +279,7 @@ describe('a bad message harms only its key', () => {
     }, ONE),
   );
 
-  it('if 12,000 wait for their retries, and the limit says when it is reached @nightly', () =>
+  it('if 12,000 wait for their retries, and the limit says when it is reached @weekly', () =>
     run(
       async ({ client, cluster, reports }) => {
         const topic = await client.topic('t');
@@ -342,7 +342,7 @@ describe('a job', () => {
       await cluster.snapshot();
     }));
 
-  it('comes again when its handler or an explicit option says, whatever a later worker leaves out @nightly', () =>
+  it('comes again when its handler or an explicit option says, whatever a later worker leaves out @weekly', () =>
     run(async ({ client, cluster }) => {
       const topic = await client.topic('t');
       const seconds: Record<string, number[]> = { backoff: [], chosen: [], date: [] };
@@ -360,7 +360,7 @@ describe('a job', () => {
       expect(seconds).toEqual({ backoff: [0], chosen: [0, 3], date: [0, 5] });
     }, ONE));
 
-  it('is refused with options that contradict each other @nightly', () =>
+  it('is refused with options that contradict each other @weekly', () =>
     run(async ({ client, connect }) => {
       const [topic, foreign] = [await client.topic('t'), await (await connect()).topic('t')];
       const calls = [
@@ -436,7 +436,7 @@ describe('a stage', () => {
     }, ONE));
 });
 
-it('a lone message reaches its handler after one entry, and a run of one key needs few @nightly', () =>
+it('a lone message reaches its handler after one entry, and a run of one key needs few @weekly', () =>
   run(async (stage) => {
     const { client, cluster } = stage;
     const topic = await client.topic('t');

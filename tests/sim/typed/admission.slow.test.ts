@@ -58,7 +58,7 @@ function run(service: typeof shop, script: (stage: Stage) => Promise<void>, step
   });
 }
 
-it('runs a batch that outlasts the timeout of a call in its order, and answers light calls meanwhile @nightly', () =>
+it('runs a batch that outlasts the timeout of a call in its order, and answers light calls meanwhile @weekly', () =>
   run(
     shop,
     async ({ cluster, light, heavy }) => {
@@ -71,7 +71,7 @@ it('runs a batch that outlasts the timeout of a call in its order, and answers l
     8,
   ));
 
-it('answers light calls beside heavy queries @nightly', () =>
+it('answers light calls beside heavy queries @weekly', () =>
   run(shop, async ({ cluster, light, heavy }) => {
     await new Batch(500, () => heavy.size()).ended;
     new Batch(10_000, () => heavy.total());
@@ -79,7 +79,7 @@ it('answers light calls beside heavy queries @nightly', () =>
     await expectLightCalls(cluster, () => light.ping());
   }));
 
-it('shares the time of a standby between its readers @nightly', () =>
+it('shares the time of a standby between its readers @weekly', () =>
   simulateService(
     {
       service: shop,
@@ -96,14 +96,14 @@ it('shares the time of a standby between its readers @nightly', () =>
     },
   ));
 
-it('fails no command because those before it in its list have done too much work @nightly', () =>
+it('fails no command because those before it in its list have done too much work @weekly', () =>
   run(shop, async ({ heavy }) => {
     const batch = new Batch(200, () => heavy.read(200));
     await batch.ended;
     expect([batch.doneCount, [...batch.failures]]).toEqual([200, []]);
   }));
 
-it('serves others within 5 s of a restart during an overload @nightly', () =>
+it('serves others within 5 s of a restart during an overload @weekly', () =>
   run(shop, async ({ cluster, connect, heavy }) => {
     new Batch(10_000, (index) => heavy.settle(index));
     await cluster.advance(1000);
@@ -150,7 +150,7 @@ it('refuses forbidden commands before the log, and admits them as soon as they a
     expect(await heavy.ping()).toBe('pong');
   }));
 
-it('ends an overload within 5 s of a revocation @nightly', () =>
+it('ends an overload within 5 s of a revocation @weekly', () =>
   run(shop, async ({ cluster, light, heavy }) => {
     new Batch(10_000, (index) => heavy.settle(index));
     await cluster.advance(500);

@@ -86,7 +86,7 @@ const RETAINING = {
 const probe = (node?: SimulatedNode) => node?.aeron && healthOf(node.aeron.countersReader, 0);
 const isLow = (node?: SimulatedNode): boolean => node?.counter('CLUSTER_DISK_LEVEL')?.get() === 1;
 
-it('with two low followers, timers that emit and dead letters wait on all members, also through a restart @nightly', () =>
+it('with two low followers, timers that emit and dead letters wait on all members, also through a restart', () =>
   simulateService(RETAINING, async ({ cluster, connect }) => {
     const client = await connect();
     const topic = await client.topic('t');
@@ -125,7 +125,7 @@ it('with two low followers, timers that emit and dead letters wait on all member
     await client.close();
   }));
 
-it('purges the log of the calls that go on, and frees the events when their limit is lowered @nightly', () =>
+it('purges the log of the calls that go on, and frees the events when their limit is lowered', () =>
   simulateService({ ...RETAINING, nodes: 1 }, async ({ cluster, connect }) => {
     const client = await connect();
     const node = cluster.nodes[0] as SimulatedNode;

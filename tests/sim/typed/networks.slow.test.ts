@@ -92,7 +92,7 @@ it.each(networks)('a session outlasts a failover, silence and new mappings: netw
   }),
 );
 
-it.each([false, true])('a new leader answers on a path as soon as where it calls: keys=%s @nightly', (hasKeys) =>
+it.each([false, true])('a new leader answers on a path as soon as where it calls: keys=%s @weekly', (hasKeys) =>
   // Each hop between threads takes a step, so long steps would add up to the time of a timer.
   run('open', { hasKeys, stepMs: 2 }, async ({ cluster, reach, connect }) => {
     const clients = [await connect(reach(cluster.nodes)), await connect({})];
@@ -114,7 +114,7 @@ it.each(keyModes)('a forged source address gets few of the answers, and the clie
   }),
 );
 
-it('a client behind NAT that was given one follower opens paths to the others @nightly', () =>
+it('a client behind NAT that was given one follower opens paths to the others @weekly', () =>
   run('nat', {}, async ({ cluster, reach, complaints, connect }) => {
     await cluster.settle();
     const client = await connect(reach(followersOf(cluster).slice(0, 1)));
@@ -123,7 +123,7 @@ it('a client behind NAT that was given one follower opens paths to the others @n
     expect(complaints).toEqual([]);
   }));
 
-it('a client comes back to a single member without asking for a name that only the member knows @nightly', () =>
+it('a client comes back to a single member without asking for a name that only the member knows @weekly', () =>
   run('published', { hasKeys: true, nodes: 1 }, async ({ cluster, reach, complaints, connect }) => {
     const client = await connect(reach(cluster.nodes));
     const node = await cluster.awaitLeader();
@@ -137,7 +137,7 @@ it('a client comes back to a single member without asking for a name that only t
     expect(complaints.filter((text) => text.includes(node.host.name))).toEqual([]);
   }));
 
-it('a client follows a name to its new address @nightly', () =>
+it('a client follows a name to its new address @weekly', () =>
   run('published', { nodes: 1 }, async ({ cluster, reach, connect }) => {
     const client = await connect(reach(cluster.nodes));
     cluster.world.network.routers[1]?.restart('203.0.113.2');
@@ -145,14 +145,14 @@ it('a client follows a name to its new address @nightly', () =>
     expect(await client.one(undefined, { timeoutMs: 30_000 })).toBe(1);
   }));
 
-it.each([false, true])('a member calls a client that cannot reach its reply endpoint: keys=%s @nightly', (hasKeys) =>
+it.each([false, true])('a member calls a client that cannot reach its reply endpoint: keys=%s @weekly', (hasKeys) =>
   run('open', { hasKeys, nodes: 1 }, async ({ cluster, reach, connect }) => {
     cluster.world.network.filters.push(({ targetPort }) => targetPort === 9000);
     expect(await (await connect(reach(cluster.nodes))).one()).toBe(1);
   }),
 );
 
-it('a client behind NAT that cannot reach the reply endpoint names it @nightly', () =>
+it('a client behind NAT that cannot reach the reply endpoint names it @weekly', () =>
   run('nat', { nodes: 1 }, async ({ cluster, reach }) => {
     cluster.world.network.filters.push(({ targetPort }) => targetPort === 9000);
     const connecting = cluster.connect({ ...reach(cluster.nodes), messageTimeoutNs: '1s' });

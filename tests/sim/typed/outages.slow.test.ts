@@ -7,7 +7,7 @@ import { openClient } from '../../../packages/typed/src/client/open-client.ts';
 
 const service = defineService({ version: 1, topics: true });
 
-it('a client reports an outage of 45 s once, and then its end @nightly', () =>
+it('a client reports an outage of 45 s once, and then its end @weekly', () =>
   simulateService({ service, nodes: 1, stepMs: 5 }, async ({ cluster }) => {
     const reports: Error[] = [];
     const client = await openClient(service.rules, {

@@ -56,7 +56,7 @@ describe('a leader that differs', () => {
     }));
 });
 
-it('a query is sent to the next leader only if the last one has ended soon after it @nightly', () =>
+it('a query is sent to the next leader only if the last one has ended soon after it @weekly', () =>
   simulateService({ service: release(() => 1), stepMs: 4 }, async ({ cluster, connect }) => {
     const client = await connect();
     const crashed = cluster.leader as SimulatedNode;
@@ -145,7 +145,7 @@ describe('events for a consumer that is away', () => {
       expect(await take(client.events.consume('odd', { only: ['odd'] }), 1000)).toEqual(odd);
     }));
 
-  it('can refuse commands at their limit, after a warning @nightly', () =>
+  it('can refuse commands at their limit, after a warning @weekly', () =>
     simulateService({ service: serviceWith('refuse', 20_000), nodes: 1 }, async ({ cluster, connect }) => {
       const client = await connect();
       await Promise.all([take(client.events.consume('journal'), 1), cluster.advance(200).then(() => client.count(0))]);

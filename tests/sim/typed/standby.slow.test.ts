@@ -136,7 +136,7 @@ it('shows nothing that is not committed, and takes no deposed leader for a proof
     await (await connect()).add();
   }));
 
-it('takes no idle leader without a quorum for a proof of its age @nightly', () =>
+it('takes no idle leader without a quorum for a proof of its age', () =>
   run({}, async ({ cluster, reader, standby }) => {
     await cluster.advance(1000);
     cluster.partition(await cluster.awaitLeader(), standby);
@@ -181,7 +181,7 @@ it('has the checkpoints of the leader, waits for one that is ahead, and refuses 
     expect(dataOf(await next)).toEqual([5]);
   }));
 
-it('goes on after a restart with no older state, and tells its readers of its promotion @nightly', () =>
+it('goes on after a restart with no older state, and tells its readers of its promotion', () =>
   run({}, async ({ cluster, client, reader, standby }) => {
     const events = take(reader.events.read(), 3);
     await client.add();
@@ -205,7 +205,7 @@ it('goes on after a restart with no older state, and tells its readers of its pr
     expect(await client.add()).toBe(4);
   }));
 
-it('tells its readers after a crash that their sessions are gone @nightly', () =>
+it('tells its readers after a crash that their sessions are gone', () =>
   run({ nodes: 1 }, async ({ cluster, client, reader, standby }) => {
     const events = take(reader.events.read(), 1);
     await cluster.advance(1000);
@@ -218,7 +218,7 @@ it('tells its readers after a crash that their sessions are gone @nightly', () =
     expect(cluster.nowMs - startMs).toBeLessThan(7000);
   }));
 
-it('never tells too low an age, and loses no event, under random faults @nightly', () =>
+it('never tells too low an age, and loses no event, under random faults', () =>
   run({}, async ({ cluster, client, reader, standby }) => {
     const { random } = cluster;
     /** By count. A command is committed before its answer arrives. */
@@ -277,7 +277,7 @@ it('never tells too low an age, and loses no event, under random faults @nightly
     await consumed;
   }));
 
-it('follows the next leader while readers fill the stream to its service @nightly', () =>
+it('follows the next leader while readers fill the stream to its service', () =>
   run({}, async ({ cluster, client, reader, standby }) => {
     standby.pause('service');
     const texts = Array.from({ length: 300 }, (_, i) => String(i).repeat(i % 2 === 0 ? 300 : 2000));
@@ -353,7 +353,7 @@ describe('security', () => {
       await cluster.until(() => answers.length === 1);
     }));
 
-  it('closes the session of a reader that sends a command, takes no answer, or is silent @nightly', () =>
+  it('closes the session of a reader that sends a command, takes no answer, or is silent', () =>
     run({ nodes: 1 }, async ({ cluster, reader, standby, connectStandby }) => {
       const reasons: string[] = [];
       reader.cluster.on('sessionLost', ({ message }) => reasons.push(message));
@@ -382,7 +382,7 @@ describe('security', () => {
       expect(reasons).toEqual([expect.stringContaining('TIMEOUT')]);
     }));
 
-  it('knows a reader by its key @nightly', () =>
+  it('knows a reader by its key', () =>
     run({ nodes: 1, properties: KEY_PROPERTIES, prepare: giveKeys }, async ({ client, reader }) => {
       expect([(await reader.who()).value, await client.who()]).toEqual(['clients', 'clients']);
     }));

@@ -52,7 +52,7 @@ describe('an upgrade', () => {
     });
   });
 
-  it('leaves a member with a damaged snapshot to copy one, because it could not load an older one @nightly', async () => {
+  it('leaves a member with a damaged snapshot to copy one, because it could not load an older one', async () => {
     await simulateService({ ...upgrade, stepMs: 4 }, async ({ cluster, connect, deploy }) => {
       await (await connect()).transfer(pay(1));
       cluster.nodes.forEach((node) => void deploy(node, bankV2));
@@ -67,7 +67,7 @@ describe('an upgrade', () => {
     });
   });
 
-  it('is refused by a member that has dropped the rules of entries in its log @nightly', async () => {
+  it('is refused by a member that has dropped the rules of entries in its log', async () => {
     await simulateService({ ...upgrade, nodes: 1 }, async ({ cluster, connect, deploy }) => {
       const node = cluster.leader as SimulatedNode;
       await (await connect()).transfer(pay(1));
@@ -78,7 +78,7 @@ describe('an upgrade', () => {
     });
   });
 
-  it('whose migration throws changes nothing, and a repaired one begins @nightly', async () => {
+  it('whose migration throws changes nothing, and a repaired one begins', async () => {
     const broken = bankV1.upgrade({
       version: 2,
       migrate({ state }) {
@@ -192,7 +192,7 @@ describe('an upgrade', () => {
     });
   });
 
-  it('keeps every promise to clients under random faults @nightly', () => runRandomBank(1, 6000));
+  it('keeps every promise to clients under random faults', () => runRandomBank(1, 6000));
 });
 
 describe('changed code under an unchanged version', () => {
@@ -242,7 +242,7 @@ describe('changed code under an unchanged version', () => {
     );
   });
 
-  it('does not keep a member from being repaired after the others have outvoted it @nightly', async () => {
+  it('does not keep a member from being repaired after the others have outvoted it', async () => {
     const glitch = { fee: 0n };
     await simulateService({ service: bankV1, checksDeterminism: false }, async ({ cluster, connect, deploy }) => {
       const node = cluster.nodes.find(({ role }) => role === 'FOLLOWER') as SimulatedNode;
@@ -262,7 +262,7 @@ describe('changed code under an unchanged version', () => {
 });
 
 describe('simulateService', () => {
-  it('fails with the seed if an invariant does not hold @nightly', async () => {
+  it('fails with the seed if an invariant does not hold', async () => {
     const run = simulateService({
       service: bankV1,
       nodes: 1,

@@ -88,7 +88,7 @@ describe('a faulty network', () => {
     expect(b.system(SystemCounterId.NAK_MESSAGES_SENT)).toBe(0);
   });
 
-  it('can separate for a while: streams continue afterwards, or start again @nightly', async () => {
+  it('can separate for a while: streams continue afterwards, or start again', async () => {
     const [world, a, b] = await start(11, 'a', 'b');
     const subscription = world.addSubscription(b, CHANNEL);
     const publication = world.addPublication(a, CHANNEL);
@@ -239,7 +239,7 @@ describe('the end of a stream', () => {
     expect(subscription.imageAtIndex(0).correlationId).not.toBe(rejected.correlationId);
   });
 
-  it('follows the liveness timeout if the publisher ends without closing @nightly', async () => {
+  it('follows the liveness timeout if the publisher ends without closing', async () => {
     const [world, a, b] = await start(32, 'a', 'b');
     const subscription = world.addSubscription(b, CHANNEL);
     const publication = world.addPublication(a, CHANNEL);

@@ -46,7 +46,7 @@ describe('a slow name server', () => {
     expect(a.errors[0]).toMatch(/the name server is slow.*channel=aeron:udp\?endpoint=slow-0:41000/);
   });
 
-  it('does not keep the other destinations of a publication waiting, but keeps the order of those with one address @nightly', async () => {
+  it('does not keep the other destinations of a publication waiting, but keeps the order of those with one address @weekly', async () => {
     const { world, a, b, tookMs } = await start();
     const publication = world.addPublication(a, 'aeron:udp?control-mode=manual');
     const [removed, live] = [40001, 40002].map((port) => world.addSubscription(b, `aeron:udp?endpoint=${B}:${port}`));
@@ -59,7 +59,7 @@ describe('a slow name server', () => {
     expect(a.errors.filter((text) => !text.includes('the name server is slow'))).toEqual([]);
   });
 
-  it('keeps a removal, and a channel with the same tag, behind the command that they refer to @nightly', async () => {
+  it('keeps a removal, and a channel with the same tag, behind the command that they refer to @weekly', async () => {
     const { world, a } = await start();
     a.aeron.asyncRemovePublication(a.aeron.asyncAddPublication('aeron:udp?endpoint=slow-0:40001', 1));
     a.aeron.asyncAddPublication('aeron:udp?endpoint=slow-1:40002|tags=7', 2);
@@ -69,7 +69,7 @@ describe('a slow name server', () => {
     expect(a.errors.filter((text) => !text.includes('the name server is slow'))).toEqual([]);
   });
 
-  it('gives nothing to a client that has closed meanwhile @nightly', async () => {
+  it('gives nothing to a client that has closed meanwhile @weekly', async () => {
     const { world, a } = await start();
     a.aeron.asyncAddPublication('aeron:udp?endpoint=slow-0:40001', 1);
     world.elapse(200);
@@ -112,7 +112,7 @@ describe('a path that drops long datagrams', () => {
     world.until('the messages', () => producer.offer(1) >= 0 && consumer.poll() >= 0 && consumer.next > 20);
   });
 
-  it('is not blamed for an outage, or for heavy loss @nightly', async () => {
+  it('is not blamed for an outage, or for heavy loss @weekly', async () => {
     const { world, a, b } = await start();
     const channel = `aeron:udp?endpoint=${B}:40001`;
     const consumer = new Consumer(world.addSubscription(b, channel));

@@ -87,7 +87,7 @@ describe('without the fall-back timer, a dormant cluster', () => {
     expect(world.errors).toEqual([]);
   });
 
-  it('does not take its own sleep for a slow disk @nightly', async () => {
+  it('does not take its own sleep for a slow disk @weekly', async () => {
     const { world, request } = await dormantCluster(['a'], 1, { 'aeron.cluster.cycle.threshold': '40ms' });
     world.world.host('a').disk.faults.syncMs = 20;
     // The time between the requests varies, so that the member's regular check falls into some of the syncs.
@@ -98,7 +98,7 @@ describe('without the fall-back timer, a dormant cluster', () => {
     expect(world.notices.filter((text) => text.includes('has paused'))).toEqual([]);
   });
 
-  it('tells its followers of commits in quick succession together, and is not late for that @nightly', async () => {
+  it('tells its followers of commits in quick succession together, and is not late for that @weekly', async () => {
     const { world, request, onApplied } = await dormantCluster(['a', 'b', 'c'], 0);
     for (let i = 0; i < 5; i++) {
       onApplied.mockClear();
@@ -123,7 +123,7 @@ describe('without the fall-back timer, a dormant cluster', () => {
     await world.within(4, expired);
   });
 
-  it('lets a client sleep while it connects, and wakes it for each step @nightly', async () => {
+  it('lets a client sleep while it connects, and wakes it for each step @weekly', async () => {
     const { world } = await dormantCluster(['a'], 0);
     const connect = (endpoint: string) => {
       const process = world.process('client');
@@ -141,7 +141,7 @@ describe('without the fall-back timer, a dormant cluster', () => {
     expect(Math.max(...clients.map(({ timers }) => timers.mock.calls.length))).toBeLessThan(8);
   });
 
-  it('wakes a client whose offers are back-pressured, which does not poll meanwhile @nightly', async () => {
+  it('wakes a client whose offers are back-pressured, which does not poll meanwhile @weekly', async () => {
     const { world, client } = await dormantCluster(['a'], 0);
     const offer = jest.spyOn(client.hooks.session as AeronCluster, 'offer');
     world.world.network.partition('client', 'a');

@@ -165,7 +165,7 @@ describe('an ArchiveClient', () => {
     expect(archive.session).toBe(session);
   });
 
-  it('says that there is no archive, and what to check @nightly', async () => {
+  it('says that there is no archive, and what to check', async () => {
     const options = { aeron: stage.connect(), messageTimeoutNs: '1s', controlRequestStreamId: 11 };
     await expect(stage.settle(ArchiveClient.connect(options))).rejects.toMatchObject({
       code: 'TIMEOUT',
@@ -173,7 +173,7 @@ describe('an ArchiveClient', () => {
     });
   });
 
-  it('says that the archive does not answer, and what to check @nightly', async () => {
+  it('says that the archive does not answer, and what to check', async () => {
     const silent = stage.connect();
     await stage.settle(silent.addSubscription('aeron:ipc', 11));
     const options = { aeron: stage.connect(), messageTimeoutNs: '1s', controlRequestStreamId: 11 };
@@ -200,7 +200,7 @@ describe('an ArchiveClient', () => {
     await stage.until(() => sessionCount(archive) === 1);
   });
 
-  it('shares a response channel with many others @nightly', async () => {
+  it('shares a response channel with many others', async () => {
     const clients = await stage.settle(
       Promise.all(Array.from({ length: 50 }, () => AeronArchive.connect({ aeron: stage.connect() }))),
     );

@@ -167,7 +167,7 @@ describe('a ClusterClient', () => {
     expect((await stage.settle(client)).session?.leaderMemberId).toBe(1);
   });
 
-  it('takes the late answer of a member, after it has asked another one @nightly', async () => {
+  it('takes the late answer of a member, after it has asked another one', async () => {
     const client = connecting();
     const { correlationId } = await first().awaitConnectRequest();
     await second().awaitConnectRequest();
@@ -175,7 +175,7 @@ describe('a ClusterClient', () => {
     expect((await stage.settle(client)).session?.leaderMemberId).toBe(0);
   });
 
-  it('counts its timeout from the last progress @nightly', async () => {
+  it('counts its timeout from the last progress', async () => {
     const client = connecting({ messageTimeoutNs: '500ms' });
     const { correlationId } = await first().awaitConnectRequest();
     await stage.advance(300);
@@ -186,7 +186,7 @@ describe('a ClusterClient', () => {
     expect((await stage.settle(client)).session?.leaderMemberId).toBe(1);
   });
 
-  it('keeps its attempt beyond the message timeout while it may keep trying @nightly', async () => {
+  it('keeps its attempt beyond the message timeout while it may keep trying', async () => {
     const client = connecting({ messageTimeoutNs: '300ms', connectTimeoutMs: 2000 });
     const { correlationId } = await first().awaitConnectRequest();
     await stage.advance(1000);
@@ -194,7 +194,7 @@ describe('a ClusterClient', () => {
     expect((await stage.settle(client)).session?.leaderMemberId).toBe(0);
   });
 
-  it('names the members and a loopback egress channel when nobody answers @nightly', async () => {
+  it('names the members and a loopback egress channel when nobody answers', async () => {
     const client = connecting({
       ingressEndpoints: '0=10.0.0.1:9002',
       egressChannel: 'aeron:udp?endpoint=localhost:0',
@@ -269,7 +269,7 @@ describe('a ClusterClient', () => {
     expect(await answersTo([request], [...new Array(100).fill('event'), 'answer'])).toEqual(['answer']);
   });
 
-  it('backs off while the service closes its sessions, and gives up the request that causes it @nightly', async () => {
+  it('backs off while the service closes its sessions, and gives up the request that causes it', async () => {
     const client = await connected();
     const { clock } = client.config.platform;
     const fatal = client.request('fatal', () => false, { isRepeatable: true }).catch(String);

@@ -281,7 +281,7 @@ describe('a service container', () => {
     expect(received).toEqual(texts.map((text) => `${text}\0`));
   });
 
-  it('waits for the next request if the log has gone on before the service has joined it @nightly', async () => {
+  it('waits for the next request if the log has gone on before the service has joined it', async () => {
     const service = new ListService();
     const module = await joined(service);
     const { logPosition } = module;
@@ -296,7 +296,7 @@ describe('a service container', () => {
     await module.until(() => service.list.length === 2);
   });
 
-  it('joins a log that comes late @nightly', async () => {
+  it('joins a log that comes late', async () => {
     const service = new ListService();
     const module = await ScriptedModule.open(stage);
     await launch(service);
@@ -419,7 +419,7 @@ describe('a service container', () => {
     expect(errors.join()).toMatch(/must not return a promise.*onSessionMessage: too late/);
   });
 
-  it('closes a session whose last messages nobody reads, after a while @nightly', async () => {
+  it('closes a session whose last messages nobody reads, after a while', async () => {
     const service = new ListService();
     const module = await joined(service);
     module.openSession(3);
@@ -497,7 +497,7 @@ describe('a service container', () => {
   });
 
   it.each(['onStart', 'onRoleChange', 'doBackgroundWork'] as const)(
-    'says where requests are possible, in %s @nightly',
+    'says where requests are possible, in %s',
     async (name) => {
       let cluster: Cluster | undefined;
       const texts: string[] = [];

@@ -124,7 +124,7 @@ describe.each(['keys', 'clients'] as const)('what the %s keep', (part) => {
   });
 });
 
-it('a million keys take at most 150 MiB, nearly all of it outside the heap, and what is counted for them is true @nightly', () => {
+it('a million keys take at most 150 MiB, nearly all of it outside the heap, and what is counted for them is true @weekly', () => {
   const { keys } = new ServiceState(memoryFiles());
   const outcome = storable(packed({ outcome: { code: null, result: { orderId: 123_456, isOpen: true } }, length: 0 }));
   const keyOf = (index: number): string => `${index}`.padStart(36, '0'); // as long as a UUID

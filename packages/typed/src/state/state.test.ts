@@ -381,7 +381,7 @@ it('identities that have gone leave room for new ones', () => {
   expect(admitted.indexOf(false)).toBe(-1);
 });
 
-it('the default limits carry 10,000 keys a second for good, each for two minutes @nightly', () => {
+it('the default limits carry 10,000 keys a second for good, each for two minutes', () => {
   const { keyMemoryBytes, keyTtlMs } = NO_RULES.limits;
   const { keys } = newState();
   // A hundredth of the rate in a hundredth of the memory, with UUIDs as keys and results of 100 bytes.

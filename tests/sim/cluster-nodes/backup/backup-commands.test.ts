@@ -13,7 +13,7 @@ const LIMIT_MS = 600_000;
 const LOG_SEGMENT = `${BACKUP}/archive/0-0.rec`;
 
 describe('cluster-tool', () => {
-  it('deletes the shared memory that a killed backup has left @nightly', () =>
+  it('deletes the shared memory that a killed backup has left', () =>
     onStage({ nodes: 1 }, async (stage) => {
       const { cluster } = stage;
       const { files } = cluster.world.platform(VAULT);
@@ -180,7 +180,7 @@ describe('cluster-tool', () => {
   );
 
   it(
-    'gives up a backup that is not authorised @nightly',
+    'gives up a backup that is not authorised',
     () =>
       onStage(
         { nodes: 1, properties: { 'aeron.cluster.authorisation.service.supplier': 'DENY_ALL' } },
@@ -196,7 +196,7 @@ describe('cluster-tool', () => {
 });
 
 it(
-  'backup --follow copies through fixed ports until it is stopped, and checksums show a changed byte @nightly',
+  'backup --follow copies through fixed ports until it is stopped, and checksums show a changed byte',
   () =>
     onStage({ nodes: 1 }, async (stage) => {
       const { files } = stage.cluster.world.platform(VAULT);

@@ -39,7 +39,7 @@ describe('a backup', () => {
   );
 
   it(
-    'deletes the copies of snapshots that it was killed in @nightly',
+    'deletes the copies of snapshots that it was killed in',
     () =>
       onStage({ nodes: 1 }, async (stage) => {
         const { cluster } = stage;
@@ -61,7 +61,7 @@ describe('a backup', () => {
   );
 
   it(
-    'changes its source in each state, between members whose recording ids differ @nightly',
+    'changes its source in each state, between members whose recording ids differ',
     () =>
       onStage({}, async (stage) => {
         const { cluster } = stage;
@@ -99,7 +99,7 @@ describe('a backup', () => {
   );
 
   it(
-    'begins at the latest snapshot, follows the leader through an election, and asks again when told @nightly',
+    'begins at the latest snapshot, follows the leader through an election, and asks again when told',
     () =>
       onStage({}, async (stage) => {
         const { cluster } = stage;
@@ -129,7 +129,7 @@ describe('a backup', () => {
   );
 
   it(
-    'ends when its archive is gone @nightly',
+    'ends when its archive is gone',
     () =>
       onStage({ nodes: 1 }, async (stage) => {
         const { server } = await stage.startArchive();

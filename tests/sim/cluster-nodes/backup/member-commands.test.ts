@@ -69,7 +69,7 @@ describe('cluster-tool', () => {
   );
 
   it(
-    'prints one JSON object for each result, with its figures as fields @nightly',
+    'prints one JSON object for each result, with its figures as fields',
     () =>
       onStage({}, async (stage) => {
         await stage.send(5);
@@ -104,7 +104,7 @@ describe('cluster-tool', () => {
   );
 
   it(
-    'says what is wrong with the directory of a node, and with a stopped member @nightly',
+    'says what is wrong with the directory of a node, and with a stopped member',
     () =>
       onStage({}, async (stage) => {
         const { id } = await stage.cluster.awaitLeader();
@@ -120,7 +120,7 @@ describe('cluster-tool', () => {
   );
 
   it(
-    'invalidates a snapshot whose recording is gone @nightly',
+    'invalidates a snapshot whose recording is gone',
     () =>
       onStage({ nodes: 1 }, async (stage) => {
         await stage.send(1);
@@ -148,7 +148,7 @@ describe('a member', () => {
   };
 
   it.each(['when asked', 'when it starts'])(
-    'copies the snapshot of a standby %s, and skips a standby that lacks it @nightly',
+    'copies the snapshot of a standby %s, and skips a standby that lacks it',
     (when) =>
       onStage({ nodes: 1, properties }, async (stage) => {
         const { cluster } = stage;
@@ -193,7 +193,7 @@ describe('a member', () => {
   );
 
   it(
-    'answers heartbeats, and refuses standby snapshots by default @nightly',
+    'answers heartbeats, and refuses standby snapshots by default',
     () =>
       onStage({ nodes: 1 }, async (stage) => {
         const BODY_OFFSET = 8;

@@ -10,7 +10,7 @@ import { inVault, type Vault } from './vault.ts';
 
 const LIMIT_MS = 600_000;
 const FATES = variants(['kept', 'lost', 'random'] as const, (fate) => fate === 'random');
-/** Each backup starts a media driver, so only the nightly run tries all of its operations. */
+/** Each backup starts a media driver, so only the weekly run tries all of its operations. */
 const BACKUP_STRIDE = FATES.length > 1 ? 1 : 4;
 const OPTIONS = { timeLimitMs: 600_000, stepMs: 16 };
 

@@ -121,7 +121,7 @@ it('a run finds the damage in the parts that it would share, and repairs the old
     expect(await vault.run('backup')).toMatch(/newer release .* version=2/);
   }));
 
-it('a run goes on from a newer snapshot if the member deletes what it is copying @nightly', () =>
+it('a run goes on from a newer snapshot if the member deletes what it is copying', () =>
   inVault(PURGING, async (vault, site) => {
     const { cluster, leader } = site;
     const { faults } = vault.host.disk;
@@ -188,7 +188,7 @@ it('a following backup goes on after a failover, prunes, and can be read meanwhi
     await vault.expectRestore({}, new Map(site.lengths));
   }));
 
-it('a following backup notices within seconds that its member is killed, and asks the others first @nightly', () =>
+it('a following backup notices within seconds that its member is killed, and asks the others first', () =>
   inVault({ nodes: 3 }, async (vault, { cluster, leader }) => {
     const stop = new AbortController();
     const lines: string[] = [];
@@ -211,13 +211,13 @@ it('a following backup notices within seconds that its member is killed, and ask
     expect(lines.join('\n')).toMatch(/up to date.*\n.*tries again: the member does not answer.*\n.*up to date/);
   }));
 
-it('a following backup ends with an error if the cluster stays away @nightly', () =>
+it('a following backup ends with an error if the cluster stays away', () =>
   inVault({}, async (vault, site) => {
     site.leader.kill();
     expect(await vault.run('backup', { follow: true, giveUpAfterMs: '4s' })).toMatch(/^1 .*incomplete: no member/s);
   }));
 
-it('a full disk ends a backup without harm, and a restore checks its room first @nightly', () =>
+it('a full disk ends a backup without harm, and a restore checks its room first', () =>
   inVault({}, async (vault, site) => {
     await site.append('a', 70_000, 4);
     await site.cluster.snapshot();
@@ -232,7 +232,7 @@ it('a full disk ends a backup without harm, and a restore checks its room first 
     expect(await vault.run(RESTORE, { platform })).toMatch(/^0 .*Grants and limits/s);
   }));
 
-it('damage without a copy fails a run, and the advice leads to a point with all else @nightly', () =>
+it('damage without a copy fails a run, and the advice leads to a point with all else', () =>
   inVault(PURGING, async (vault, site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);
@@ -251,7 +251,7 @@ it('damage without a copy fails a run, and the advice leads to a point with all 
     expect(['a', 'a1', 'a2'].map((name) => site.holes(leader, name))).toEqual(['', '', '10000-20000']);
   }));
 
-it.each([false, true])('a run that may not delete parts ends, and prunes only once: follow=%s @nightly', (follow) =>
+it.each([false, true])('a run that may not delete parts ends, and prunes only once: follow=%s', (follow) =>
   inVault({}, async (vault) => {
     await vault.backUp();
     await vault.backUp();
@@ -264,7 +264,7 @@ it.each([false, true])('a run that may not delete parts ends, and prunes only on
   }),
 );
 
-it('a following backup that connects again goes on with its point, and pushes no older one out @nightly', () =>
+it('a following backup that connects again goes on with its point, and pushes no older one out', () =>
   inVault({}, async (vault, site) => {
     const { cluster, leader } = site;
     await vault.backUp();
@@ -282,7 +282,7 @@ it('a following backup that connects again goes on with its point, and pushes no
     await vault.expectRestore({}, new Map(site.lengths));
   }));
 
-it('a run goes on without the log between two points if the member has damage there @nightly', () =>
+it('a run goes on without the log between two points if the member has damage there', () =>
   inVault({}, async (vault, site) => {
     await vault.backUp();
     await site.fillLog();
@@ -295,7 +295,7 @@ it('a run goes on without the log between two points if the member has damage th
     await site.expectWhole();
   }));
 
-it('inspect and compare refuse --archive-dir for restore points, which have no archive @nightly', () =>
+it('inspect and compare refuse --archive-dir for restore points, which have no archive', () =>
   inVault({}, async (vault) => {
     await vault.backUp();
     const call = { platform: { files: vault.files }, directory: BACKUP, settings: { archiveDirectoryName: '/other' } };

@@ -26,7 +26,7 @@ it('the mirror of a ClusterBackup has the files, and a restore brings them back'
     await site.expectWhole();
   }));
 
-it('a forced new cluster keeps the files, and gives them to a member that joins @nightly', () =>
+it('a forced new cluster keeps the files, and gives them to a member that joins', () =>
   onFileSite(
     { stepMs: 8, properties: { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' } },
     async (site) => {
@@ -110,7 +110,7 @@ it('with keys, a replica may read the files, and no name leads out of their dire
   ));
 
 it.each(['when asked', 'when it starts'])(
-  "a member takes the snapshot of a standby %s, with that snapshot's files @nightly",
+  "a member takes the snapshot of a standby %s, with that snapshot's files",
   (when) =>
     onFileSite(
       { nodes: 1, stepMs: 4, properties: { 'aeron.cluster.accept.standby.snapshots': 'true' } },

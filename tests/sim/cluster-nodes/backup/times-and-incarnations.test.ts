@@ -61,7 +61,7 @@ it('an emptied server is backed up only once it is accepted, and the old points 
     expect(await vault.run('prune-points', old)).toMatch(/^0 .*ids=\[1\]/s);
   }));
 
-it('a server whose disk is put back to an older state counts as another incarnation @nightly', () =>
+it('a server whose disk is put back to an older state counts as another incarnation', () =>
   inVault({}, async (vault, site) => {
     const { cluster, leader } = site;
     const { files } = cluster.world.platform(leader.host.name);
@@ -80,7 +80,7 @@ it('a server whose disk is put back to an older state counts as another incarnat
 
 it.each([
   ['begins its term at the same position', false],
-  ['has had a further election @nightly', true],
+  ['has had a further election', true],
 ])('a disk that was put back is noticed after its log has grown again, if it %s', (_, restarts) =>
   inVault({}, async (vault, site) => {
     const { cluster, leader } = site;
@@ -106,7 +106,7 @@ it.each([
   }),
 );
 
-it('damage to the last entry that a point has copied does not count as another incarnation @nightly', () =>
+it('damage to the last entry that a point has copied does not count as another incarnation', () =>
   inVault({}, async (vault, site) => {
     const { cluster, leader } = site;
     await site.append('a', 100);
@@ -134,7 +134,7 @@ it('pruning keeps a point with a damaged manifest, if it may be the last one of 
     await vault.expectRestore({ pointId }, lengths);
   }));
 
-it('a restored cluster does not answer for a time in a gap between the points of its predecessor @nightly', () =>
+it('a restored cluster does not answer for a time in a gap between the points of its predecessor', () =>
   inVault(PURGING, async (vault, site) => {
     await site.append('a', 100);
     const { pointId, lengths } = await vault.backUp();
@@ -149,7 +149,7 @@ it('a restored cluster does not answer for a time in a gap between the points of
     await vault.expectRestore({ to, pointId: 3 }, lengths);
   }));
 
-it('a restored cluster does not answer for a time at which its predecessor had more @nightly', () =>
+it('a restored cluster does not answer for a time at which its predecessor had more', () =>
   inVault({}, async (vault, site) => {
     await site.append('a', 100);
     const { pointId, lengths } = await vault.backUp();

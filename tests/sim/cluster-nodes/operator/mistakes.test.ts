@@ -112,7 +112,7 @@ it('an initial member never serves beside the cluster that has grown from it', (
     expect(await refusalOf(operator, a)).toBe('CLUSTER_RUNS');
   }));
 
-it('members that have all moved at once say that they need peers @nightly', () =>
+it('members that have all moved at once say that they need peers', () =>
   run(3, async (operator) => {
     for (const machine of operator.members) {
       machine.node.kill();
@@ -124,7 +124,7 @@ it('members that have all moved at once say that they need peers @nightly', () =
     await operator.recover();
   }));
 
-it('a move that was undone ends no member when its leader comes back @nightly', () =>
+it('a move that was undone ends no member when its leader comes back', () =>
   run(3, async (operator) => {
     const { cluster, members } = operator;
     const leader = operator.leader as MemberMachine;
@@ -175,7 +175,7 @@ it('a second empty disk does not go on with what a lagging member has while the 
     expect(cluster.leader).toBeUndefined();
   }));
 
-it('restored members start as soon as their settings agree @nightly', () =>
+it('restored members start as soon as their settings agree', () =>
   run(3, async (operator) => {
     const { cluster, members } = operator;
     const [a, b] = members as Three;

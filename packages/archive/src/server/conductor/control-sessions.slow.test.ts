@@ -273,7 +273,7 @@ it.each([2n ** 53n + 1n, 2n ** 63n - 1n, 1n - 2n ** 63n])(
   },
 );
 
-it('serves a hundred clients @nightly', async () => {
+it('serves a hundred clients', async () => {
   const CLIENTS = 100;
   const stage = await ArchiveStage.open();
   const clients = [];

@@ -184,7 +184,7 @@ describe('a replication', () => {
     expect(stage.errors.join()).toContain('unknown-host');
   });
 
-  it('keeps its session with the source during a long catch-up, and then joins the live stream @nightly', async () => {
+  it('keeps its session with the source during a long catch-up, and then joins the live stream', async () => {
     // Java Aeron ends a session whose pings are not read. Here the source sends as many as it does in 50 minutes by
     // default.
     const { stage, source, destination } = await openStage(

@@ -272,7 +272,7 @@ describe('the bytes of topics', () => {
     expect(eve.fill('c')).toBeGreaterThan(15);
   });
 
-  it('get room again from a lower maxBytes, as the refusal advises @nightly', () => {
+  it('get room again from a lower maxBytes, as the refusal advises @weekly', () => {
     const eve = start().callerOf('eve');
     eve.codeOf('aeron.create', { topic: 't', settings: {} });
     eve.fill('t');
@@ -280,7 +280,7 @@ describe('the bytes of topics', () => {
     expect(eve.fill('t')).toBe(200);
   });
 
-  it('have no default limit without keys, and take no room from the keys that come later @nightly', () => {
+  it('have no default limit without keys, and take no room from the keys that come later @weekly', () => {
     const { callerOf, send } = start();
     const [anybody, ann] = [callerOf(''), callerOf('ann')];
     anybody.codeOf('aeron.create', { topic: 't', settings: { maxBytes: 12 * MIB } });
@@ -430,7 +430,7 @@ it('the workers of one caller have a quota, and end with their session or their 
   expect(requests.usage().workers).toMatchObject({ identity: 'ann', used: 1 });
 });
 
-it('a million waiting retries fit the default limit, and a healthy key goes on beside them @nightly', () => {
+it('a million waiting retries fit the default limit, and a healthy key goes on beside them @weekly', () => {
   const { callerOf, requests, state } = start(undefined, 2 ** 40, 640 * MIB);
   const { codeOf, take } = callerOf('eve');
   codeOf('aeron.create', { topic: 't', settings: {} });
@@ -505,7 +505,7 @@ describe('the timer', () => {
     expect(many.filter((name) => stage.state.topics.get(name).log.isEmpty)).toEqual(['g7']);
   });
 
-  it('serves the earliest deadline first, and lets the owners take turns @nightly', () => {
+  it('serves the earliest deadline first, and lets the owners take turns @weekly', () => {
     const stage = start();
     aging(stage, 'eve', many, { maxAgeMs: 1001 });
     aging(stage, 'eve', ['earliest'], { maxAgeMs: 1000 });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * More clients than connect at a time, and than a new leader adds at a time. many-clients.nightly.test.ts has 1,000.
+ * More clients than connect at a time, and than a new leader adds at a time. many-clients.weekly.test.ts has 1,000.
  */
 import { simulate } from '@aeron/cluster/testing';
 import { count, createCounter } from './counter-service.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The recipes of docs/guides/operating/deploying.md that need no framework.
- * tests/deployment/main.ts runs the others at night.
+ * tests/deployment/main.ts runs the others weekly.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, renameSync, rmSync } from 'node:fs';

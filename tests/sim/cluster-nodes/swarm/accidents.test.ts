@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-// In CI, this feature is tested by cluster-nodes/clocks, identity and slowness.
 /** Each accident once, in a cheap run. The random runs meet them with other settings, and among more faults. */
 import { ACCIDENT_KINDS } from './accidents.ts';
 import { choosePlan, type Plan, withAccident } from './plan.ts';

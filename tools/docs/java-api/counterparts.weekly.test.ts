@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Checks our side of docs/reference/JAVA.md. tests/interop/api-map.nightly.test.ts checks Java's side. */
+/** Checks our side of docs/reference/JAVA.md. tests/interop/api-map.weekly.test.ts checks Java's side. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { OurExports, programOf } from '../../../tests/support/our-exports.ts';

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// In CI, this feature is tested by sim/cluster-nodes/members and members-faults.
 /**
- * The short form of members.nightly.test.ts. It has no limit for the wait of a call, because the machine may be busy.
+ * The short form of members.weekly.test.ts. It has no limit for the wait of a call, because the machine may be busy.
  */
 import { LONG_LEADER_TIMEOUTS, useTimeouts } from '../support/timeouts.ts';
 import { LIMIT_MS, MemberChanges } from './support/member-changes.ts';

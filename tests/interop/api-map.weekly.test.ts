@@ -36,7 +36,7 @@ it.each(['io.aeron', 'io.aeron.security', 'io.aeron.driver', 'io.aeron.archive',
   },
 );
 
-it('each public class of the agent has a counterpart or advice @nightly', () => {
+it('each public class of the agent has a counterpart or advice @weekly', () => {
   compileEventRecords();
   const agentClasses = publicClasses(agentJar(), /^io\/aeron\/agent\//);
   expect(mappedClasses('io.aeron.agent')).toEqual(classesOf('io.aeron.agent', agentClasses));

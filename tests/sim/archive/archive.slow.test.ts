@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-// In CI, the same is proven by the step `simulation`.
 /** Simulated runs of an archive with its clients. `npm run sim -- --scenario archive` runs many more seeds. */
 import { runSeed } from '../run-seed.ts';
 import { runSeeds } from '../run-seeds.ts';

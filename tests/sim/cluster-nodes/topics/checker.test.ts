@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The checker must name each kind of fault. These tests falsify the history of a correct run; those of
- * sabotage.nightly.test.ts break the product.
+ * sabotage.test.ts break the product.
  */
 import { checkHistory, type FindingKind } from '../../../support/topics/checker.ts';
 import type { Consumer, Handling, History, Loop, Publish, Remains, Seen } from '../../../support/topics/history.ts';

@@ -1,6 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-// In CI, this feature is tested by the step `simulated-nodes`, and cluster-nodes/last-witness and leadership for the
-// faults.
 /**
  * Random runs must notice faults that the cluster once had. Each test undoes a fix, and searches a range of seeds.
  * To stay short, it chooses a part of the plan. With AERON_UNGUIDED=1 the seed chooses all, as in `npm run sim`.
