@@ -15,7 +15,7 @@ const MAX_PROCESSES = 4;
 export async function ensureBundled(root, others, { force = false } = {}) {
   const toolsMs = sourcesOf(join(root, 'tools', 'build')).newestMs;
   const stale = [...readPackages(root).map(({ folder }) => folder), ...others]
-    .map((folder) => ({ folder, ...sourcesOf(join(root, folder)) }))
+    .map((folder) => ({ folder, ...bundledSourcesOf(root, folder) }))
     .filter(
       ({ folder, newestMs }) =>
         force ||
@@ -82,6 +82,11 @@ function exitOnFailure(what, status) {
     console.error(`${what} failed with status ${status}`);
     process.exit(1);
   }
+}
+
+/** The benchmarks also bundle helpers of the tests. */
+function bundledSourcesOf(root, folder) {
+  return sourcesOf(join(root, folder), folder === 'bench' ? sourcesOf(join(root, 'tests', 'support')) : undefined);
 }
 
 /** @returns the time of the newest source file, and the sum of their lengths. */
