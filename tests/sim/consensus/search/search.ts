@@ -161,8 +161,8 @@ class Search {
   }
 
   /**
-   * Either of the other members may answer the wiped one, or both. A delayed message may outlast the disk of its sender.
-   * One to the wiped member can't, because the answers follow it in the same ordered stream.
+   * Either of the other members may answer the wiped one, or both. A delayed message may outlast the disk of its
+   * sender. One to the wiped member can't, because the answers follow it in the same ordered stream.
    */
   #expandWipe(world: World, id: number): void {
     if (this.#bounds.wipe !== true || world.hasLostDisk || world.delayed?.to === id) {
@@ -232,7 +232,7 @@ class Search {
     return hasJoined && logEnd.logPosition < this.#bounds.entries ? logEnd.logLeadershipTermId : -1;
   }
 
-  /** A follower records only what its leader has sent. That the leader knows this matters only for a rejoining member. */
+  /** A follower records only what its leader has sent. Only a rejoining member needs the leader to know that. */
   #publish(world: World, followerId: number): World {
     const { leaderOffset, logEnd } = memberOf(world, followerId);
     const leaderId = (followerId + leaderOffset) % world.members.length;
