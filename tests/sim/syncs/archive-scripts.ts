@@ -281,6 +281,47 @@ export const SEGMENT_SCRIPTS: readonly Script[] = [
   ),
 
   inModes(
+    'a start deletes the leftover segment of an emptied recording that begins inside it',
+    { level0: [] },
+    async (archive, cuts) => {
+      await archive.begin(0, 1);
+      await archive.store('aa');
+      await archive.end();
+      const { onCall } = archive.faults;
+      archive.faults.onCall = (operation, path) => {
+        if (operation === 'delete' && path === FIRST_SEGMENT) {
+          archive.faults.readOnlyDirectory = ARCHIVE_DIRECTORY;
+        }
+      };
+      await archive.ask((client) => client.truncateRecording(0, FRAME_LENGTH));
+      await archive.rest();
+      archive.faults.onCall = onCall;
+      cuts.confirm('-');
+      await archive.restart('kill');
+      await archive.extend();
+      await cuts.change('-b', () => archive.store('b'));
+    },
+  ),
+
+  ...[7, 0].map((count) =>
+    inModes(
+      `a leftover segment whose deletion has failed does not come back after ${count} messages`,
+      { level0: [] },
+      async (archive, cuts) => {
+        await archive.add('aaaaaaaaaa');
+        archive.faults.failNext({ operation: 'delete', pathIncludes: '.rec', count: count === 0 ? 2 : 1 }, 'EIO');
+        await archive.ask((client) => client.truncateRecording(0, count * FRAME_LENGTH));
+        await archive.rest();
+        cuts.confirm(`a{${count}}`);
+        await archive.extend();
+        await cuts.change(`a{${count}}b`, () => archive.store('b'));
+        await archive.restart('kill');
+        cuts.confirm(`a{${count}}b`);
+      },
+    ),
+  ),
+
+  inModes(
     'a changed start position survives',
     { level0: ['pending-changes.ts #write replaceFile', 'catalog-file.ts makeDurable #syncContent'], protected: [] },
     async (archive, cuts) => {

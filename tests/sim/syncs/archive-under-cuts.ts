@@ -55,9 +55,9 @@ export class ArchiveUnderCuts extends ProtectedStage {
     return this.stage.settle(request(this.client));
   }
 
-  /** Begins a recording at the start of a segment. */
-  async begin(segmentIndex = 0): Promise<void> {
-    const channel = `${CHANNEL}|init-term-id=0|term-id=${segmentIndex}|term-offset=0`;
+  /** Begins a recording at a message of a segment. */
+  async begin(segmentIndex = 0, messageIndex = 0): Promise<void> {
+    const channel = `${CHANNEL}|init-term-id=0|term-id=${segmentIndex}|term-offset=${messageIndex * FRAME_LENGTH}`;
     const { publication, recording } = await this.ask((client) => client.addRecordedPublication(channel, 1001));
     this.#active = { publication, recordingId: recording.recordingId };
   }

@@ -64,6 +64,17 @@ export class SegmentStore {
     );
   }
 
+  /** Deletes the segments that a truncation at `position` has emptied, also after a gap. Detached segments stay. */
+  removeTruncated(recording: RecordingGeometry, position: number): void {
+    const { recordingId, startPosition } = recording;
+    const from = position === startPosition ? segmentBasePosition(recording, position) : position;
+    for (const base of this.list().get(recordingId) ?? []) {
+      if (base >= from) {
+        this.remove(recordingId, base);
+      }
+    }
+  }
+
   /** Blocks until the disk has neither the tail nor the deleted segments of a truncation at `position`. */
   finishTruncation(recording: RecordingGeometry, position: number): void {
     const { recordingId, startPosition } = recording;

@@ -138,6 +138,10 @@ export class Durability {
       this.#dependencies.store.removeFollowing(recording, recording.stopPosition);
     }
     if (this.#truncated.has(recording.recordingId)) {
+      // A truncation may have failed to delete a file. Recovery has dealt with the truncations before the start.
+      if (this.revisionOf(recording.recordingId) > 0) {
+        this.#dependencies.store.removeTruncated(recording, recording.stopPosition);
+      }
       try {
         this.#dependencies.store.finishTruncation(recording, recording.stopPosition);
       } catch (error) {

@@ -227,7 +227,7 @@ function finishDeletion({ fileNames }: PendingDeletion, { files, directory }: Se
 function isInUse(name: string, catalog: Catalog): boolean {
   const segment = parseSegmentFileName(name);
   const recording = segment && catalog.find(segment.recordingId);
-  if (segment === undefined || recording === undefined) {
+  if (segment === undefined || recording === undefined || recording.stopPosition === recording.startPosition) {
     return false;
   }
   const { startPosition, stopPosition } = recording;
