@@ -162,6 +162,12 @@ function sendNewLeadershipTerm(member: Member, peer: Peer): void {
   const peerTermId = peer.log?.logLeadershipTermId ?? log.terms.lastUpTo(leadershipTermId - 1);
   const [logLeadershipTermId, next] = termsToName(log.terms, peer, peerTermId);
   const afterNext = next && log.terms.next(next.leadershipTermId);
+  // A rejoining member catches up to here. It may have confirmed entries that the leader has not recorded yet.
+  const logPosition = Math.max(log.appendPosition, publishedPosition);
+  const follower = member.asLeader.follower(peer.memberId);
+  if (follower !== undefined) {
+    follower.announcedPosition = logPosition;
+  }
   member.send(peer.memberId, {
     type: 'NewLeadershipTerm',
     logLeadershipTermId,
@@ -170,8 +176,7 @@ function sendNewLeadershipTerm(member: Member, peer: Peer): void {
     nextLogPosition: afterNext?.termBaseLogPosition ?? NULL_VALUE,
     leadershipTermId,
     termBaseLogPosition,
-    // A rejoining member catches up to here. It may have confirmed entries that the leader has not recorded yet.
-    logPosition: Math.max(log.appendPosition, publishedPosition),
+    logPosition,
     commitPosition: log.quorumPosition,
     leaderRecordingId: NULL_VALUE,
     timestamp: 0,
@@ -241,7 +246,8 @@ function onFollowerStatus(member: Member, follower: Progress, message: AppendPos
   }
   const isCatchingUp = (flags & APPEND_POSITION_CATCHUP) !== 0;
   follower.isCatchingUp = isCatchingUp;
-  if ((isCatchingUp || follower.catchup !== undefined) && logPosition >= member.log.appendPosition) {
+  const hasCaughtUp = logPosition >= Math.max(member.log.appendPosition, follower.announcedPosition);
+  if ((isCatchingUp || follower.catchup !== undefined) && hasCaughtUp) {
     stopCatchup(member, follower);
     member.send(followerMemberId, { type: 'StopCatchup', leadershipTermId, followerMemberId });
   } else if (follower.hasJoined && !isCatchingUp && !member.peers.get(followerMemberId).isJava) {

@@ -17,6 +17,7 @@ import {
 import { type Configuration, replaces } from './configuration.ts';
 import { DISK_OK } from './disk-levels.ts';
 import type { ChangeMembers, Input, LocalStatus } from './inputs.ts';
+import { APPEND_POSITION_CATCHUP } from './messages.ts';
 
 describe.each(['learner', 'standby'] as const)('a %s', (role) => {
   const configuration = configurationOf(3, role, role);
@@ -268,6 +269,18 @@ describe('a member that has lost its disk', () => {
       .saidTo(1)
       .at(-1);
     expect(answer).toMatchObject({ type: 'NewLeadershipTerm', logPosition: END + 32 });
+  });
+
+  it('keeps its replay up to the announced position, although the archive of the leader lags', () => {
+    const leader = new LoneMember().lead().step({ type: 'logAppended', publishedPosition: END + 2048 });
+    leader.step(canvass({})).step({ type: 'logAppended', publishedPosition: END + 4096 });
+    const stopsAt = (position: number) =>
+      leader
+        .record(position)
+        .step({ ...appendPosition(1, position), flags: APPEND_POSITION_CATCHUP })
+        .saidTo(1)
+        .some(({ type }) => type === 'StopCatchup');
+    expect([END + 32, END + 2048].map(stopsAt)).toEqual([false, true]);
   });
 
   it('votes by its own log only after it has caught up', () => {

@@ -76,6 +76,8 @@ export class Progress {
   diskLevel: DiskLevel = DISK_OK;
   /** Whether it replays the log or takes a snapshot. */
   isBusy = false;
+  /** The log position in the last `NewLeadershipTerm` to it. It may need its replay up to there. */
+  announcedPosition = 0;
   /** The replay that lets it catch up. */
   catchup: { readonly endpoint: string; readonly position: number } | undefined;
   hasTerminated = false;

@@ -102,7 +102,7 @@ const PROGRESS: Fields<Progress> = {
     Math.max(confirmedPosition, electionState === 'CLOSED' ? log.quorumPosition : -1),
   ...excuse(CONFIGURED, 'memberId', 'isVoter'),
   ...excuse(TIMING, 'reportedPosition', 'hasJoined', 'isDegraded', 'diskLevel', 'isBusy'),
-  ...excuse(TRANSPORT, 'isCatchingUp', 'catchup'),
+  ...excuse(TRANSPORT, 'isCatchingUp', 'announcedPosition', 'catchup'),
   hasTerminated: CONSTANT,
 };
 
