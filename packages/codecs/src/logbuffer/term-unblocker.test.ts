@@ -130,6 +130,28 @@ describe('unblocking a log', () => {
     expect(unblockAbandonedLog(log.terms, log.metadata, 192, log.termLength)).toBe(false);
   });
 
+  it('keeps a committed message in an abandoned log', () => {
+    const log = new PublicationLog(newTestLog());
+    act(log, { length: 32, fate: 'committed' }, new Uint8Array(32));
+    expect(unblockAbandonedLog(log.terms, log.metadata, 0, log.termLength)).toBe(false);
+    expect(framesOf(log.termBuffer)).toMatchObject([{ length: 64, type: 1 }]);
+  });
+
+  it('keeps a message that is committed during the scan', () => {
+    const log = new PublicationLog(newTestLog());
+    act(log, { length: 32, fate: 'claimed' }, new Uint8Array(32));
+    act(log, { length: 32, fate: 'committed' }, new Uint8Array(32));
+    const term = log.termBuffer;
+    // The writer commits just after the first read of its frame length.
+    jest.spyOn(term, 'getInt32Volatile').mockImplementationOnce(() => {
+      putTestFrame(term, 0, 64, 1);
+      term.setMemory(32, 32, 0);
+      return 0;
+    });
+    expect(unblockLog(log.terms, log.metadata, 0, log.termLength)).toBe(false);
+    expect(framesOf(term).map(({ type }) => type)).toEqual([1, 1]);
+  });
+
   it('pads a claim that reaches the end of the term, and rotates', () => {
     const log = new PublicationLog(newTestLog({ termOffset: TEST_TERM_LENGTH - 96 }));
     locateTail(log);
@@ -209,6 +231,14 @@ describe.each(['publication', 'image'] as const)('cleaning a %s', (kind) => {
       }),
       { numRuns: 60 },
     );
+  });
+
+  it('skips a range of zeros only if everything before it is clean', () => {
+    const cleaner = new TermCleaner(kind, newTestLog().terms, 64);
+    cleaner.skip(96, 4096);
+    expect(cleaner.position).toBe(64);
+    cleaner.skip(64, 4096);
+    expect(cleaner.position).toBe(4096);
   });
 
   it('clears whole slots only', () => {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { SeededRandom } from '@aeron/core/testing';
+import { StaticWindowCongestionControl } from '../strategies/congestion-control.ts';
 import { FRAME, ImageFlowFixture, TERM_ID, WINDOW } from '../testing/flow-fixtures.ts';
 import { TERM_LENGTH } from '../testing/ipc-log.ts';
 
@@ -55,6 +56,11 @@ describe('ImageFlow', () => {
     expect(fixture.rebuild.get()).toBe(TERM_LENGTH);
     fixture.flow.update({ ns: 1 });
     expect(fixture.rebuild.get()).toBe(TERM_LENGTH + FRAME);
+  });
+
+  it('expects packets up to half a term ahead, however small the window is', () => {
+    const { flow } = new ImageFlowFixture(0, new StaticWindowCongestionControl(4 * FRAME));
+    expect(flow.reachPosition()).toBe(TERM_LENGTH / 2);
   });
 
   it('reports a gap with its term id', () => {

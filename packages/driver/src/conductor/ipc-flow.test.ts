@@ -108,6 +108,45 @@ describe('IpcFlow', () => {
     }
   });
 
+  it('needs the log from the slowest subscriber on', () => {
+    const { log, flow, subscribe } = ipcFlowFixture();
+    log.publishToPosition(8192);
+    subscribe().set(4096);
+    subscribe().set(8192);
+    flow.update();
+    expect(flow.neededPosition()).toBe(4096);
+  });
+
+  it('expects publishers to overshoot the limit up to the end of its term', () => {
+    const { flow, subscribe } = ipcFlowFixture();
+    subscribe();
+    flow.update();
+    expect(flow.reachPosition()).toBe(TERM_LENGTH);
+  });
+
+  it('back pressures the publishers while pages ahead of them are given back', () => {
+    const { flow, publisherLimit, subscribe } = ipcFlowFixture();
+    subscribe();
+    flow.update();
+    const limits: number[] = [];
+    const discard = (): boolean => {
+      limits.push(publisherLimit.get());
+      return true;
+    };
+    flow.discardAhead({ discard, path: '/log' }, 4096, 8192);
+    expect([...limits, publisherLimit.get()]).toEqual([0, WINDOW]);
+  });
+
+  it('opens no window for held publishers until they are released', () => {
+    const { flow, publisherLimit, subscribe } = ipcFlowFixture();
+    subscribe();
+    flow.hold(true);
+    flow.update();
+    expect(publisherLimit.get()).toBe(0);
+    flow.hold(false);
+    expect(publisherLimit.get()).toBe(WINDOW);
+  });
+
   it('starts at a given position', () => {
     const start = { initialTermId: -2, termId: 3, termOffset: 4096 };
     const { flow, publisherPosition, publisherLimit, subscribe } = ipcFlowFixture(start);

@@ -15,7 +15,7 @@ function stream({ isSparse = true, hasHoles = true } = {}) {
   const [subscriber, counter] = [subscribe(), log.newCounter()];
   const pages = new Set<number>();
   const errors: Error[] = [];
-  const hooks: { onDiscard?: () => void; onWait?: () => void } = {};
+  const hooks: { onDiscard?: () => void; onDiscardAhead?: () => void; onWait?: () => void } = {};
   const discard = (start: number, end: number): boolean => {
     hooks.onDiscard?.();
     for (let at = start; hasHoles && at < end; at += PAGE) {
@@ -25,7 +25,10 @@ function stream({ isSparse = true, hasHoles = true } = {}) {
     return hasHoles;
   };
   const memories = new LogMemories(PAGE);
-  const discardAhead = (start: number, end: number) => flow.discardAhead({ discard, path: '/log' }, start, end);
+  const discardAhead = (start: number, end: number) => {
+    hooks.onDiscardAhead?.();
+    return flow.discardAhead({ discard, path: '/log' }, start, end);
+  };
   const hold = (isHeld: boolean) => flow.hold(isHeld);
   const onError = (error: Error) => void errors.push(error);
   memories.add(
@@ -111,6 +114,28 @@ describe('the memory of a log', () => {
     expect(limits.slice(0, 3)).toEqual([RING + FRAME, RING + FRAME, RING + FRAME]);
     expect({ errors, word: terms[0]?.getInt32(TERM_LENGTH / 2) }).toEqual({ errors: [], word: 42 });
     expect(publisherLimit.get()).toBeGreaterThan(RING + FRAME);
+  });
+
+  it('stays if a publisher has written into it since the range was chosen', () => {
+    const { log, terms, tick, publish, hooks, errors } = stream();
+    publish(RING + FRAME);
+    tick();
+    hooks.onDiscardAhead = jest.fn().mockImplementationOnce(() => {
+      log.moveTailAndDie(TERM_LENGTH / 2);
+      terms[0]?.putInt32(TERM_LENGTH / 2, 42);
+    });
+    tick();
+    expect({ errors, word: terms[0]?.getInt32(TERM_LENGTH / 2) }).toEqual({ errors: [], word: 42 });
+  });
+
+  it('goes at a later tick if a publisher has moved since the range was chosen', () => {
+    const { log, tick, publish, hooks, held } = stream();
+    publish(RING + FRAME);
+    tick();
+    hooks.onDiscardAhead = jest.fn().mockImplementationOnce(() => log.moveTailAndDie(FRAME));
+    tick();
+    tick();
+    expect(held().real).toBe(TERM_LENGTH / 4 + PAGE);
   });
 
   it('reports a message that has got past the margin meanwhile', () => {

@@ -41,6 +41,30 @@ describe('PublicationFlow', () => {
     expect(log.frameLengthAt(4 * FRAME)).toBe(FRAME);
   });
 
+  it('needs what may be resent, and what a spy has not read', () => {
+    const { log, flow, senderPosition, state } = publicationFlowFixture();
+    log.publishToPosition(8 * FRAME);
+    senderPosition.set(8 * FRAME);
+    state.putResendStart({ value: 4 * FRAME });
+    flow.update(true);
+    expect(flow.neededPosition()).toBe(4 * FRAME);
+    const spy = log.newCounter();
+    spy.set(FRAME);
+    flow.addSubscriber(spy);
+    expect(flow.neededPosition()).toBe(FRAME);
+  });
+
+  it('does not move the limit until the zeroing has caught up', () => {
+    const { log, flow, senderPosition, publisherLimit } = publicationFlowFixture();
+    const sent = 3 * TERM_LENGTH - FRAME;
+    log.publishToPosition(sent);
+    senderPosition.set(sent);
+    flow.update(true);
+    expect(publisherLimit.get()).toBe(0);
+    flow.update(true);
+    expect(publisherLimit.get()).toBe(sent + WINDOW);
+  });
+
   it('ignores a spy after its removal', () => {
     const { log, flow, senderPosition, publisherLimit, state } = publicationFlowFixture();
     const [slow, fast] = [log.newCounter(), log.newCounter()];

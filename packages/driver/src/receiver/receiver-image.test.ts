@@ -141,6 +141,47 @@ describe('packets of an image', () => {
   });
 });
 
+describe('the pages of an image', () => {
+  const PAGE = 4096;
+
+  function discardSecondPage(harness: ReceiverHarness): void {
+    const { correlationId } = harness.image.spec;
+    harness.command({ kind: 'discard-pages', correlationId, start: PAGE, end: 2 * PAGE });
+    harness.run(1 * MS);
+  }
+
+  it('are given back if no packet has reached them', () => {
+    const harness = ReceiverHarness.connected();
+    termAt(harness.image.log, PAGE).putInt32(PAGE, 42);
+    harness.peer.data(PAGE - 64, payloadOf(32, 1));
+    harness.run(1 * MS);
+    discardSecondPage(harness);
+    expect(logBytes(harness.image, PAGE, 4)).toEqual(new Uint8Array(4));
+  });
+
+  it('are kept if a packet has reached them since the conductor asked', () => {
+    const harness = ReceiverHarness.connected();
+    const frame = dataFrame(PAGE - 32, payloadOf(32, 1));
+    harness.peer.send(frame);
+    harness.run(1 * MS);
+    discardSecondPage(harness);
+    expect(logBytes(harness.image, PAGE - 32, 64)).toEqual(frame);
+  });
+
+  it('are written only as far as they are reserved', () => {
+    const harness = ReceiverHarness.connected();
+    const frame = dataFrame(PAGE - 32, payloadOf(32, 1));
+    const receiveWithin = (reservedPosition: number): Uint8Array => {
+      harness.image.state.reservedPosition = reservedPosition;
+      harness.peer.send(frame);
+      harness.run(1 * MS);
+      return logBytes(harness.image, PAGE - 32, 64);
+    };
+    expect(receiveWithin(PAGE)).toEqual(new Uint8Array(64));
+    expect(receiveWithin(2 * PAGE)).toEqual(frame);
+  });
+});
+
 describe('an invalid packet', () => {
   const cases: readonly (readonly [string, Uint8Array])[] = [
     ['an offset that is not aligned to a frame', withInt32(dataFrame(64, payloadOf(32, 1)), 8, 80)],

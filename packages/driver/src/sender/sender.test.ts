@@ -67,6 +67,15 @@ describe('what the conductor may give back', () => {
     expect(harness.system('RETRANSMITS_SENT')).toBe(1);
   });
 
+  it('ends at the position of a SETUP that a receiver may still answer', () => {
+    const { harness, publication, report } = sent(false);
+    report(1n, LENGTH, EOS_FLAG);
+    report(2n, 0, SETUP_FLAG);
+    publication.publish(FULL_PAYLOAD);
+    harness.run(200 * MS);
+    expect([publication.state.resendStartPosition, publication.senderPosition]).toEqual([LENGTH, LENGTH + MTU_LENGTH]);
+  });
+
   it('is never resent', () => {
     const { harness, peer, report } = sent(false);
     report(1n, MTU_LENGTH);
