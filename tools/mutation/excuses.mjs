@@ -236,6 +236,7 @@ const CONSENSUS = {
   'leading.ts': [
     { within: 'onAppendPosition', from: '{ return; }', to: '{}', reason: IS_FOLLOWER },
     { within: 'onCanvassPosition', from: 'follower !== undefined', to: 'true', reason: IS_FOLLOWER },
+    { within: 'sendNewLeadershipTerm', from: 'follower !== undefined', to: 'true', reason: IS_FOLLOWER },
     { within: 'onCanvassPosition', from: 'false', to: 'true', reason: IS_STALL },
     { within: 'onAppendPosition', from: 'follower === undefined', to: 'false', reason: IS_FOLLOWER },
     { within: 'onAppendPosition', from: '(flags & APPEND_POSITION_BUSY) !== 0', to: 'true', reason: IS_STALL },
