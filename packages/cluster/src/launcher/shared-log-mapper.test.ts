@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { nodePlatform } from '@aeron/core/internal';
 import { sharedLogMapper } from './cluster-node.ts';
 
-it('maps a log once, and unmaps it with its last user', () => {
+// Elsewhere, Node 20 may unmap a file only when it collects garbage.
+itUnless(NOT_LINUX)('maps a log once, and unmaps it with its last user', () => {
   const directory = mkdtempSync(`${tmpdir()}/shared-log-`);
   try {
     const path = `${directory}/1.logbuffer`;
