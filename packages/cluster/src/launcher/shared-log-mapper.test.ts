@@ -2,10 +2,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { nodePlatform } from '@aeron/core/internal';
+import { itUnless, NOT_POSIX } from '../../../../tests/support/skips.ts';
 import { sharedLogMapper } from './cluster-node.ts';
 
-// Elsewhere, Node 20 may unmap a file only when it collects garbage.
-itUnless(NOT_LINUX)('maps a log once, and unmaps it with its last user', () => {
+// On Windows, Node 20 unmaps a file only when it collects garbage.
+itUnless(NOT_POSIX)('maps a log once, and unmaps it with its last user', () => {
   const directory = mkdtempSync(`${tmpdir()}/shared-log-`);
   try {
     const path = `${directory}/1.logbuffer`;
