@@ -59,10 +59,10 @@ export async function compileMmapIo(root) {
   // The headers of Node 20 and later need a newer C++ standard than its build file requests.
   const standard = Number(process.versions.node.split('.')[0]) >= 22 ? 'c++20' : 'c++17';
   const env = { ...process.env, CXXFLAGS: process.env['CXXFLAGS'] ?? `-std=${standard}` };
-  // node-gyp would download the headers that most installations of Node already have.
+  // Otherwise node-gyp downloads the headers, or takes those of another Node from npm's configuration.
   const prefix = join(process.execPath, '..', '..');
   if (existsSync(join(prefix, 'include', 'node', 'node.h'))) {
-    env['npm_config_nodedir'] ??= prefix;
+    env['npm_config_nodedir'] = prefix;
   }
   const { command, first, shell } = npmCommand();
   const child = spawn(command, [...first, 'rebuild', 'mmap-io'], { cwd: root, stdio: 'ignore', env, shell });
