@@ -155,19 +155,18 @@ class MmapIoMappedFile implements MappedFile {
   }
 
   /**
-   * Unmaps the file by detaching its Buffer: mmap-io unmaps a Buffer when it is detached or collected. Node 20 can't
-   * detach a Buffer, so there the file is released at once through koffi.
+   * Releases the file at once through koffi. mmap-io itself unmaps a Buffer only in a turn of the event loop after the
+   * Buffer was detached or collected, and Node 20 can't detach it.
    */
   unmap(): void {
     const buffer = this.#buffer;
     if (buffer !== undefined) {
       this.#buffer = undefined;
-      if (!detach(buffer.buffer as ArrayBuffer)) {
-        const native = nativeMemory();
-        if (!(native instanceof Error)) {
-          native.release(buffer, buffer.length);
-        }
+      const native = nativeMemory();
+      if (!(native instanceof Error)) {
+        native.release(buffer, buffer.length);
       }
+      detach(buffer.buffer as ArrayBuffer);
     }
   }
 }
