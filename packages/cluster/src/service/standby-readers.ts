@@ -103,7 +103,8 @@ export class StandbyReaders {
     if (!isLast) {
       return true;
     }
-    const query = { data: Buffer.concat(this.#chunks), timeMs };
+    // The query gets memory of its own. A slice of Node's buffer pool would keep the whole pool while the query waits.
+    const query = { data: Buffer.from(new Uint8Array(Buffer.concat(this.#chunks)).buffer), timeMs };
     const reader = this.#readers.get(clusterSessionId);
     this.#chunks = [];
     this.#dependencies.meter.onQuery(reader?.session, queryId, query.data.length);
