@@ -127,7 +127,7 @@ const CLOSE_TIMEOUT_NS = 10e9;
  * The heap memory that a waiting message takes in addition to its bytes: a record, a view, the view's buffer, and a
  * slot in an array.
  */
-export const WAITING_OVERHEAD_LENGTH = 320;
+export const WAITING_OVERHEAD_LENGTH = 352;
 /** All sessions of one caller together may queue this many times the limit of one session. */
 const SESSIONS_PER_CALLER = 4;
 /**

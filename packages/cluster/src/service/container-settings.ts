@@ -119,7 +119,7 @@ const work = settingsTable(
       property: 'aeron.cluster.service.egress.queue.bytes',
       default: '16m',
       min: '1k',
-      doc: 'Memory for the messages that wait for a client that reads slowly; each takes 320 bytes besides its own. With more, its session is closed. All sessions of one caller together get four times as much, and all callers together an eighth of the heap, or twice this value if that is more.',
+      doc: 'Memory for the messages that wait for a client that reads slowly; each takes 352 bytes besides its own. With more, its session is closed. All sessions of one caller together get four times as much, and all callers together an eighth of the heap, or twice this value if that is more.',
     }),
     checksDivergence: boolean({
       property: 'aeron.cluster.service.divergence.check',
