@@ -208,9 +208,9 @@ it('a leader that is stopped keeps its gateway during the leadership transfer, a
     const [child, url] = [nodes.node(leaderId()), leaderUrl()];
     const socket = createConnection(Number(new URL(url).port), '127.0.0.1').resume();
     await once(socket, 'connect');
-    const printedLength = child.stderr.length;
+    const printedLength = child.output.length;
     child.signal('SIGTERM');
     await once(socket, 'close');
-    expect(child.stderr.slice(printedLength)).toMatch(/transfers leadership|leadership transfer/);
+    expect(child.output.slice(printedLength)).toMatch(/transfers leadership|leadership transfer/);
   });
 });

@@ -28,7 +28,7 @@ it('goes on committing while its service blocks, and serves on after errors of i
   rmSync(gate);
   await answer;
   await nodes.until(
-    () => /service 0 has paused for \d+ ms: /.test(nodes.node(0).stderr),
+    () => /service 0 has paused for \d+ ms: /.test(nodes.node(0).output),
     'the service reports its pause',
   );
 
@@ -59,7 +59,7 @@ it('takes properties files and presets, and names sync level 0 @weekly', async (
   const node = nodes.node(0);
   await nodes.stop(0);
   const { stdout, stderr } = node;
-  expect(stdout + stderr).toContain('WARNING: aeron.archive.file.sync.level=0');
+  expect(stdout + stderr).toContain('aeron.archive.file.sync.level=0');
 });
 
 it('deletes old snapshots by default, because its service takes snapshots @weekly', async () => {

@@ -70,7 +70,10 @@ it('aeronmd and aeron-archive answer probes and metrics, and refuse a port that 
   archive.signal('SIGTERM');
   expect(await archive.ended).toMatchObject({ code: 0 });
   driver.signal('SIGTERM');
-  expect(await driver.ended).toMatchObject({ signal: null, stdout: expect.stringContaining('Shutting down driver') });
+  expect(await driver.ended).toMatchObject({
+    signal: null,
+    stdout: expect.stringContaining('the media driver has stopped'),
+  });
 });
 
 it('a member whose service hangs still answers, and says that it is not healthy @weekly', async () => {

@@ -13,7 +13,7 @@ import {
 import { MemberFiles } from '@aeron/cluster/files/member-files';
 import { RecordingLog } from '@aeron/cluster/files/recording-log';
 import { type AtomicBuffer, claimMarkFile, type Platform } from '@aeron/core/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld, testLogger } from '@aeron/core/testing';
 import { goldenLines, goldenRow } from './golden-rows.ts';
 
 const golden = JSON.parse(
@@ -121,7 +121,7 @@ describe('cluster-mark.dat', () => {
     markDirectory: DIRECTORY,
     errorBufferLength: 1024 * 1024,
     filePageSize: 4096,
-    notice: () => undefined,
+    logger: testLogger(),
     signal: undefined,
   } as const;
 

@@ -4,6 +4,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Aeron } from '@aeron/client';
+import { warningLogger } from '@aeron/core/testing';
 import { MediaDriver, type MediaDriverOptions } from '@aeron/driver';
 
 const SHARED_MEMORY = '/dev/shm';
@@ -38,7 +39,7 @@ export class Loopback {
       ipcTermBufferLength: '64k',
       timerIntervalNs: '20ms',
       publicationLingerTimeoutNs: '100ms',
-      notice: (_stream, text) => errors.push(new Error(text)),
+      logger: warningLogger((text) => errors.push(new Error(text))),
       errorHandler: report,
       ...options,
     });

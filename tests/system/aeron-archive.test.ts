@@ -93,7 +93,7 @@ describe('aeron-archive', () => {
       expect(await textsOf(client, recordingId)).toEqual(['before the crash']);
       await client.close();
       second.signal('SIGTERM');
-      expect(await second.ended).toMatchObject({ code: 0, stdout: expect.stringMatching(/Shutting down archive/) });
+      expect(await second.ended).toMatchObject({ code: 0, stdout: expect.stringMatching(/the archive has stopped/) });
     }));
 
   it('works with a media driver that is already running', () =>

@@ -69,7 +69,11 @@ describe('aeronmd', () => {
     const child = await startDriver(directory);
     const ring = new ManyToOneRingBuffer(mapCncFile(platform, cncFilePath(directory)).toDriver);
     child.signal(signal);
-    expect(await child.ended).toMatchObject({ code: 0, stderr: '', stdout: 'Shutting down driver...\n' });
+    expect(await child.ended).toMatchObject({
+      code: 0,
+      stderr: '',
+      stdout: expect.stringMatching(/^.*\[STARTED\]\n.*\[STOPPING\]\n.*\[STOPPED\]\n$/),
+    });
     expect(ring.consumerHeartbeatTimeMs).toBe(-1);
     expect(existsSync(directory)).toBe(true);
   });

@@ -7,6 +7,7 @@
 import { createSocket } from 'node:dgram';
 import { existsSync } from 'node:fs';
 import { Aeron } from '@aeron/client';
+import { testLogger } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { CELLS, provoke, STREAM, suppliersModule, type Way } from '../support/agent-crashes.ts';
 import { freePort } from '../support/ports.ts';
@@ -50,7 +51,7 @@ describe('an embedded driver', () => {
         dirDeleteOnShutdown: true,
         publicationTermBufferLength: '64k',
         errorHandler: (error) => errors.push(error),
-        notice: (_stream, text) => notices.push(text),
+        logger: testLogger((text) => notices.push(text)),
       });
       const reason = way === 'throws' ? /crashed on purpose/ : /ended unexpectedly.*exitCode=7/;
       const failure = driver.closed.catch((error: unknown) => error);
@@ -89,7 +90,7 @@ describe('an embedded driver', () => {
         dirDeleteOnShutdown: true,
         publicationTermBufferLength: '64k',
         errorHandler: () => undefined,
-        notice: () => undefined,
+        logger: testLogger(),
       });
       const { aeronDirectoryName } = driver;
       const aeron = await Aeron.connect({ aeronDirectoryName, errorHandler: () => undefined });

@@ -7,6 +7,7 @@ import { readdirSync, rmSync, unlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Archive, ArchiveClient, type ArchiveOptions } from '@aeron/archive';
 import { ChannelUri } from '@aeron/client';
+import { testLogger } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { describeUnless } from '../support/skips.ts';
 import { MIB, onDisk, whyNoDisk } from '../support/small-disk.ts';
@@ -31,7 +32,7 @@ async function open(disk: string, options: ArchiveOptions = {}) {
       callingThread: 'guest',
       segmentFileLength: '1m',
       lowStorageSpaceThreshold: '4m',
-      notice: () => undefined,
+      logger: testLogger(),
       errorHandler: (error) => errors.push(error.message),
       ...options,
     });

@@ -5,6 +5,7 @@
  */
 import { existsSync } from 'node:fs';
 import { Archive, ArchiveClient, ArchivingMediaDriver } from '@aeron/archive';
+import { testLogger } from '@aeron/core/testing';
 import { onStage, type Stage } from '../support/stage.ts';
 
 jest.setTimeout(10 * 60_000);
@@ -13,7 +14,7 @@ function optionsOn(stage: Stage) {
   return {
     errorHandler: () => undefined,
     driver: { aeronDirectoryName: stage.newDirectory(), dirDeleteOnShutdown: true },
-    archive: { archiveDirectoryName: stage.newFolder(), controlChannelEnabled: false, notice: () => undefined },
+    archive: { archiveDirectoryName: stage.newFolder(), controlChannelEnabled: false, logger: testLogger() },
   };
 }
 
@@ -68,7 +69,7 @@ describe('an archiving media driver', () => {
         const { archiveDirectoryName } = server.archive.config;
         await using again = await ArchivingMediaDriver.launch({
           ...optionsOn(stage),
-          archive: { archiveDirectoryName, controlChannelEnabled: false, notice: () => undefined },
+          archive: { archiveDirectoryName, controlChannelEnabled: false, logger: testLogger() },
         });
         expect(again.archive).toBeInstanceOf(Archive);
       }

@@ -165,7 +165,10 @@ describe('the log of a driver', () => {
       await stopDriver(driver);
       const { START, CMD_IN_CLIENT_CLOSE, CMD_IN_KEEPALIVE_CLIENT } = countsOf(linesOf(path));
       expect({ START, CMD_IN_CLIENT_CLOSE, CMD_IN_KEEPALIVE_CLIENT }).toEqual({ START: 1, CMD_IN_CLIENT_CLOSE: 1 });
-      expect(await driver.ended).toMatchObject({ stdout: 'Shutting down driver...\n', stderr: '' });
+      expect(await driver.ended).toMatchObject({
+        stdout: expect.stringMatching(/^.*\[STARTED\]\n.*\[STOPPING\]\n.*\[STOPPED\]\n$/),
+        stderr: '',
+      });
 
       writeFileSync(file, 'aeron.event.buffer.length=1000\n');
       const refused = await stage.start(AERONMD, args, { execArgv: REGISTER }).ended;

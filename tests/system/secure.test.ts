@@ -8,6 +8,7 @@ import { chmodSync, existsSync, readFileSync, renameSync, statSync, writeFileSyn
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { SECURITY_COUNTER_TYPE_ID } from '@aeron/codecs/internal';
+import { testLogger } from '@aeron/core/testing';
 import type { MediaDriverOptions } from '@aeron/driver';
 import { Consumer, Producer } from '../sim/udp/traffic.ts';
 import { Loopback, type LoopbackNode, turnsUntil } from '../support/loopback.ts';
@@ -84,8 +85,8 @@ afterEach(() => loopback.close());
 const pairs = variants(PAIRS, (_, index) => index === 0);
 it.each(pairs)('drivers deliver all messages while a key is rotated: %j and %j', async (aOptions, bOptions) => {
   const notices: string[] = [];
-  const a = await loopback.node({ ...aOptions, ...keysOf('a'), notice: (_, text) => notices.push(text) });
-  const b = await loopback.node({ ...bOptions, ...keysOf('b'), notice: () => undefined });
+  const a = await loopback.node({ ...aOptions, ...keysOf('a'), logger: testLogger((text) => notices.push(text)) });
+  const b = await loopback.node({ ...bOptions, ...keysOf('b'), logger: testLogger() });
   const trust = (count: number) => () =>
     [a, b].every((node) => securityCounter(node, 'Security: trusted keys') === count);
   const [there, back] = [await stream(a, b), await stream(b, a)];
@@ -118,7 +119,7 @@ it('a private key is safe from other users, from being overwritten, and from bei
   const { driver } = await loopback.node({
     ...keysOf('a'),
     printConfiguration: true,
-    notice: (_, text) => printed.push(text),
+    logger: testLogger((text) => printed.push(text)),
   });
   const visible = Buffer.concat([
     Buffer.from(printed.join()),
@@ -194,7 +195,7 @@ itUnless(NOT_LINUX)(
   async () => {
     await aeronKey('new', 'inner.key', '--addresses', '127.0.0.1', ...MEMBER);
     const [outside, inside] = [await freePort(), await freePort()];
-    const keys = { ...keysOf('inner'), notice: () => undefined };
+    const keys = { ...keysOf('inner'), logger: testLogger() };
     const { aeron } = await loopback.node({ ...keys, securityPublishedPorts: `${outside}:${inside}` });
     const [front, back] = [createSocket('udp4'), createSocket('udp4')];
     try {

@@ -15,6 +15,8 @@ export {
   type ErrorCategory,
   isAeronError,
 } from './values/aeron-error.ts';
+export { INFO_CODES } from './values/info-codes.ts';
+export type { LogCode, LogDetails, Logger } from './values/log-record.ts';
 export {
   bytesOf,
   DURATION_FORMS,

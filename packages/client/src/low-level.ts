@@ -48,6 +48,7 @@ export {
   IDLE_YIELD,
   type IdleStrategy,
   type IdleStrategyDependencies,
+  INFO_CODES,
   idleStrategyAlias,
   MAX_COUNTER_KEY_LENGTH,
   MAX_COUNTER_LABEL_LENGTH,

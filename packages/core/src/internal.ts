@@ -7,6 +7,7 @@ export {
   batchHeaderLength,
   callEnd,
   callKind,
+  consoleLogger,
   DeadlineTimer,
   digestBytes,
   digestLong,
@@ -22,6 +23,9 @@ export {
   isName,
   isPowerOfTwo,
   kindOf,
+  type LogCode,
+  type LogRecord,
+  loggerOf,
   MAX_LIST_HEADER_LENGTH,
   mix,
   mixText,
@@ -30,6 +34,7 @@ export {
   type PendingCall,
   PendingCalls,
   PendingRequests,
+  passRecord,
   putBatchHeader,
   type RequestKey,
   type RequestLimits,
@@ -37,7 +42,6 @@ export {
   Turns,
   toError,
   WARNING_CODES,
-  warningLine,
   widenTexts,
 } from '@aeron/base/internal';
 export * from './agent/agent-invoker.ts';
@@ -70,6 +74,7 @@ export * from './concurrent/one-to-one-ring-buffer.ts';
 export * from './concurrent/ring-buffer-descriptor.ts';
 export * from './config/file-access-setting.ts';
 export * from './config/idle-strategy-settings.ts';
+export * from './config/log-settings.ts';
 export * from './config/nearest-name.ts';
 export * from './config/properties.ts';
 export * from './config/resolve-settings.ts';
@@ -81,6 +86,8 @@ export * from './counters/counters-manager.ts';
 export * from './counters/distinct-error-log.ts';
 export * from './counters/guarded-counter.ts';
 export * from './index.ts';
+export * from './log/component-logger.ts';
+export * from './log/standard-logger.ts';
 export * from './mark-file/claim-mark-file.ts';
 export { lockUnusedMarkFile } from './mark-file/claim-mark-file.ts';
 export type * from './mark-file/mark-file.ts';

@@ -13,7 +13,7 @@ export type { DriverConfig, DriverOptions } from './config/driver-config.ts';
 export { MediaDriver } from './launch/media-driver.ts';
 export type { DriverDependencies, MediaDriverOptions } from './launch/media-driver-options.ts';
 export type { NameResolverSupplier } from './naming/create-name-resolver.ts';
-export type { DriverSuppliers, NoticeStream, TerminationValidator } from './shared/driver-suppliers.ts';
+export type { DriverSuppliers, TerminationValidator } from './shared/driver-suppliers.ts';
 export {
   DRIVER_CHANNELS,
   type DriverChannelName,

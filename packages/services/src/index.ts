@@ -6,6 +6,7 @@
  * @packageDocumentation
  */
 
+export type { LogCode, LogDetails, Logger } from '@aeron/base';
 export type { Bytes } from '@aeron/base/internal';
 export type {
   Aged,

@@ -108,19 +108,19 @@ export class LocalCluster implements AsyncDisposable {
 
   #onLine(line: string): void {
     this.#output.push(line);
-    const [, started, pid] = /^node (\d+) has started: pid=(\d+)/.exec(line) ?? [];
-    const [, ended] = /^node (\d+) has ended/.exec(line) ?? [];
+    const [, started, pid] = /: node (\d+) has started: pid=(\d+)/.exec(line) ?? [];
+    const [, ended] = /: node (\d+) has ended/.exec(line) ?? [];
     if (started !== undefined) {
       this.#pids.set(Number(started), Number(pid));
     } else if (ended !== undefined && !this.#killed.has(Number(ended))) {
       this.#fail(line);
     }
-    this.#ingressEndpoints = /^ingress endpoints: (.+)$/.exec(line)?.[1] ?? this.#ingressEndpoints;
+    this.#ingressEndpoints = /: ingress endpoints: (\S+)/.exec(line)?.[1] ?? this.#ingressEndpoints;
   }
 
   #fail(reason: string): void {
     // A stack would crowd out the message of its error.
-    const lastLines = this.#output.filter((line) => !/^\[\d\] +at /.test(line)).slice(-LAST_LINES);
+    const lastLines = this.#output.filter((line) => !/ {4}at /.test(line)).slice(-LAST_LINES);
     this.#failure.abort(new Error([`${reason}. Last output:`, ...lastLines].join('\n')));
   }
 }

@@ -52,7 +52,7 @@ export class Viewer {
     const program = new Child(PROGRAM, args);
     this.#programs.push(program);
     return until(
-      () => /^Open (\S+)\n/.exec(program.stdout)?.[1],
+      () => /^Open (\S+)\n/m.exec(program.stdout)?.[1],
       () => `a URL: ${program.stderr}`,
       LIMIT_MS,
     );

@@ -116,7 +116,7 @@ async function run(): Promise<void> {
   const restartMs = await timed(async () => {
     await nodes.startNode(id);
     await until(
-      () => / follows | leads/.test(nodes.node(id).stderr),
+      () => / follows | leads/.test(nodes.node(id).output),
       () => nodes.node(id).stderr,
       LIMIT_MS,
     );

@@ -92,7 +92,7 @@ await expectLevel(oldLevel, undefined);
 await restart(2, 'new', 'SIGTERM');
 await until(async () => (await operator.status()).featureLevel === NEW_LEVEL, 'the level has risen');
 await expectLevel(NEW_LEVEL, 'new');
-await until(() => nodes.node(0).stderr.includes('the feature level has risen'), 'member 0 says so');
+await until(() => nodes.node(0).output.includes('the feature level has risen'), 'member 0 says so');
 
 await stop(0, 'SIGTERM');
 start(0, 'old');

@@ -2,6 +2,7 @@
 // In CI, this feature is tested by interop/cluster/consensus-module.
 /** Our service under a Java consensus module, with clients of both implementations. */
 import { ClusterClient, ClusteredServiceContainer } from '@aeron/cluster';
+import { testLogger } from '@aeron/core/testing';
 import type { ClusterNodes } from '../../support/cluster-nodes.ts';
 import { JavaPeer } from '../support/java-peer.ts';
 import { eventually } from '../support/wait.ts';
@@ -30,7 +31,7 @@ describe('our service under a Java consensus module', () => {
       service,
       aeronDirectoryName: nodes.directory(0, 'driver'),
       clusterDirectoryName: nodes.directory(0, 'cluster'),
-      notice: () => undefined,
+      logger: testLogger(),
     });
     return { service, container };
   };

@@ -12,7 +12,7 @@
 
 import { ArchiveClient, type RecordingDescriptor } from '@aeron/archive';
 import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld, testLogger } from '@aeron/core/testing';
 import type { Properties } from '../../settings/row.ts';
 import { RunLog } from '../run-log.ts';
 import type { SimulatedRun } from '../scenarios.ts';
@@ -79,7 +79,7 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies,
       protectRecordings: this.random.chance(0.5),
       catalogCapacity: '64k',
       errorHandler: (error) => this.note('archive error', textOf(error)),
-      notice: (text) => this.note('archive notice', text),
+      logger: testLogger((text) => this.note('archive notice', text)),
     });
     this.#startApplications();
     for (let faults = this.random.nextBetween(1, FAULTS_MAX); faults > 0; faults--) {

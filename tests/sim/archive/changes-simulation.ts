@@ -12,7 +12,7 @@ import { ok } from 'node:assert/strict';
 import { verifyRecording } from '@aeron/archive/internal';
 import { ARCHIVE_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import { ProtectedStage } from '@aeron/archive/testing/protected-stage';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld, testLogger } from '@aeron/core/testing';
 import type { Properties } from '../../settings/row.ts';
 import { RunLog } from '../run-log.ts';
 import type { SimulatedRun } from '../scenarios.ts';
@@ -67,7 +67,7 @@ export class ChangesSimulation implements SimulatedRun {
       protectRecordings: this.#protectsAll,
       ...random.pick([{}, {}, { fileSyncLevel: 0 }, { fileSyncLevel: 1 }]),
       errorHandler: (error) => this.#log.note('archive error', error.message),
-      notice: (text) => this.#log.note('archive notice', text),
+      logger: testLogger((text) => this.#log.note('archive notice', text)),
     });
     await this.#member.connect();
     for (let life = 0; life < LIVES; life++) {

@@ -6,7 +6,13 @@
 import { Archive, ArchiveClient, type ArchiveOptions, type RecordedPublication } from '@aeron/archive';
 import { AERON_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import { delay } from '@aeron/client/internal';
-import { type SimulatedPlatform, SimulatedRouter, SimulatedWorld, wokenPlatform } from '@aeron/core/testing';
+import {
+  type SimulatedPlatform,
+  SimulatedRouter,
+  SimulatedWorld,
+  testLogger,
+  wokenPlatform,
+} from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { KEY_OPTIONS, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { SEED } from '../../support/seed.ts';
@@ -49,7 +55,7 @@ async function open({ hasKeys = false, ...archiveOptions }: ArchiveOptions & { h
         ...(hasKeys && KEY_OPTIONS),
         publicationTermBufferLength: '64k',
         ipcTermBufferLength: '64k',
-        notice: () => undefined,
+        logger: testLogger(),
         platform: wokenPlatform(newPlatform(), world.seed),
       }),
     );
@@ -60,7 +66,7 @@ async function open({ hasKeys = false, ...archiveOptions }: ArchiveOptions & { h
         archiveDirectoryName: '/data/archive',
         segmentFileLength: '256k',
         controlChannel: `${controlOf(host)}${hasKeys ? '|security=clients' : ''}`,
-        notice: (text) => void notices.push(text),
+        logger: testLogger((text) => void notices.push(text)),
         platform: wokenPlatform(newPlatform(), world.seed),
         ...archiveOptions,
       });

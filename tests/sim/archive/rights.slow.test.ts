@@ -8,7 +8,7 @@ import { compact } from '@aeron/archive/tool';
 import { Aeron } from '@aeron/client';
 import type { AuthorisationSubject } from '@aeron/client/low-level';
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
-import { SimulatedWorld, wokenPlatform } from '@aeron/core/testing';
+import { SimulatedWorld, testLogger, wokenPlatform } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { KEY_OPTIONS, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { NEEDS } from '../../../packages/archive/src/server/conductor/request-rights.ts';
@@ -20,7 +20,7 @@ import {
 
 const ROLES = { 'archive-host': 'member', shop: 'client', guest: 'client', backup: 'replica' } as const;
 const QUIET = { errorHandler: () => undefined };
-const DRIVER = { ...QUIET, notice: () => undefined, publicationTermBufferLength: '64k', ipcTermBufferLength: '64k' };
+const DRIVER = { ...QUIET, logger: testLogger(), publicationTermBufferLength: '64k', ipcTermBufferLength: '64k' };
 const ORDERS = 'aeron:udp?endpoint=archive-host:9000';
 const REFUSED = 'UNAUTHORISED_ACTION';
 const outcomeOf = (call: Promise<unknown>) =>

@@ -3,7 +3,7 @@
 import { Aeron } from '@aeron/client';
 import type { ClusterConnectOptions } from '@aeron/cluster';
 import type { SimulatedCluster } from '@aeron/cluster/testing';
-import { wokenPlatform } from '@aeron/core/testing';
+import { testLogger, wokenPlatform } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { KEY_PROPERTIES, type TestKey, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { SIMULATION_PROPERTIES } from '../../../packages/cluster/src/testing/kit/simulation-options.ts';
@@ -32,7 +32,7 @@ export async function startMachine(
     platform: wokenPlatform(world.platform(name)),
     properties: { ...SIMULATION_PROPERTIES, ...KEY_PROPERTIES },
     errorHandler,
-    notice: () => undefined,
+    logger: testLogger(),
     threadingMode: 'INVOKER',
   });
   const work = (): void => {

@@ -8,7 +8,7 @@ import { Aeron } from '@aeron/client';
 import { ALLOW_ALL_AUTHENTICATOR, type SessionProxy } from '@aeron/client/low-level';
 import type { ConsensusModuleControl } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
-import { wokenPlatform } from '@aeron/core/testing';
+import { testLogger, wokenPlatform } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { KEY_PROPERTIES, SecureEnd, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { CLUSTER_PROTOCOL_VERSION } from '../../../packages/cluster/src/config/versions.ts';
@@ -36,7 +36,7 @@ function prepare(cluster: SimulatedCluster): void {
 
 async function otherClient({ world }: SimulatedCluster, properties: Record<string, string>): Promise<Aeron> {
   const platform = world.platform('other');
-  const options = { platform, properties, errorHandler: () => undefined, notice: () => undefined };
+  const options = { platform, properties, errorHandler: () => undefined, logger: testLogger() };
   const { aeronDirectoryName, invoker } = await MediaDriver.launch({
     ...options,
     platform: wokenPlatform(world.platform('other')),

@@ -5,6 +5,7 @@ import type { Aeron } from '@aeron/client';
 import { ClusterClient, type ClusteredService, ConsensusModule } from '@aeron/cluster';
 import { healthOf } from '@aeron/cluster/launcher/node-health';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { warningLogger } from '@aeron/core/testing';
 import { count, hasReported, createCounter as service } from './counter-service.ts';
 
 const MEMBERS = 'aeron.cluster.members';
@@ -49,11 +50,11 @@ it("Java Aeron's settings for its timer wheel are accepted, and reported once as
       clusterDirectoryName: '/data/other',
     };
     // The launch gets past its settings, and fails only because the node has a module.
-    const launching = ConsensusModule.launch({ ...options, notice: (text) => notices.push(text) });
+    const launching = ConsensusModule.launch({ ...options, logger: warningLogger((text) => notices.push(text)) });
     await expect(launching).rejects.toThrow('already has a consensus module');
     expect(notices).toEqual([
-      'WARNING: aeron.cluster.timer.service.supplier=wheel has no effect here, because timers are always kept in a heap [SETTING_NOT_APPLIED]',
-      'WARNING: aeron.cluster.ticks.per.wheel=256 has no effect here, because timers are always kept in a heap [SETTING_NOT_APPLIED]',
+      'aeron.cluster.timer.service.supplier=wheel has no effect here, because timers are always kept in a heap [SETTING_NOT_APPLIED]',
+      'aeron.cluster.ticks.per.wheel=256 has no effect here, because timers are always kept in a heap [SETTING_NOT_APPLIED]',
     ]);
   }));
 

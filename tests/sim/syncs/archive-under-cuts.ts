@@ -14,7 +14,7 @@ import { ARCHIVE_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-
 import { ProtectedStage } from '@aeron/archive/testing/protected-stage';
 import { publish } from '@aeron/archive/testing/recorded-streams';
 import type { Publication } from '@aeron/client';
-import { type SimulatedHost, type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
+import { type SimulatedHost, type SimulatedPlatform, SimulatedWorld, testLogger } from '@aeron/core/testing';
 import type { PowerCuts } from './power-cuts.ts';
 
 export const FRAME_LENGTH = 8192;
@@ -100,7 +100,7 @@ export class ArchiveUnderCuts extends ProtectedStage {
 function readArchive(platform: SimulatedPlatform, config: ArchiveConfig): string {
   platform.files.createDirectories(ARCHIVE_DIRECTORY);
   const events = { isOn: {} } as ArchiveEvents;
-  const { catalog, store } = openStorage(platform, config, { notice: () => undefined, events });
+  const { catalog, store } = openStorage(platform, config, { logger: testLogger(), events });
   const stored = storedRecordings(platform.files, ARCHIVE_DIRECTORY);
   const texts = Array.from(catalog.matching(), ({ recordingId, startPosition, stopPosition }) => {
     const damage = catalog.commitRecords.get(recordingId)?.damage;

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A driver that listens without keys. */
+
+import { warningLogger } from '@aeron/core/testing';
 import type { DriverOptions } from '@aeron/driver';
 import { KEY_OPTIONS, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { ExposureGuard } from '../../../packages/driver/src/security/exposure.ts';
@@ -11,7 +13,11 @@ async function start(options: DriverOptions) {
   const world = new UdpWorld(1);
   const notices: string[] = [];
   writeKeys(world.world, 'a', testKey(world.world.platform('a').cryptography, 'a'), []);
-  return { world, notices, node: await world.node('a', { ...options, notice: (_, text) => notices.push(text) }) };
+  return {
+    world,
+    notices,
+    node: await world.node('a', { ...options, logger: warningLogger((text) => notices.push(text)) }),
+  };
 }
 
 it.each([
@@ -23,7 +29,10 @@ it.each([
   for (const address of addresses) {
     const notices: string[] = [];
     const guard = (securityRequired: boolean) =>
-      new ExposureGuard({ securityKeyFile: undefined, securityRequired }, (text) => notices.push(text));
+      new ExposureGuard(
+        { securityKeyFile: undefined, securityRequired },
+        warningLogger((text) => notices.push(text)),
+      );
     guard(false).onListening(address, undefined, '');
     const refusals = [false, true].map((isRequired) => guard(isRequired).refusal(address, undefined) !== undefined);
     expect([address, ...refusals, notices.length > 0]).toEqual([address, false, canBeRefused, warns]);
@@ -37,9 +46,7 @@ it('warns once, and not of a publisher, a socket that fails, or a channel with s
   world.addSubscription(node, 'aeron:udp?endpoint=0.0.0.0:4000|security=off');
   world.addSubscription(node, 'aeron:udp?endpoint=0.0.0.0:4001');
   world.addSubscription(node, 'aeron:udp?endpoint=0.0.0.0:4002');
-  expect(notices).toEqual([
-    expect.stringMatching(/^WARNING: .* without keys.*channel=aeron:udp\?endpoint=0.0.0.0:4001/),
-  ]);
+  expect(notices).toEqual([expect.stringMatching(/^.* without keys.*channel=aeron:udp\?endpoint=0.0.0.0:4001/)]);
 });
 
 it('refuses each kind of socket that listens, if security is required', async () => {

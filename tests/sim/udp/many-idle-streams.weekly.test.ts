@@ -3,7 +3,7 @@
 import { Aeron } from '@aeron/client';
 import { SystemCounterId } from '@aeron/codecs/internal';
 import { NS_PER_MS } from '@aeron/core/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld, testLogger } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 
 const CHANNEL = 'aeron:udp?endpoint=b:9000|term-length=64k';
@@ -14,7 +14,7 @@ it('idle streams share a rate of heartbeats and status messages, and a lost last
   const errors: Error[] = [];
   const start = async (host: string) => {
     const options = { platform: world.platform(host), errorHandler: (error: Error) => void errors.push(error) };
-    const driver = await MediaDriver.launch({ ...options, threadingMode: 'INVOKER', notice: () => undefined });
+    const driver = await MediaDriver.launch({ ...options, threadingMode: 'INVOKER', logger: testLogger() });
     return { driver, aeron: Aeron.connectNow(options) };
   };
   const [a, b] = [await start('a'), await start('b')];

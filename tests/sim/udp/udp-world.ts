@@ -7,7 +7,7 @@
 import { Aeron, type ExclusivePublication, type Publication, type Subscription } from '@aeron/client';
 import { cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import { CountersReader } from '@aeron/core';
-import { type SimulatedPlatform, SimulatedWorld, wokenPlatform } from '@aeron/core/testing';
+import { type SimulatedPlatform, SimulatedWorld, testLogger, wokenPlatform } from '@aeron/core/testing';
 import { MediaDriver, type MediaDriverOptions } from '@aeron/driver';
 
 const MS = 1_000_000;
@@ -103,7 +103,7 @@ export class UdpWorld {
       errorHandler: (error) => {
         errors.push(error.message);
       },
-      notice: () => undefined,
+      logger: testLogger(),
       ...options,
     });
     const publicationErrors: string[] = [];

@@ -6,7 +6,7 @@
 import { Archive } from '@aeron/archive';
 import { Aeron } from '@aeron/client';
 import { NS_PER_MS } from '@aeron/core/internal';
-import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
+import { type SimulatedPlatform, SimulatedWorld, testLogger } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 
 /** Less than the shortest timer. */
@@ -63,7 +63,7 @@ export class SleepyWorld {
       ...this.process(host),
       properties: this.#properties,
       callingThread: 'guest',
-      notice: (...parts: string[]) => void this.notices.push(parts.join(' ')),
+      logger: testLogger((line) => this.notices.push(line)),
     } as const;
   }
 

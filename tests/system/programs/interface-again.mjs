@@ -16,7 +16,7 @@ execSync(create);
 
 const warnings = [];
 const errorHandler = ({ message }) => void warnings.push(message);
-const driver = await MediaDriver.launch({ aeronDirectoryName, datagramTransport, errorHandler, notice() {} });
+const driver = await MediaDriver.launch({ aeronDirectoryName, datagramTransport, errorHandler });
 const aeron = await Aeron.connect({ aeronDirectoryName: driver.aeronDirectoryName });
 const subscription = await aeron.addSubscription(channel, 1);
 const publication = await aeron.addPublication(channel, 1);

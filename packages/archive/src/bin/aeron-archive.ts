@@ -48,7 +48,7 @@ void runProgram({
     }
     const { archiveDirectoryName, aeronDirectoryName, controlChannelEnabled, controlChannel } = launched.archive.config;
     const { archiveId } = launched.archive;
-    const health = await answerDriverProbes(call.resolve().health, aeronDirectoryName, {
+    const health = await answerDriverProbes(call.resolve().health, call.logger, aeronDirectoryName, {
       archiveId,
       archiveDirectoryName,
     }).catch(async (error) => {
@@ -56,9 +56,11 @@ void runProgram({
       throw error;
     });
     const channel = controlChannelEnabled ? ` controlChannel=${controlChannel}` : '';
-    console.log(`Archive is ready: directory=${archiveDirectoryName} aeronDirectory=${aeronDirectoryName}${channel}`);
+    call.programLogger.log(
+      'STARTED',
+      `Archive is ready: directory=${archiveDirectoryName} aeronDirectory=${aeronDirectoryName}${channel}`,
+    );
     await Promise.race([launched.closed, aborted(call.signal)]);
-    console.log('Shutting down archive...');
     await health?.close();
     await launched.close();
     return undefined;
@@ -69,15 +71,15 @@ void runProgram({
 async function launch(call: ProgramCall<typeof settings>): Promise<Launched | undefined> {
   const { existingDriver, threadingMode } = call.resolve();
   refuseInvoker('aeron.archive.threading.mode', threadingMode);
-  const { sources, signal } = call;
+  const { sources, signal, logger } = call;
   try {
     if (existingDriver) {
-      const archive = await Archive.launch({ ...sources, signal });
+      const archive = await Archive.launch({ ...sources, signal, logger });
       return { archive, closed: archive.closed, close: () => archive.close() };
     }
     refuseInvoker('aeron.threading.mode', resolveSettings(driverSettings, sources).threadingMode);
     // Run the driver on the main thread, which has nothing else to do. An additional thread would cost another heap.
-    return await ArchivingMediaDriver.launch({ ...sources, signal, driver: { callingThread: 'owner' } });
+    return await ArchivingMediaDriver.launch({ ...sources, signal, logger, driver: { callingThread: 'owner' } });
   } catch (error) {
     if (signal.aborted) {
       return undefined;

@@ -3,13 +3,13 @@
  * Module of the worker thread that runs an archive. The thread runs all agents in SHARED mode, and otherwise only the
  * conductor.
  */
-import { nodePlatform, nodeThreadContext, serveServerThread } from '@aeron/core/internal';
+import { ComponentLogger, nodePlatform, nodeThreadContext, serveServerThread } from '@aeron/core/internal';
 import { loadSecurity } from '../server/archive-setup.ts';
-import { type ArchiveThreadData, type ArchiveThreadMessage, startInCallingThread } from '../server/start-archive.ts';
+import { type ArchiveThreadData, startInCallingThread } from '../server/start-archive.ts';
 
-void serveServerThread<ArchiveThreadData, ArchiveThreadMessage>(nodeThreadContext(), async (thread) => {
+void serveServerThread<ArchiveThreadData, never>(nodeThreadContext(), async (thread) => {
   const { config } = thread.data;
-  const hooks = { onError: thread.onError, notice: (notice: string) => thread.post({ notice }) };
+  const hooks = { onError: thread.onError, logger: new ComponentLogger('archive', thread.log.logger) };
   const security = await loadSecurity(config);
   const platform = thread.platform(nodePlatform({ fileAccess: config.fileAccess }));
   const setup = { platform, config, hooks, ...security, driverAgentInvoker: undefined, signal: undefined };

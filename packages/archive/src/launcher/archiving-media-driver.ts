@@ -19,7 +19,7 @@ const SPIES_CONNECT = { 'aeron.spies.simulate.connection': 'true' } as const;
 
 /** The options of the media driver, the options of the archive, and the options that apply to both. */
 export interface ArchivingMediaDriverOptions
-  extends Pick<ArchiveDependencies, 'errorHandler' | 'properties' | 'environment' | 'signal'> {
+  extends Pick<ArchiveDependencies, 'errorHandler' | 'logger' | 'properties' | 'environment' | 'signal'> {
   /** The options of `MediaDriver.launch`. `spiesSimulateConnection` is true unless it is set. */
   readonly driver?: MediaDriverOptions;
   /** The options of `Archive.launch`. */

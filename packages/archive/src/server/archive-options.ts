@@ -5,12 +5,13 @@ import type { Authenticator, AuthorisationService, ClientDependencies } from '@a
 import { archiveEvents, missingAgentNotices } from '@aeron/codecs/internal';
 import { ConfigurationError, type ErrorHandler, type ServerDependencies } from '@aeron/core';
 import {
+  ComponentLogger,
   ignoredSettingNotices,
   isModulePresent,
   nodePlatform,
   type Platform,
+  quietLogger,
   type ThreadUse,
-  warningLine,
 } from '@aeron/core/internal';
 import {
   type ArchiveConfig,
@@ -74,7 +75,7 @@ const LOCAL_DEPENDENCIES = [
 export function planArchive(options: ArchiveOptions): ArchivePlan {
   const {
     errorHandler,
-    notice = (text) => console.error(text),
+    logger: target,
     callingThread,
     authenticator,
     authorisationService,
@@ -90,18 +91,19 @@ export function planArchive(options: ArchiveOptions): ArchivePlan {
   const sources = { options: settings, environment, properties: { ...defaults, ...properties } };
   const config = resolveArchiveConfig(sources, platform);
   refuseUnusable(config, options);
+  const logger = new ComponentLogger('archive', target ?? quietLogger(config), platform.clock);
   for (const text of [
     ...ignoredSettingNotices(archiveSettings, config),
     ...missingAgentNotices(archiveEvents, sources, platform),
   ]) {
-    notice(warningLine('SETTING_NOT_APPLIED', text));
+    logger.log('SETTING_NOT_APPLIED', text);
   }
-  const onError: ErrorHandler = errorHandler ?? ((error) => notice(`archive: ${error.message}`));
-  const dependencies = hasThreads ? options : withoutThreads(config, options, notice);
+  const onError = logger.errorHandlerFor(options);
+  const dependencies = hasThreads ? options : withoutThreads(config, options, logger);
   return {
     config,
     platform: options.platform ?? nodePlatform({ fileAccess: config.fileAccess }),
-    hooks: { onError, notice },
+    hooks: { onError, logger },
     dependencies,
   };
 }
@@ -109,7 +111,7 @@ export function planArchive(options: ArchiveOptions): ArchivePlan {
 function withoutThreads(
   { threadingMode }: ArchiveConfig,
   dependencies: ArchiveDependencies,
-  notice: ArchiveHooks['notice'],
+  logger: ComponentLogger,
 ): ArchiveDependencies {
   const reason =
     'a bundle lacks the modules of its threads: mark @aeron/* as external (Next.js: serverExternalPackages)';
@@ -119,7 +121,7 @@ function withoutThreads(
   if (threadingMode === 'INVOKER' || dependencies.callingThread !== undefined) {
     return dependencies;
   }
-  notice(warningLine('THREAD_MODULE_MISSING', `the archive runs in this event loop, because ${reason}`));
+  logger.log('THREAD_MODULE_MISSING', `the archive runs in this event loop, because ${reason}`);
   return { ...dependencies, callingThread: 'guest' };
 }
 

@@ -86,7 +86,7 @@ export async function assembleArchiveServer(setup: ArchiveSetup): Promise<Archiv
   platform.files.createDirectories(config.markFileDirectoryName);
   return startWithMarkFile(
     platform,
-    markFileOptions(config, { notice: hooks.notice, signal }, hasOwnVersion(platform.files, config)),
+    markFileOptions(config, { logger: hooks.logger, signal }, hasOwnVersion(platform.files, config)),
     async (markFile) => {
       updateMarkFileLink(
         platform.files,
@@ -96,7 +96,7 @@ export async function assembleArchiveServer(setup: ArchiveSetup): Promise<Archiv
       );
       const errors = new ServerErrors(markFile, platform.clock, hooks);
       const events = findEvents(archiveEvents, platform);
-      const storage = openStorage(platform, config, { notice: hooks.notice, events });
+      const storage = openStorage(platform, config, { logger: hooks.logger, events });
       try {
         const aeron = await connectToDriver(setup, errors.onError);
         const servedDirectory = new ServedDirectory(platform);
@@ -130,11 +130,11 @@ async function assemble(setup: ArchiveSetup, resources: Resources): Promise<Arch
     );
     operations.dependencies.sessions.add(new Scrub(operations));
     if (hasRetention(config)) {
-      operations.dependencies.sessions.add(new Retention(operations, setup.hooks.notice));
+      operations.dependencies.sessions.add(new Retention(operations, setup.hooks.logger));
     }
     const subscriptions = await addControlSubscriptions(aeron, config);
     const controlSessions = new ControlSessions(operations, subscriptions);
-    checkEndpoints(operations.dependencies, setup.hooks.notice);
+    checkEndpoints(operations.dependencies, setup.hooks.logger);
     operations.dependencies.sessions.add(new ArchiveIdCheck(operations.dependencies));
     const conductor = new ArchiveConductor(operations, controlSessions, queues, setup.threadUse);
     const threads = isDedicated

@@ -9,15 +9,20 @@ import {
   DENY_ALL,
 } from '@aeron/client/low-level';
 import type { ErrorHandler } from '@aeron/core';
-import { createConfigured, type Platform, type ThreadUse, threadModule } from '@aeron/core/internal';
+import {
+  type ComponentLogger,
+  createConfigured,
+  type Platform,
+  type ThreadUse,
+  threadModule,
+} from '@aeron/core/internal';
 import type { ArchiveConfig } from '../config/archive-config.ts';
 
 /** Callbacks to the application that launched the archive. */
 export interface ArchiveHooks {
   /** Called for every error, after it was logged. */
   readonly onError: ErrorHandler;
-  /** Receives notices for the operator. */
-  readonly notice: (text: string) => void;
+  readonly logger: ComponentLogger;
 }
 
 /** The code that decides which clients may connect, and what they may do. */

@@ -66,8 +66,12 @@ export class Archive implements AsyncDisposable {
       await archive.close();
       throw signal.reason;
     }
+    const channel = config.controlChannelEnabled ? ` controlChannel=${config.controlChannel}` : '';
+    const details = `archiveId=${archive.archiveId} directory=${config.archiveDirectoryName}${channel}`;
+    const logStop = hooks.logger.logStart('the archive', details);
+    archive.closed.then(logStop, logStop);
     if (config.printConfiguration) {
-      hooks.notice(describeSettings(archiveSettings, config));
+      hooks.logger.log('SETTINGS', `it has these settings:\n${describeSettings(archiveSettings, config)}`);
     }
     return archive;
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Opens the archive directory. If the last archive was killed, finishes its changes and repairs its recordings. */
-import { type Files, type Platform, replaceIfUnreadable, warningLine } from '@aeron/core/internal';
+import { type ComponentLogger, type Files, type Platform, replaceIfUnreadable } from '@aeron/core/internal';
 import { createChecksum } from '../checksum/checksum.ts';
 import type { ArchiveEvents } from '../common/archive-events.ts';
 import type { ArchiveConfig } from '../config/archive-config.ts';
@@ -28,13 +28,13 @@ export interface ArchiveStorage {
 }
 
 /**
- * @param notice reports every repair to the operator.
+ * @param logger reports every repair to the operator.
  * @throws ArchiveError if an incompatible version wrote the catalog; or what the file system reports.
  */
 export function openStorage(
   platform: Platform,
   config: ArchiveConfig,
-  { notice, events }: Pick<ArchiveHooks, 'notice'> & { readonly events: ArchiveEvents },
+  { logger, events }: Pick<ArchiveHooks, 'logger'> & { readonly events: ArchiveEvents },
 ): ArchiveStorage {
   const { files, clock, host } = platform;
   const { archiveDirectoryName, recordChecksum } = config;
@@ -47,7 +47,7 @@ export function openStorage(
   // Replace unreadable files only if no catalog entry is lost by that. If there are segments but no commit files,
   // nothing could restore the catalog, so the start fails with the read error instead.
   if (isOwnVersion) {
-    replaceUnreadableFiles(files, archiveDirectoryName, notice);
+    replaceUnreadableFiles(files, archiveDirectoryName, logger);
   }
   const onResize = (oldCatalogLength: number, newCatalogLength: number): void => {
     if (events.isOn.CATALOG_RESIZE) {
@@ -57,11 +57,14 @@ export function openStorage(
   const catalog = new Catalog(config, { files, checksum, bootId, onResize, isOwnVersion });
   try {
     const store = new SegmentStore(files, archiveDirectoryName);
-    const commitFiles = restoreCatalog(catalog, store, notice);
+    const commitFiles = restoreCatalog(catalog, store, logger);
     const pendingChanges = new PendingChanges(store);
-    pendingChanges.finish(catalog, notice);
+    pendingChanges.finish(catalog, logger);
     for (const { recordingId, offset, reason } of catalog.problems) {
-      notice(`damaged entry in the catalog: recordingId=${recordingId ?? 'unknown'} offset=${offset}: ${reason}`);
+      logger.log(
+        'FILE_DAMAGED',
+        `damaged entry in the catalog: recordingId=${recordingId ?? 'unknown'} offset=${offset}: ${reason}`,
+      );
     }
     const repairs = recoverRecordings(catalog, {
       files,
@@ -71,13 +74,13 @@ export function openStorage(
       commitFiles,
       isStrict: config.strictRecovery,
     });
-    reportRecovery(catalog, repairs, notice);
+    reportRecovery(catalog, repairs, logger);
     return {
       catalog,
       store,
       pendingChanges,
       repairCount: repairs.length,
-      nameWeakSettings: weakSettingsNotice(config, notice),
+      nameWeakSettings: weakSettingsNotice(config, logger),
     };
   } catch (error) {
     catalog.close();
@@ -98,30 +101,33 @@ export function hasOwnVersion(files: Files, { archiveDirectoryName, protectRecor
  * Replaces each unreadable file among the catalog and the commit files. The content of such a file is not lost, because
  * the catalog and the commit files can be restored from each other.
  */
-function replaceUnreadableFiles(files: Files, directory: string, notice: ArchiveHooks['notice']): void {
+function replaceUnreadableFiles(files: Files, directory: string, logger: ComponentLogger): void {
   const commitFilePaths = listCommitFiles(files, directory).map((recordingId) =>
     commitFilePath(directory, recordingId),
   );
   for (const path of [`${directory}/${CATALOG_FILE_NAME}`, ...commitFilePaths]) {
     const text = replaceIfUnreadable(files, path);
     if (text !== undefined) {
-      notice(text);
+      logger.log('FILE_DAMAGED', text);
     }
   }
 }
 
-function reportRecovery(catalog: Catalog, repairs: readonly RecordingRepair[], notice: ArchiveHooks['notice']): void {
+function reportRecovery(catalog: Catalog, repairs: readonly RecordingRepair[], logger: ComponentLogger): void {
   for (const repair of repairs) {
     const { recordingId, loss } = repair;
     if (catalog.find(recordingId) === undefined) {
-      notice(`a recording can't be repaired, and is hidden until the next start: recordingId=${recordingId}: ${loss}`);
+      logger.log(
+        'ARCHIVE',
+        `a recording can't be repaired, and is hidden until the next start: recordingId=${recordingId}: ${loss}`,
+      );
     } else if (catalog.commitRecords.get(recordingId)?.damage === undefined) {
-      notice(repairText(repair));
+      logger.log(loss === undefined ? 'RECOVERED' : 'FILE_DAMAGED', repairText(repair));
     }
   }
   for (const { descriptor, damage } of catalog.commitRecords.all) {
     if (damage !== undefined) {
-      notice(damageText(descriptor.recordingId, damage));
+      logger.log('FILE_DAMAGED', damageText(descriptor.recordingId, damage));
     }
   }
 }
@@ -132,7 +138,7 @@ function reportRecovery(catalog: Catalog, repairs: readonly RecordingRepair[], n
  *
  * @returns a function that issues the warnings, unless they have been issued before.
  */
-function weakSettingsNotice(config: ArchiveConfig, notice: ArchiveHooks['notice']): () => void {
+function weakSettingsNotice(config: ArchiveConfig, logger: ComponentLogger): () => void {
   const texts = [
     config.protectedSyncLevel === 0 &&
       'aeron.archive.file.sync.level=0: a power failure can lose data that was confirmed',
@@ -141,7 +147,7 @@ function weakSettingsNotice(config: ArchiveConfig, notice: ArchiveHooks['notice'
   ].filter((text) => text !== false);
   const name = (): void => {
     for (const text of texts.splice(0)) {
-      notice(warningLine('WEAK_DURABILITY', text));
+      logger.log('WEAK_DURABILITY', text);
     }
   };
   if (config.protectRecordings) {

@@ -27,11 +27,6 @@ export interface ArchiveThreadData {
   readonly config: ArchiveConfig;
 }
 
-/** The messages from the archive's thread to its owner, besides errors. */
-export interface ArchiveThreadMessage {
-  readonly notice: string;
-}
-
 /** @throws AeronError if the archive can't start; then nothing is left behind. */
 export async function startArchive(setup: ArchiveSetup, callingThread: ThreadUse | undefined): Promise<RunningArchive> {
   if (setup.config.threadingMode === 'INVOKER') {
@@ -60,11 +55,8 @@ async function startInOwnThread({ platform, config, hooks }: ArchiveSetup): Prom
   const plan = { name: conductorThreadName(config), module: archiveThreadModule(), data };
   const server = await startServerThread(platform, plan, {
     onError: hooks.onError,
-    onMessage: (message) => hooks.notice((message as ArchiveThreadMessage).notice),
-    onFailure: (failure) => {
-      hooks.notice(`archive failed: ${failure.message}`);
-      hooks.onError(failure);
-    },
+    logger: hooks.logger,
+    onFailure: (failure) => hooks.onError(failure),
   });
   return { server, archiveId: server.info as bigint };
 }

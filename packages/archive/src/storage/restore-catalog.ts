@@ -5,6 +5,7 @@
  */
 
 import { RecordingState } from '@aeron/codecs/archive';
+import type { ComponentLogger } from '@aeron/core/internal';
 import { type EpochSpan, joinSpans, NO_EPOCH, spanOf } from '../checksum/frame-checksums.ts';
 import { segmentBasePosition } from '../common/segment-files.ts';
 import type { Catalog } from './catalog.ts';
@@ -40,7 +41,7 @@ export interface FoundCommitFile extends CommitFileContent {
 export function restoreCatalog(
   catalog: Catalog,
   store: SegmentStore,
-  notice: (text: string) => void,
+  logger: ComponentLogger,
 ): ReadonlyMap<number, FoundCommitFile> {
   const { files, directory } = store;
   const marked = catalog.entries
@@ -55,7 +56,7 @@ export function restoreCatalog(
     found.set(recordingId, { ...content, overruled });
     const outcome = restoreEntry(catalog, store, recordingId, confirmedRecord(content));
     if (outcome !== undefined) {
-      notice(`${outcome}: recordingId=${recordingId}`);
+      logger.log('FILE_DAMAGED', `${outcome}: recordingId=${recordingId}`);
     }
   }
   return found;

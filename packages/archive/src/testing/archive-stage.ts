@@ -7,6 +7,7 @@ import {
   type SimulatedHost,
   type SimulatedPlatform,
   SimulatedWorld,
+  testLogger,
   type UnsyncedFate,
   wokenPlatform,
 } from '@aeron/core/testing';
@@ -67,7 +68,7 @@ export class ArchiveStage {
       platform: wokenPlatform(this.platform(), this.world.seed),
       environment: {},
       properties: this.properties,
-      notice: () => undefined,
+      logger: testLogger(),
       ...this.#driverOptions,
     });
     this.#invoked.add(this.#driver.invoker);
@@ -118,7 +119,7 @@ export class ArchiveStage {
       properties: this.properties,
       environment: {},
       errorHandler: (error) => this.errors.push(error),
-      notice: () => undefined,
+      logger: testLogger(),
       ...options,
     });
     const archive = await this.settle(launching);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A read-only view of the catalog for tools. It can also be used while an archive is running. */
 import { CATALOG_HEADER_VERSION_OFFSET, RECORDING_DESCRIPTOR_HEADER_CHECKSUM_OFFSET } from '@aeron/codecs/archive';
-import { AeronError, AtomicBuffer, refuseNewerFiles } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, ComponentLogger, loggerOf, refuseNewerFiles } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
 import { ArchiveError } from '../common/archive-error.ts';
 import { Catalog } from '../storage/catalog.ts';
@@ -74,7 +74,14 @@ export function changeCatalog<T>(
   const config = { archiveDirectoryName: call.directory, catalogCapacity, catalogFileSyncLevel: 1 };
   const catalog = new Catalog(config, { files: call.platform.files, checksum });
   try {
-    restoreCatalog(catalog, segmentsOf(call), call.print);
+    restoreCatalog(
+      catalog,
+      segmentsOf(call),
+      new ComponentLogger(
+        'archive',
+        loggerOf(({ message }) => call.print(message)),
+      ),
+    );
     return change(catalog);
   } finally {
     catalog.close();

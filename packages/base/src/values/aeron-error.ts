@@ -143,11 +143,6 @@ export const ERROR_CODES = /* @__PURE__ */ widenTexts({
 /** Code of an {@link AeronError}. The meaning of a code never changes. */
 export type AeronErrorCode = keyof typeof ERROR_CODES | keyof typeof WARNING_CODES;
 
-/** A warning for the output of a process. Its first line ends with the code, under which ERRORS.md explains it. */
-export function warningLine(code: AeronErrorCode, text: string): string {
-  return `WARNING: ${text.replace(/$/m, ` [${code}]`)}`;
-}
-
 /** Optional properties of an AeronError. */
 export interface AeronErrorOptions {
   readonly category?: ErrorCategory | undefined;

@@ -22,6 +22,8 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   DIRECTORY_EXISTS: 'The directory of a driver existed at its start, and `aeron.dir.warn.if.exists` is set.',
   EARLIER_ERRORS: 'The last run in this directory has logged errors.',
   CLEANUP_FAILED: 'A driver that ends could not finish a step. The message names it.',
+  LOG_DROPPED: 'Log records were lost, because the output was full or closed, or the logger threw or was blocked.',
+  ERROR_LOG_UNAVAILABLE: 'An error could not be recorded in the error log, which is full or closed.',
   WEAK_DURABILITY: 'The archive is not known to sync and verify the recordings of a cluster.',
   PUBLIC_WITHOUT_KEYS: 'A driver without keys listens on a public address.',
 
@@ -52,6 +54,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   NO_FILE_LOCKS: 'The file system that holds the checkpoint of a consumer does not support locks.',
   REQUEST_REFUSED: 'A server has refused a request that was invalid or not allowed. It goes on serving.',
   CONTROL_SESSION_ENDED: 'An archive has ended a session that its client had not closed.',
+  RETENTION_DELAYED: "Retention can't yet delete data that is beyond its limits.",
   ENDPOINT_UNAVAILABLE: 'A server could not open an endpoint that its settings name.',
 
   // A member that waits for others.
@@ -69,6 +72,8 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   CLUSTER_CLOCK:
     'The wall clock of a member is wrong, or its messages arrive seconds late. Cluster time does not follow it. Check the time service of that machine.',
   CLUSTER_ELECTION: 'A member has started an election. The message says why. Look for the cause if this happens often.',
+  MEMBER_SILENT: 'The leader does not hear the member `peerId`, which has not stopped in order within the last minute.',
+  LONG_PAUSE: 'A member or a service has paused for 1 s or more. The message has the measured causes.',
   SETTINGS_DIFFER: 'Another member has different settings for answering clients.',
   LOG_STALLED:
     "The log of this member has not advanced for half of the leader's heartbeat timeout, although it should.",

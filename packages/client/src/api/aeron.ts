@@ -8,7 +8,14 @@
 import { EventEmitter } from 'node:events';
 import { heartbeatAgeMs, NULL_VALUE, suppliesSessionIds } from '@aeron/codecs/internal';
 import type { CountersReader } from '@aeron/core';
-import { type AgentInvoker, AtomicBuffer, describeSettings, type Platform } from '@aeron/core/internal';
+import {
+  type AgentInvoker,
+  AtomicBuffer,
+  ComponentLogger,
+  consoleLogger,
+  describeSettings,
+  type Platform,
+} from '@aeron/core/internal';
 import type { AeronEvents } from '../conductor/callbacks.ts';
 import { ClientConductor, checkKeepAlive } from '../conductor/client-conductor.ts';
 import { type ClientDrive, startDrive } from '../conductor/client-drive.ts';
@@ -118,7 +125,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * @throws AeronError CNC_VERSION, CNC_CORRUPT; ConfigurationError; the signal's reason.
    */
   static async run<Result>(options: AeronOptions, program: AeronProgram<Result>): Promise<Result> {
-    const { errorHandler = (error: Error) => console.error(error), signal } = options;
+    const { errorHandler = resolveClientOptions(options).logger.logError, signal } = options;
     const connect = (): Promise<Aeron> => Aeron.connect({ keepProcessAlive: true, ...options });
     return await runProgram(connect, program, errorHandler, signal);
   }
@@ -126,7 +133,11 @@ export class Aeron extends EventEmitter<AeronEvents> {
   static #open(config: ClientConfig, connection: DriverConnection): Aeron {
     try {
       if (config.settings.printConfiguration) {
-        console.log(`Aeron client of ${config.aeronDirectory}\n${describeSettings(clientSettings, config.settings)}`);
+        const logger = new ComponentLogger('client', config.dependencies.logger ?? consoleLogger('log'));
+        logger.log(
+          'SETTINGS',
+          `Aeron client of ${config.aeronDirectory}\n${describeSettings(clientSettings, config.settings)}`,
+        );
       }
       checkKeepAlive(config.settings.keepAliveIntervalNs, connection.cnc.clientLivenessTimeoutNs);
       return new Aeron(config, connection);
@@ -504,6 +515,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
   }
 
   /** Prints one line per counter: id, value and label. */
+  // biome-ignore lint/suspicious/noConsole: the caller asks for this output, which is no log.
   printCounters(print: (line: string) => void = console.log): void {
     this.countersReader.forEach((value, counterId, label) => {
       print(`${String(counterId).padStart(3)}: ${value.toLocaleString('en-US').padStart(20)} - ${label}`);

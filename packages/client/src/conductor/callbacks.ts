@@ -7,7 +7,7 @@
  */
 import type { EventEmitter } from 'node:events';
 import type { CountersReader } from '@aeron/core';
-import { ignoredSettingNotices, toError, warningLine } from '@aeron/core/internal';
+import { type ComponentLogger, ignoredSettingNotices, toError } from '@aeron/core/internal';
 import type { Image } from '../subscription/image.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 import { ClientGuard } from '../waiting/client-guard.ts';
@@ -20,7 +20,7 @@ import type {
   PublicationErrorFrameHandler,
   UnavailableCounterHandler,
 } from './client-options.ts';
-import { type ClientSettings, clientSettings } from './client-settings.ts';
+import { clientSettings } from './client-settings.ts';
 
 const MAX_WARNINGS = 16;
 
@@ -38,8 +38,6 @@ export interface AeronEvents {
   close: [];
 }
 
-type FallbackLogger = ClientSettings['fallbackLogger'];
-
 export class Callbacks {
   readonly guard: ClientGuard = new ClientGuard((error) => this.reportError(error));
   readonly availableCounterHandlers = new HandlerList<AvailableCounterHandler>();
@@ -48,7 +46,7 @@ export class Callbacks {
   readonly diagnostics: ClientDiagnostics;
   readonly #events: EventEmitter<AeronEvents>;
   readonly #dependencies: ClientDependencies;
-  readonly #print: (error: unknown) => void;
+  readonly #logger: ComponentLogger;
   readonly #queue: (() => void)[] = [];
   readonly #warnings = new Set<string>();
   #isFlushing = false;
@@ -60,7 +58,7 @@ export class Callbacks {
     this.#events = events;
     this.#dependencies = dependencies;
     this.diagnostics = new ClientDiagnostics(platform.diagnostics, identity, (publish) => this.#queue.push(publish));
-    this.#print = PRINTERS[settings.fallbackLogger];
+    this.#logger = config.logger;
     for (const text of ignoredSettingNotices(clientSettings, settings)) {
       this.warn(text);
     }
@@ -70,7 +68,7 @@ export class Callbacks {
   warn(text: string): void {
     if (!this.#warnings.has(text) && this.#warnings.size < MAX_WARNINGS) {
       this.#warnings.add(text);
-      this.#print(warningLine('SETTING_NOT_APPLIED', text));
+      this.#logger.log('SETTING_NOT_APPLIED', text);
     }
   }
 
@@ -82,11 +80,11 @@ export class Callbacks {
     try {
       errorHandler?.(error);
     } catch (failure) {
-      this.#print(failure);
+      this.#logger.logError(toError(failure));
     }
     const isHeard = this.#emit('error', error);
     if (errorHandler === undefined && !isHeard) {
-      this.#print(error);
+      this.#logger.logError(error);
     }
   }
 
@@ -161,22 +159,16 @@ export class Callbacks {
   readonly #onListenerError = (error: unknown): void => {
     const { errorHandler } = this.#dependencies;
     if (errorHandler === undefined) {
-      this.#print(error);
+      this.#logger.logError(toError(error));
       return;
     }
     try {
       errorHandler(toError(error));
     } catch (failure) {
-      this.#print(failure);
+      this.#logger.logError(toError(failure));
     }
   };
 }
-
-const PRINTERS: Readonly<Record<FallbackLogger, (error: unknown) => void>> = {
-  stderr: (error) => console.error(error),
-  stdout: (error) => console.log(error),
-  no_op: () => undefined,
-};
 
 /** Handlers in the order in which they were added. They are removed by id or by function. */
 

@@ -234,7 +234,9 @@ describe('the error handler', () => {
       await ClientHarness.open({ enableExperimentalFeatures: true }).advance(30);
       expect(printed.mock.calls).toEqual([
         [
-          'WARNING: aeron.enable.experimental.features=true has no effect here, because no feature depends on it [SETTING_NOT_APPLIED]',
+          expect.stringContaining(
+            'aeron.enable.experimental.features=true has no effect here, because no feature depends on it [SETTING_NOT_APPLIED]',
+          ),
         ],
       ]);
     } finally {

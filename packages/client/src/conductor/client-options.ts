@@ -12,9 +12,13 @@ import {
   type ErrorHandler,
   FixedIdleStrategy,
   type IdleStrategy,
+  type Logger,
 } from '@aeron/core';
 import {
   type AgentInvoker,
+  ComponentLogger,
+  consoleLogger,
+  loggerOf,
   nodePlatform,
   type Platform,
   resolveSettings,
@@ -40,6 +44,8 @@ export interface ClientDependencies {
    * printed to standard error. Unlike Java Aeron, the client never ends the process, not even when the driver is gone.
    */
   readonly errorHandler?: ErrorHandler;
+  /** Receives the warnings of the client, and its errors if it has no `errorHandler`. Default: the console. */
+  readonly logger?: Logger | undefined;
   /**
    * Receives the errors that fragment handlers throw. By default they go to `errorHandler`. Throw the error again to
    * make the poll throw.
@@ -95,6 +101,8 @@ export interface ClientConfig {
   readonly settings: ClientSettings;
   readonly dependencies: ClientDependencies;
   readonly platform: Platform;
+  /** @internal */
+  readonly logger: ComponentLogger;
   /** Absolute path of the driver's directory. */
   readonly aeronDirectory: string;
   readonly idleStrategy: IdleStrategy;
@@ -104,8 +112,11 @@ export interface ClientConfig {
 /** Ten polls in a row, then one per turn of the event loop, then one per millisecond. */
 const AWAITING_BACKOFF = { maxSpins: 10, maxYields: 100, minParkPeriodNs: 1_000_000, maxParkPeriodNs: 1_000_000 };
 
+const FALLBACK_LOGGERS = { stderr: consoleLogger(), stdout: consoleLogger('log'), no_op: loggerOf(() => undefined) };
+
 const DEPENDENCY_KEYS = [
   'errorHandler',
+  'logger',
   'subscriberErrorHandler',
   'availableImageHandler',
   'unavailableImageHandler',
@@ -144,6 +155,11 @@ export function resolveClientOptions(options: AeronOptions): ClientConfig {
     settings,
     dependencies: Object.freeze(dependencies),
     platform,
+    logger: new ComponentLogger(
+      'client',
+      dependencies.logger ?? FALLBACK_LOGGERS[settings.fallbackLogger],
+      platform.clock,
+    ),
     aeronDirectory: platform.files.canonical(settings.aeronDirectoryName ?? defaultAeronDirectory(platform.host)),
     idleStrategy: dependencies.idleStrategy ?? new FixedIdleStrategy('sleep-ns', settings.idleSleepDurationNs),
     awaitingIdleStrategy: dependencies.awaitingIdleStrategy ?? new BackoffIdleStrategy(AWAITING_BACKOFF),

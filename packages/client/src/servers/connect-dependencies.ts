@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options that the clients of archive and cluster have in common. */
 
+import type { Logger } from '@aeron/core';
 import {
   type AgentInvoker,
+  ComponentLogger,
+  consoleLogger,
   type ErrorHandler,
   nodePlatform,
   type Platform,
@@ -20,8 +23,10 @@ export interface ConnectDependencies {
   readonly aeron?: Aeron | undefined;
   /** Proves to the server who this client is. Needed only if the server has an authenticator. */
   readonly credentialsSupplier?: CredentialsSupplier | undefined;
-  /** Receives errors that no caller waits for. By default they are printed to standard error. */
+  /** Receives errors that no caller waits for. By default they are logged. */
   readonly errorHandler?: ErrorHandler | undefined;
+  /** Receives the warnings of the client, and its errors if it has no `errorHandler`. Default: the console. */
+  readonly logger?: Logger | undefined;
   /** The invoker of a media driver or a server that runs in this thread. The client calls it while it waits. */
   readonly agentInvoker?: Pick<AgentInvoker, 'invoke'> | undefined;
   /** Properties as read from a properties file. The environment takes precedence. */
@@ -42,6 +47,8 @@ export interface ConnectConfig<Settings> {
   readonly credentialsSupplier: CredentialsSupplier;
   /** Receives errors that no caller waits for. */
   readonly errorHandler: ErrorHandler;
+  /** The logger from the options. */
+  readonly logger?: Logger | undefined;
   /** Invoked while the client waits. */
   readonly agentInvoker: Pick<AgentInvoker, 'invoke'> | undefined;
   /** @internal The name for the Aeron client that this client connects itself, if the settings give no name. */
@@ -51,7 +58,7 @@ export interface ConnectConfig<Settings> {
 /**
  * Resolves and checks the options.
  *
- * @param server names the kind of client in the errors that are printed.
+ * @param server names the kind of client in its log records.
  * @throws ConfigurationError with everything that is wrong.
  */
 export function resolveConnectOptions<Table extends SettingsTable>(
@@ -63,6 +70,7 @@ export function resolveConnectOptions<Table extends SettingsTable>(
     aeron,
     credentialsSupplier,
     errorHandler,
+    logger,
     agentInvoker,
     properties = {},
     ...rest
@@ -75,7 +83,9 @@ export function resolveConnectOptions<Table extends SettingsTable>(
     platform,
     aeron,
     credentialsSupplier: credentialsSupplier ?? NULL_CREDENTIALS,
-    errorHandler: errorHandler ?? ((error) => console.error(`Aeron ${server} client: ${error.message}`)),
+    errorHandler:
+      errorHandler ?? new ComponentLogger(`${server}-client`, logger ?? consoleLogger(), platform.clock).logError,
+    logger,
     agentInvoker,
   };
 }

@@ -23,13 +23,14 @@ export interface ConnectAttempt<Opened> extends Connecting<Opened> {
  * The options with which a client of an archive or a cluster connects an Aeron client of its own.
  */
 export function ownAeronOptions(config: Config, signal?: AbortSignal) {
-  const { settings, platform, errorHandler, defaultClientName = '' } = config;
+  const { settings, platform, errorHandler, logger, defaultClientName = '' } = config;
   const clientName = settings.clientName || defaultClientName;
   return {
     aeronDirectoryName: settings.aeronDirectoryName,
     clientName,
     platform,
     errorHandler,
+    logger,
     ...(signal && { signal }),
   };
 }

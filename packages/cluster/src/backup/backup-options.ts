@@ -6,14 +6,15 @@ import { type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client/low-le
 import { ChannelUri, defaultAeronDirectory } from '@aeron/codecs/internal';
 import type { ServerDependencies } from '@aeron/core';
 import {
+  ComponentLogger,
   ConfigurationError,
   choice,
   duration,
-  type ErrorHandler,
   fileAccessSetting,
   integer,
   list,
   nodePlatform,
+  quietLogger,
   resolveSettings,
   type SettingsOptions,
   settingsTable,
@@ -50,7 +51,7 @@ export function planBackup(options: ClusterBackupOptions) {
     clusterArchive,
     credentialsSupplier = NULL_CREDENTIALS,
     errorHandler,
-    notice = (text: string) => console.error(text),
+    logger: target = quietLogger(),
     properties = {},
     platform = nodePlatform(),
     ...data
@@ -82,9 +83,10 @@ export function planBackup(options: ClusterBackupOptions) {
     controlRequestChannel: 'aeron:udp',
     ...clusterArchive,
   };
-  const onError: ErrorHandler = errorHandler ?? ((error) => notice(`cluster backup: ${error.message}`));
+  const logger = new ComponentLogger('backup', target, platform.clock);
+  const onError = logger.errorHandlerFor(options);
   const ports = options.platform ?? nodePlatform({ fileAccess: config.fileAccess });
-  return { config, platform: ports, properties, localOptions, sourceOptions, credentialsSupplier, notice, onError };
+  return { config, platform: ports, properties, localOptions, sourceOptions, credentialsSupplier, logger, onError };
 }
 
 export function isLocalEndpoint(endpoint: string): boolean {

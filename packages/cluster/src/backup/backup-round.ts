@@ -181,7 +181,7 @@ export class BackupRound {
    * member's copy is used.
    */
   *#copyFiles(from: CopySource, wanted: FileLists, known: FileLists): Task<void> {
-    const { config, memberFiles, notice, platform } = this.#dependencies;
+    const { config, memberFiles, logger, platform } = this.#dependencies;
     const others = (memberFiles.record.backedUpConfiguration?.members ?? [])
       .map((member) => withEndpoint(from.controlChannel, memberWith(member).archiveEndpoint))
       .filter((controlChannel) => controlChannel !== from.controlChannel)
@@ -189,7 +189,7 @@ export class BackupRound {
     const sources = [from, ...others].map((each) => new ArchiveFileSource(this.#archive, each, config.clusterId));
     const copied = yield* new FileCopier(platform, config.clusterDirectoryName, known).copy(wanted, sources);
     if (copied.fileCount > 0) {
-      notice(`the backup has copied files of the services: ${copiedText(copied)}`);
+      logger.log('BACKUP_PROGRESS', `the backup has copied files of the services: ${copiedText(copied)}`);
     }
     this.#hasCheckedFiles = true;
   }

@@ -112,13 +112,13 @@ export class ClusterBackup extends EventEmitter<ClusterBackupEvents> implements 
 // before it.
 
 function assembleBackup(plan: BackupPlan, emit: BackupDependencies['emit']): Promise<Server> {
-  const { config, notice, platform, properties } = plan;
+  const { config, logger, platform, properties } = plan;
   const { aeronDirectoryName, clusterDirectoryName, errorBufferLength } = config;
   const info = { component: 'BACKUP', serviceId: NULL_VALUE, markDirectory: config.markFileDirectoryName } as const;
   refuseNewerFiles(platform.files, clusterDirectoryName);
   platform.files.createDirectories(clusterDirectoryName);
   platform.files.createDirectories(info.markDirectory);
-  const options = clusterMarkFileOptions({ ...info, errorBufferLength, filePageSize: FILE_PAGE_SIZE, notice });
+  const options = clusterMarkFileOptions({ ...info, errorBufferLength, filePageSize: FILE_PAGE_SIZE, logger });
   return startWithMarkFile(platform, options, async (markFile) => {
     linkClusterMarkFile(platform.files, info, clusterDirectoryName);
     const errors = new ServerErrors(markFile, platform.clock, plan);

@@ -27,7 +27,6 @@ import { answerNodeProbes } from '../launcher/node-health.ts';
 import { nodeSettings } from '../launcher/node-settings.ts';
 import { DEFAULT_BASE_PORT, planMembers } from '../launcher/port-plan.ts';
 import { limitHeapGrowth, optimiseEarly } from '../launcher/v8-options.ts';
-import { consoleText } from '../protocol/console-text.ts';
 
 const settings = settingsTable({
   parts: list({
@@ -111,9 +110,10 @@ async function runNode({
   resolve: resolveOptions,
   signal,
   sources,
+  programLogger,
 }: Call): Promise<number | undefined> {
   const { health, parts } = resolveOptions();
-  await answerNodeProbes(health, sources);
+  await answerNodeProbes(health, sources, programLogger);
   if (parts.length === 0 || !parts.every((part) => NODE_PARTS.includes(part as NodePart))) {
     throw new ConfigurationError(
       `unknown parts of a node: --parts ${parts.join()} (expected some of ${NODE_PARTS.join()})`,
@@ -131,11 +131,11 @@ async function runNode({
     sources: { properties, environment: { ...sources.environment } },
     serviceModules: services.map((service) => resolve(service)),
     serviceThreadModule: new URL('./service-thread.js', import.meta.url).href,
-    onError: (error) => console.error(consoleText(error)),
+    logger: programLogger,
     signal,
   });
   optimiseEarly();
-  console.log(`node is running: parts=${parts.join()}`);
+  programLogger.log('STARTED', `node is running: parts=${parts.join()}`);
   const stopped = signal.aborted ? undefined : once(signal, 'abort').then(() => undefined);
   const status = await Promise.race([
     stopped,
@@ -153,6 +153,7 @@ async function runDevCluster({
   resolve: resolveOptions,
   signal,
   sources,
+  logger,
 }: Call): Promise<number | undefined> {
   const { nodes, basePort, directory } = resolveOptions();
   const own = fileURLToPath(import.meta.url);
@@ -163,9 +164,8 @@ async function runDevCluster({
     program: [process.execPath, ...process.execArgv, own, 'node', ...services],
     properties: sources.properties,
     environment: sources.environment,
-    print: (line) => console.log(line),
+    logger,
   });
-  console.log(`ingress endpoints: ${cluster.ingressEndpoints}`);
   const revive = () => signal.aborted || cluster.revive();
   process.on('SIGUSR2', revive);
   // Windows has no SIGUSR2, so a parent process can send 'revive' instead.

@@ -1,21 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Module of the worker thread in which `serve` runs driver, archive and consensus module. */
-import { writeSync } from 'node:fs';
-import { nodeThreadContext, type ServerThread, type StartedServer, serveServerThread } from '@aeron/core/internal';
+import {
+  ComponentLogger,
+  nodeThreadContext,
+  quietLogger,
+  type ServerThread,
+  type StartedServer,
+  serveServerThread,
+  standardLogger,
+} from '@aeron/core/internal';
 import { launchNode } from '../launcher/cluster-node.ts';
-import type { NodeSources } from '../launcher/node-defaults.ts';
+import type { NodeThreadData } from '../launcher/node-thread.ts';
 
 void serveServerThread(nodeThreadContext(), runNodeThread);
 
-async function runNodeThread({ data, onError, callOwner }: ServerThread<NodeSources, never>): Promise<StartedServer> {
+async function runNodeThread({
+  data,
+  onError,
+  log,
+  callOwner,
+}: ServerThread<NodeThreadData, never>): Promise<StartedServer> {
   const parts = ['driver', 'archive', 'module'] as const;
+  // The owner's thread runs the service, which may hang. That report must get out without it.
+  log.fallback = new ComponentLogger('node', quietLogger());
+  const target = data.logOptions === undefined ? log.logger : standardLogger(data.logOptions);
   const node = await launchNode({
     parts,
-    sources: data,
+    sources: data.sources,
     serviceModules: [],
     serviceThreadModule: '',
-    onError,
-    notice: printNow,
+    errorHandler: data.hasErrorHandler ? onError : undefined,
+    logger: new ComponentLogger('node', target),
     beforeModuleStart: callOwner,
   });
   const close = (): Promise<void> => node.close().then(() => node.closed);
@@ -23,16 +38,4 @@ async function runNodeThread({ data, onError, callOwner }: ServerThread<NodeSour
     server: { closed: node.closed, close, fail: close, closeNow: () => undefined },
     prepareClose: node.prepareClose,
   };
-}
-
-/**
- * Writes directly to stderr. The console of a worker prints through the main thread, where the service runs and may
- * hang.
- */
-function printNow(text: string): void {
-  try {
-    writeSync(2, `${text}\n`);
-  } catch {
-    console.error(text); // the pipe is full or closed
-  }
 }

@@ -38,7 +38,7 @@ export type ClusterMarkFields = Omit<
   'version' | 'componentType' | 'activityTimestamp' | 'startTimestamp' | 'pid' | 'candidateTermId' | 'headerLength'
 >;
 
-export interface ClusterMarkFileInfo extends Pick<MarkFileOptions, 'notice' | 'signal'> {
+export interface ClusterMarkFileInfo extends Pick<MarkFileOptions, 'logger' | 'signal'> {
   readonly component: ClusterComponent;
   /** Set only for a CONTAINER. */
   readonly serviceId: number;
@@ -80,10 +80,10 @@ export function clusterMarkFileName(component: ClusterComponent, serviceId: numb
 
 /** Returns the options for `claimMarkFile` and `startWithMarkFile`. */
 export function clusterMarkFileOptions(info: ClusterMarkFileInfo): MarkFileOptions {
-  const { component, serviceId, markDirectory, errorBufferLength, filePageSize, notice, signal } = info;
+  const { component, serviceId, markDirectory, errorBufferLength, filePageSize, logger, signal } = info;
   const name = clusterMarkFileName(component, serviceId, 'dat');
   return {
-    notice,
+    logger,
     signal,
     path: `${markDirectory}/${name}`,
     pathPrefix: `${markDirectory}/${name.replace('.dat', '')}`,

@@ -12,6 +12,7 @@ import { archiveSettings } from '@aeron/archive/internal';
 import { type Agent, ConfigurationError, type ErrorHandler } from '@aeron/core';
 import {
   type AgentInvoker,
+  type ComponentLogger,
   createIdleStrategy,
   type FileMapper,
   type Job,
@@ -70,9 +71,10 @@ export interface ClusterNodeOptions {
   readonly serviceModules: readonly string[];
   /** URL of bin/service-thread. */
   readonly serviceThreadModule: string;
-  readonly onError: ErrorHandler;
-  /** Prints the notices of the consensus module. Default: `console.error`. */
-  readonly notice?: (text: string) => void;
+  /** Gets the errors of driver, archive and consensus module. */
+  readonly errorHandler?: ErrorHandler | undefined;
+  /** Gets the records and the errors of all parts. */
+  readonly logger: ComponentLogger;
   /** Ends the wait of a new member for its cluster. */
   readonly signal?: AbortSignal;
   /**
@@ -131,12 +133,15 @@ class NodeLauncher {
   readonly #invokesDriver: boolean;
   readonly #invokesArchive: boolean;
   readonly #agent: NodeAgent;
+  /** For the errors that no part has logged. */
+  readonly #onError: ErrorHandler;
   #module: ConsensusModule | undefined;
   /** The services of this process that take snapshots. They start before the module. */
   readonly #snapshotServices = new Set<number>();
 
   constructor(options: ClusterNodeOptions) {
     this.#options = options;
+    this.#onError = options.logger.errorHandlerFor(options);
     this.#sources = withDefaults(this.#has('archive') ? withNodeDefaults(options.sources) : options.sources, {
       ...(this.#has('module') && IN_ONE_THREAD),
       'aeron.cluster.service.count': String(Math.max(1, options.serviceModules.length)),
@@ -192,7 +197,7 @@ class NodeLauncher {
   transferLeadership(): Promise<void> | undefined {
     const module = this.#module;
     if (module?.isLeader === true && module.config.leadershipTransferOnSignal && module.hasTransferee) {
-      return module.transferLeadership().then(() => sleep(FOLLOW_AFTER_TRANSFER_MS), this.#options.onError);
+      return module.transferLeadership().then(() => sleep(FOLLOW_AFTER_TRANSFER_MS), this.#onError);
     }
     return undefined;
   }
@@ -202,13 +207,14 @@ class NodeLauncher {
   }
 
   get #common() {
-    return { ...this.#sources, errorHandler: this.#options.onError };
+    const { errorHandler, logger } = this.#options;
+    return { ...this.#sources, logger, ...(errorHandler && { errorHandler }) };
   }
 
   async #startThread(): Promise<Part> {
     const config = resolveConsensusModuleConfig(this.#sources, this.#platform);
     const idleStrategy = createIdleStrategy(config.idleStrategy, { initArgs: config.idleStrategyInitArgs });
-    return runAgent({ agent: this.#agent, idleStrategy, errorHandler: this.#options.onError }, this.#platform, 'owner');
+    return runAgent({ agent: this.#agent, idleStrategy, errorHandler: this.#onError }, this.#platform, 'owner');
   }
 
   async #startDriver(): Promise<Part> {
@@ -243,7 +249,6 @@ class NodeLauncher {
     const module = await ConsensusModule.launch({
       ...this.#common,
       ...withDefaults(this.#sources, takesSnapshots ? SNAPSHOT_DEFAULTS : {}),
-      ...(this.#options.notice && { notice: this.#options.notice }),
       ...(join.length > 0 && this.#options.signal && { signal: this.#options.signal }),
       platform: this.#platform,
       callingThread: 'invoked',
@@ -254,14 +259,14 @@ class NodeLauncher {
   }
 
   async #startService(index: number): Promise<Part> {
-    const { serviceModules, serviceThreadModule, onError } = this.#options;
+    const { serviceModules, serviceThreadModule, logger } = this.#options;
     const serviceModule = serviceModules[index];
     const options = {
       ...this.#sources,
       ...(serviceModule !== undefined && { serviceModule }),
       ...(serviceModules.length > 1 && { serviceId: index }),
     };
-    const thread = await startServiceThread(this.#platform, serviceThreadModule, { options }, onError);
+    const thread = await startServiceThread(this.#platform, serviceThreadModule, { options }, logger);
     if (thread.info === true) {
       this.#snapshotServices.add(index);
     }

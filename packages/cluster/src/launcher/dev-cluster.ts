@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
-import { environmentNameOf, nodePlatform } from '@aeron/core/internal';
+import { ComponentLogger, environmentNameOf, nodePlatform, type StandardLogger } from '@aeron/core/internal';
 import { formatClusterMembers, formatIngressEndpoints } from '../config/cluster-members.ts';
 import { planMembers } from './port-plan.ts';
 
@@ -21,7 +21,8 @@ export interface DevClusterOptions {
   /** Properties for all nodes, in addition to those that the development cluster sets itself. */
   readonly properties: Readonly<Record<string, string | undefined>>;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  readonly print: (line: string) => void;
+  /** Also gets the output of the nodes. */
+  readonly logger: StandardLogger;
 }
 
 /** Small enough for three nodes on a laptop. Messages and answers can have 512 KiB. */
@@ -49,13 +50,15 @@ export class DevCluster {
   readonly #start: (id: number) => ChildProcess;
 
   constructor(options: DevClusterOptions) {
-    const { nodeCount, basePort, print } = options;
+    const { nodeCount, basePort } = options;
     const members = planMembers(Array<string>(nodeCount).fill('localhost'), basePort);
     this.ingressEndpoints = formatIngressEndpoints(members);
+    const logger = new ComponentLogger('aeron-cluster', options.logger);
     for (const name of Object.keys(placesOf(0, '', options))) {
       const value = options.environment[environmentNameOf(name)] ?? options.properties[name];
       if (value !== undefined) {
-        print(
+        logger.log(
+          'SETTING_NOT_APPLIED',
           `a setting is ignored, because each node gets its own from --directory and --base-port: ${name}=${value}`,
         );
       }
@@ -65,13 +68,14 @@ export class DevCluster {
       onEnded = resolve;
     });
     this.#start = (id) =>
-      startNode(id, formatClusterMembers(members), options).once('exit', (code, signal) => {
-        print(`node ${id} has ended: ${signal ?? `status ${code}`}`);
+      startNode(id, formatClusterMembers(members), options, logger).once('exit', (code, signal) => {
+        logger.log('STOPPED', `node ${id} has ended: ${signal ?? `status ${code}`}`);
         if (this.#nodes.every(hasEnded)) {
           onEnded(this.#nodes.every(({ exitCode }) => exitCode === 0));
         }
       });
     this.#nodes = members.map(({ id }) => this.#start(id));
+    logger.log('STARTED', `ingress endpoints: ${this.ingressEndpoints}`);
   }
 
   /** Restarts the nodes that have ended. */
@@ -123,8 +127,13 @@ function placesOf(id: number, clusterMembers: string, options: DevClusterOptions
   };
 }
 
-function startNode(id: number, clusterMembers: string, options: DevClusterOptions): ChildProcess {
-  const { basePort, environment, print, program, properties } = options;
+function startNode(
+  id: number,
+  clusterMembers: string,
+  options: DevClusterOptions,
+  logger: ComponentLogger,
+): ChildProcess {
+  const { basePort, environment, program, properties } = options;
   // `-D` overrides the environment, so a default is passed only if the environment does not have the setting.
   const defaults = Object.entries(DEFAULTS).filter(([name]) => environment[environmentNameOf(name)] === undefined);
   const settings = { ...Object.fromEntries(defaults), ...properties, ...placesOf(id, clusterMembers, options) };
@@ -140,9 +149,13 @@ function startNode(id: number, clusterMembers: string, options: DevClusterOption
     // The node then believes that npx has started it, so it also ends when this parent process is killed.
     env: { ...environment, npm_command: 'exec' },
   });
+  const prefix = options.logger.standardOptions.logFormat === 'json' ? '' : `[${id}] `;
   for (const output of [node.stdout, node.stderr] as const) {
-    createInterface({ input: output as Readable }).on('line', (line) => print(`[${id}] ${line}`));
+    createInterface({ input: output as Readable }).on('line', (line) => options.logger.writeLine(prefix + line));
   }
-  print(`node ${id} has started: pid=${node.pid} ports=${basePort + 100 * id + 1}-${basePort + 100 * id + 5}`);
+  logger.log(
+    'STARTED',
+    `node ${id} has started: pid=${node.pid} ports=${basePort + 100 * id + 1}-${basePort + 100 * id + 5}`,
+  );
   return node;
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { Aeron } from '@aeron/client';
+import { testLogger } from '@aeron/core/testing';
 import { HealthReader } from '@aeron/driver/health';
 import { serviceCounter } from '../status/cluster-counter-details.ts';
 import { Readiness } from '../status/readiness.ts';
@@ -15,7 +16,10 @@ it('a member is ready only with a quorum, and healthy as long as it runs', () =>
     const aeron = await Aeron.connect({ platform, aeronDirectoryName });
     const details = serviceCounter('PROBLEMS', 0, 1);
     const lines: string[] = [];
-    const readiness = new Readiness(await aeron.addCounter(details.typeId, details), (line) => lines.push(line));
+    const readiness = new Readiness(
+      await aeron.addCounter(details.typeId, details),
+      testLogger((line) => lines.push(line)),
+    );
     let mapperUses = 0;
     const reader = new HealthReader(
       {
@@ -35,7 +39,7 @@ it('a member is ready only with a quorum, and healthy as long as it runs', () =>
     readiness.clear('disk');
     expect(lines).toEqual([
       'not ready, because the disk is full [STORAGE_SPACE]',
-      'this problem is over: the disk is full [STORAGE_SPACE]',
+      expect.stringMatching(/^this problem is over: the disk is full \(problem=STORAGE_SPACE durationMs=\d+\)/),
     ]);
     await aeron.close();
     expect(read()).toMatchObject({ isHealthy: true, isReady: true, role: 'LEADER' });

@@ -9,7 +9,7 @@ import {
   isMemberActive,
 } from '@aeron/codecs/internal';
 import { CLUSTER_READY_FAMILY, CLUSTER_UP_FAMILY } from '@aeron/codecs/metrics';
-import type { CountersReader } from '@aeron/core';
+import type { CountersReader, Logger } from '@aeron/core';
 import { nodePlatform, readCounters, resolveSettings, threadModule } from '@aeron/core/internal';
 import {
   answerProbes,
@@ -44,7 +44,11 @@ export interface NodeHealth extends Health {
 }
 
 /** Does nothing without an endpoint. @returns a part that never ends by itself. @throws as `answerProbes`. */
-export async function answerNodeProbes(endpoint: string | undefined, sources: NodeSources): Promise<Part> {
+export async function answerNodeProbes(
+  endpoint: string | undefined,
+  sources: NodeSources,
+  logger: Logger,
+): Promise<Part> {
   const closed = new Promise<void>(() => undefined);
   if (endpoint === undefined) {
     return { closed, close: async () => undefined };
@@ -56,7 +60,7 @@ export async function answerNodeProbes(endpoint: string | undefined, sources: No
   const directories = [clusterDirectoryName, servicesDirectoryName, storageDirectoryName ?? archiveDirectoryName];
   const info = { clusterId, directories: directories.filter((path) => path !== undefined) };
   const module = threadModule('health-thread', '../bin', import.meta.url);
-  return { closed, ...(await answerProbes({ endpoint, aeronDirectoryName, info }, module, memberSubject)) };
+  return { closed, ...(await answerProbes({ endpoint, aeronDirectoryName, info }, module, memberSubject, logger)) };
 }
 
 interface MemberInfo {

@@ -3,17 +3,33 @@
  * Runs driver, archive and consensus module in a worker thread, so that heartbeats and votes continue whatever the
  * application does.
  */
-import type { ErrorHandler } from '@aeron/core';
+import type { ErrorHandler, Logger } from '@aeron/core';
 import {
+  ComponentLogger,
   ConfigurationError,
   isModulePresent,
   nodePlatform,
+  type StandardLogOptions,
+  standardOptionsOf,
   startServerThread,
   threadModule,
 } from '@aeron/core/internal';
 import { OwnedDirectory } from '@aeron/driver/internal';
 import type { RunningNode } from './cluster-node.ts';
 import type { NodeSources } from './node-defaults.ts';
+
+export interface NodeThreadData {
+  readonly sources: NodeSources;
+  /** If the log is our own, the thread writes it directly. */
+  readonly logOptions: StandardLogOptions | undefined;
+  readonly hasErrorHandler: boolean;
+}
+
+/** Where the records and the errors of a node go. */
+export interface NodeReporting {
+  readonly logger: Logger;
+  readonly errorHandler: ErrorHandler | undefined;
+}
 
 /**
  * Starts a node in its own thread.
@@ -23,7 +39,7 @@ import type { NodeSources } from './node-defaults.ts';
  */
 export async function startNodeThread(
   sources: NodeSources,
-  onError: ErrorHandler,
+  reporting: NodeReporting,
   beforeModuleStart: () => Promise<void>,
 ): Promise<RunningNode> {
   const module = threadModule('node-thread', '../bin', import.meta.url);
@@ -34,12 +50,20 @@ export async function startNodeThread(
       `a bundle lacks the script of the member's thread: url=${module}; mark @aeron/* as external (Next.js: serverExternalPackages)`,
     );
   }
+  const { errorHandler } = reporting;
+  const logger = new ComponentLogger('node', reporting.logger);
+  const onError = logger.errorHandlerFor(reporting);
+  const data: NodeThreadData = {
+    sources,
+    logOptions: standardOptionsOf(reporting.logger),
+    hasErrorHandler: errorHandler !== undefined,
+  };
   const onFailure = (failure: Error, hasClosed: boolean): void => (hasClosed ? undefined : onError(failure));
   const platform = nodePlatform();
   const node = await startServerThread(
     platform,
-    { name: 'cluster-node', module, data: sources },
-    { onError, onFailure, onCall: beforeModuleStart },
+    { name: 'cluster-node', module, data },
+    { onError: (error) => errorHandler?.(error), logger, onFailure, onCall: beforeModuleStart },
   );
   const directory = sources.properties['aeron.dir'];
   if (directory !== undefined) {

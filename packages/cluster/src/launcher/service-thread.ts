@@ -1,9 +1,5 @@
-// SPDX-License-Identifier: Apache-2.0
-/**
- * Runs a service in a worker thread, so that the member keeps sending heartbeats and votes whatever the service does.
- */
-import type { ErrorHandler } from '@aeron/core';
 import {
+  type ComponentLogger,
   describeSettings,
   type Platform,
   type RunningServer,
@@ -32,23 +28,24 @@ export function startServiceThread(
   platform: Platform,
   module: string,
   data: ServiceThreadData,
-  onError: ErrorHandler,
+  logger: ComponentLogger,
 ): Promise<RunningServer & { readonly info: unknown }> {
+  const onError = logger.logError;
   const onFailure = (failure: Error, hasClosed: boolean): void => {
     if (!hasClosed) {
       onError(failure); // a service that has closed has already reported its failure
     }
   };
-  return startServerThread(platform, { name: 'clustered-service', module, data }, { onError, onFailure });
+  return startServerThread(platform, { name: 'clustered-service', module, data }, { onError, logger, onFailure });
 }
 
 /** The main function of the thread. */
-export async function runService({ data, onError }: ServerThread<ServiceThreadData, never>): Promise<StartedServer> {
+export async function runService({ data, log }: ServerThread<ServiceThreadData, never>): Promise<StartedServer> {
   const { options } = data;
-  const plan = await planContainer({ ...options, errorHandler: onError });
+  const plan = await planContainer({ ...options, logger: log.logger });
   const platform = threadPlatform(plan.platform);
   if (plan.config.printConfiguration) {
-    plan.notice(describeSettings(containerSettings, plan.config));
+    plan.logger.log('SETTINGS', `it has these settings:\n${describeSettings(containerSettings, plan.config)}`);
   }
   const container = await assembleContainer({ ...plan, platform });
   // A message can make the service start a promise or a timer that fails later. Such errors are only reported.

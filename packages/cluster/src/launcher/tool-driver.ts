@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The media driver of a tool that only talks to other machines. It shares the thread of its one client. */
 import { Aeron } from '@aeron/client';
+import type { Logger } from '@aeron/core';
 import { type ErrorHandler, environmentNameOf, type Platform } from '@aeron/core/internal';
 
 interface ToolDriverOptions {
@@ -8,11 +9,11 @@ interface ToolDriverOptions {
   readonly aeronDirectoryName: string;
   readonly properties: Readonly<Record<string, string | undefined>>;
   readonly errorHandler: ErrorHandler;
-  readonly notice: (text: string) => void;
+  readonly logger: Logger;
 }
 
 export async function withToolDriver<Result>(
-  { notice, ...common }: ToolDriverOptions,
+  common: ToolDriverOptions,
   act: (aeron: Aeron) => Promise<Result>,
 ): Promise<Result> {
   const { MediaDriver } = await import('@aeron/driver');
@@ -28,7 +29,6 @@ export async function withToolDriver<Result>(
     threadingMode: 'SHARED',
     callingThread: 'guest',
     dirDeleteOnShutdown: true,
-    notice: (_stream, text) => notice(text),
   });
   await using aeron = await Aeron.connect({ ...common, clientName: 'backup' });
   return await act(aeron);

@@ -67,7 +67,7 @@ interface Resources {
 }
 
 export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleServer> {
-  const { config, platform, notice, signal } = plan;
+  const { config, platform, logger, signal } = plan;
   const { files } = platform;
   const { clusterDirectoryName, markFileDirectoryName: markDirectory, errorBufferLength } = config;
   const info = { component: 'CONSENSUS_MODULE', serviceId: -1, markDirectory } as const;
@@ -79,7 +79,7 @@ export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleS
     isOwn: hasRecord(files, clusterDirectoryName),
     errorBufferLength,
     filePageSize: FILE_PAGE_SIZE,
-    notice,
+    logger,
     signal,
   });
   return startWithMarkFile(platform, options, async (markFile) => {
@@ -110,6 +110,7 @@ export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleS
       initialTermId: candidateTermOfMarkFile(markFile),
       onError: errors.onError,
     });
+    logger.memberId = storedMembership?.memberId;
     return connect(plan, { markFile, errors, memberFiles, storedMembership });
   });
 }
@@ -125,6 +126,7 @@ async function connect(plan: ConsensusModulePlan, resources: Resources): Promise
       `consensus-module clusterId=${config.clusterId} memberId=${resources.storedMembership?.memberId ?? 'new'}`,
     useConductorAgentInvoker: true,
     errorHandler: onError,
+    logger: plan.logger,
     subscriberErrorHandler: (error) => {
       throw error;
     },
@@ -140,7 +142,7 @@ async function connect(plan: ConsensusModulePlan, resources: Resources): Promise
 }
 
 async function assemble(given: ConsensusModulePlan, resources: Resources, aeron: Aeron): Promise<ModuleServer> {
-  const { platform, authenticator, authorisationService, notice } = given;
+  const { platform, authenticator, authorisationService, logger } = given;
   const { markFile, errors, memberFiles } = resources;
   const { onError } = errors;
   const [serviceLink, consensusSubscription] = await Promise.all([
@@ -160,14 +162,18 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
       throw refusalError(refusal, given.config.clusterDirectoryName);
     }
     memberFiles.change(storedMembership);
-    notice(`member ${storedMembership.memberId} has joined the cluster`);
+    logger.memberId = storedMembership.memberId;
+    logger.log('MEMBERSHIP', `member ${storedMembership.memberId} has joined the cluster`);
   }
   const membership = new CurrentMembership(memberFiles, storedMembership);
   const { join } = given.config;
   const isNamed = join.length === 0 || membership.members.some(({ ingressEndpoint }) => join.includes(ingressEndpoint));
   if (resources.storedMembership !== undefined && !isNamed) {
     const details = `join=${join} members=${membership.members.map(addressOf)}`;
-    notice(`the member stays in the cluster of its directory, although join names none of its members: ${details}`);
+    logger.log(
+      'SETTING_NOT_APPLIED',
+      `the member stays in the cluster of its directory, although join names none of its members: ${details}`,
+    );
   }
   const id = membership.memberId;
   const config = Object.freeze({ ...given.config, clusterMemberId: id, member: { ...given.config.member, id } });
@@ -189,12 +195,12 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
     memberFiles,
     membership,
     counters,
-    readiness: new Readiness(counters.problems, notice),
-    pauses: new Pauses({ subject: `member ${config.clusterMemberId}`, counter: counters.pauses, platform, notice }),
+    readiness: new Readiness(counters.problems, logger),
+    pauses: new Pauses({ subject: `member ${config.clusterMemberId}`, counter: counters.pauses, platform, logger }),
     events,
     extension,
     onError,
-    notice,
+    logger,
   };
   const archiveConfig = resolveArchiveClientOptions({
     aeron,
@@ -221,6 +227,10 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
   servedDirectory.open(config.clusterDirectoryName);
   writeHeader(plan, markFile);
   markFile.signalReady(CLUSTER_PROTOCOL_VERSION, platform.clock.epochMs());
+  const logStop = logger.logStart(
+    `member ${id}`,
+    `address=${addressOf(config.member)} members=${membership.members.map(addressOf)} directory=${config.clusterDirectoryName}`,
+  );
   return {
     config,
     agent: new ConsensusModuleAgent(dependencies, markFile, archiveConfig),
@@ -232,6 +242,7 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
       void aeron.close();
       errors.close();
       markFile.close(); // last: from then on another member may use the directory
+      logStop();
     },
   };
 }

@@ -57,7 +57,7 @@ export class ConsensusModule implements AsyncDisposable {
    */
   static async launch(options: ConsensusModuleOptions = {}): Promise<ConsensusModule> {
     const plan = await planConsensusModule(options);
-    const { config, notice, callingThread } = plan;
+    const { config, logger, callingThread } = plan;
     plan.signal?.throwIfAborted();
     const platform = threadPlatform(plan.platform);
     const server = await assembleModule(callingThread === 'invoked' ? plan : { ...plan, platform });
@@ -65,7 +65,10 @@ export class ConsensusModule implements AsyncDisposable {
       callingThread === 'invoked' ? invokeServer(server) : await runServer(server, platform, callingThread);
     if (config.printConfiguration) {
       const { members, member: _, ...settings } = config;
-      notice(describeSettings(consensusModuleSettings, { ...settings, clusterMembers: formatClusterMembers(members) }));
+      logger.log(
+        'SETTINGS',
+        `it has these settings:\n${describeSettings(consensusModuleSettings, { ...settings, clusterMembers: formatClusterMembers(members) })}`,
+      );
     }
     return new ConsensusModule(server.config, running, server.agent.operator);
   }

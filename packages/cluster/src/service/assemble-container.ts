@@ -72,7 +72,7 @@ type ContainerServer = Server & { readonly failures: ServiceFailures };
 
 /** @throws AeronError ACTIVE_MARK_FILE if another process runs the service; DRIVER_TIMEOUT without a media driver. */
 export async function assembleContainer(plan: ContainerPlan): Promise<ContainerServer> {
-  const { config, platform, notice, signal } = plan;
+  const { config, platform, logger, signal } = plan;
   const { serviceId, clusterDirectoryName, markFileDirectoryName: markDirectory, errorBufferLength } = config;
   const info = { component: 'CONTAINER', serviceId, markDirectory } as const;
   refuseNewerFiles(platform.files, clusterDirectoryName);
@@ -83,7 +83,7 @@ export async function assembleContainer(plan: ContainerPlan): Promise<ContainerS
     isOwn: hasRecord(platform.files, clusterDirectoryName),
     errorBufferLength,
     filePageSize: FILE_PAGE_SIZE,
-    notice,
+    logger,
     signal,
   });
   let past: PastEntries = { appliedPosition: 0, skippedPosition: 0 };
@@ -105,7 +105,7 @@ export async function assembleContainer(plan: ContainerPlan): Promise<ContainerS
 }
 
 function connectToDriver(
-  { config, platform, driverAgentInvoker, signal }: ContainerPlan,
+  { config, platform, driverAgentInvoker, logger, signal }: ContainerPlan,
   { onError }: ServerErrors,
 ): Promise<Aeron> {
   return Aeron.connect({
@@ -114,6 +114,7 @@ function connectToDriver(
     clientName: config.serviceName,
     useConductorAgentInvoker: true,
     errorHandler: onError,
+    logger,
     subscriberErrorHandler: (error) => {
       throw error;
     },
@@ -132,7 +133,7 @@ async function assemble(
   const { serviceId, controlChannel } = config;
   const { onError } = errors;
   const [counters, publication, subscription] = await Promise.all([
-    addContainerCounters(aeron, config, plan.notice),
+    addContainerCounters(aeron, config, plan.logger),
     aeron.addPublication(controlChannel, config.consensusModuleStreamId),
     aeron.addSubscription(losslessChannel(controlChannel), config.serviceStreamId),
   ]);
@@ -177,7 +178,7 @@ async function assemble(
     isRespondingService: config.isRespondingService,
   });
   const entries = new LogEntries({ service, link, meter, callbacks, state, tap, sessions, config, onError });
-  const readiness = new Readiness(counters.problems, plan.notice);
+  const readiness = new Readiness(counters.problems, plan.logger);
   const store = new FileStore(platform.files, serviceFilesDirectory(config.clusterDirectoryName, serviceId));
   const archiveConfig = archiveConfigOf(plan, aeron, errors);
   const forFiles = { platform, store, link, state, tap, onError };
@@ -185,7 +186,7 @@ async function assemble(
     ...forFiles,
     config,
     damagedBytes: counters.damagedBytes,
-    notice: plan.notice,
+    logger: plan.logger,
     openSource: (archive) => new ArchiveFileSource({ aeron, config: archiveConfig }, archive, config.clusterId),
   });
   const files = new FileKeeper({ ...forFiles, serviceId, fileRepair, readiness });
@@ -198,7 +199,7 @@ async function assemble(
     service,
     cluster: new Cluster(
       aeron,
-      { ...plan.sources, config, onError, notice: plan.notice },
+      { ...plan.sources, config, onError, logger: plan.logger },
       { state, callbacks, link, sessions, tap, meter, files: serviceFiles },
     ),
     callbacks,
@@ -231,11 +232,17 @@ async function assemble(
     snapshotTracker: counters.snapshots,
     pauses: counters.pauses,
     onError,
-    onMember: (memberId: number) =>
-      markFile.buffer.putInt32(MESSAGE_HEADER_LENGTH + MARK_FILE_HEADER_MEMBER_ID_OFFSET, memberId),
+    onMember: (memberId: number) => {
+      plan.logger.memberId = memberId;
+      markFile.buffer.putInt32(MESSAGE_HEADER_LENGTH + MARK_FILE_HEADER_MEMBER_ID_OFFSET, memberId);
+    },
   };
   writeHeader(config, markFile);
   markFile.signalReady(CLUSTER_PROTOCOL_VERSION, platform.clock.epochMs());
+  const logStop = plan.logger.logStart(
+    `service ${serviceId}`,
+    `appVersion=${config.appVersion} directory=${config.clusterDirectoryName}`,
+  );
   return {
     failures,
     agent: new ServiceAgent(dependencies, markFile),
@@ -245,6 +252,7 @@ async function assemble(
       void aeron.close();
       errors.close();
       markFile.close(); // closed last, because another process may run the service from then on
+      logStop();
     },
   };
 }

@@ -2,7 +2,7 @@
 /** The cluster as a service sees it. */
 import type { Aeron, MessageBytes, MessageParts } from '@aeron/client';
 import { CancelTimerFlyweight } from '@aeron/codecs/cluster';
-import { AeronError, type ErrorHandler } from '@aeron/core/internal';
+import { AeronError, type ComponentLogger, type ErrorHandler } from '@aeron/core/internal';
 import { readCopies } from '../files/member-record.ts';
 import { CLUSTER_TOGGLE } from '../module/base/control-toggle.ts';
 import { viewOf } from '../protocol/copy-of.ts';
@@ -30,8 +30,8 @@ export interface ServiceContext {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Logs and counts an error of this member. */
   readonly onError: ErrorHandler;
-  /** Prints a line for the operator of this member. */
-  readonly notice: (text: string) => void;
+  /** @internal */
+  readonly logger: ComponentLogger;
 }
 
 /** The cluster as a service sees it: time, timers, sessions and the log. @source aeron-cluster/Cluster */

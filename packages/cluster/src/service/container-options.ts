@@ -4,9 +4,15 @@
  */
 import type { ClientDependencies } from '@aeron/client/low-level';
 import { ConfigurationError, type ErrorHandler, type ServerDependencies } from '@aeron/core';
-import { createConfigured, nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';
+import {
+  ComponentLogger,
+  createConfigured,
+  nodePlatform,
+  type Platform,
+  standardLogger,
+  type ThreadUse,
+} from '@aeron/core/internal';
 import { type AppVersionValidator, withAppVersionValidator } from '../config/versions.ts';
-import { consoleText } from '../protocol/console-text.ts';
 import type { ServiceContext } from './cluster.ts';
 import type { ClusteredService } from './clustered-service.ts';
 import { type ContainerConfig, type ContainerSettingsOptions, resolveContainerConfig } from './container-settings.ts';
@@ -41,7 +47,7 @@ export interface ContainerPlan {
   readonly observer?: ServiceObserver;
   readonly platform: Platform;
   readonly onError: ErrorHandler;
-  readonly notice: (text: string) => void;
+  readonly logger: ComponentLogger;
   readonly callingThread: ThreadUse | 'invoked';
   readonly driverAgentInvoker: ClientDependencies['driverAgentInvoker'];
   readonly signal: AbortSignal | undefined;
@@ -52,7 +58,7 @@ export async function planContainer(options: ContainerOptions): Promise<Containe
   const {
     service,
     errorHandler,
-    notice = (text) => console.error(text),
+    logger: target = standardLogger({ logLevel: 'info' }),
     callingThread = 'guest',
     driverAgentInvoker,
     appVersionValidator,
@@ -63,12 +69,13 @@ export async function planContainer(options: ContainerOptions): Promise<Containe
     ...settings
   } = options;
   const config = resolveContainerConfig({ options: settings, environment, properties }, platform);
-  const onError: ErrorHandler = errorHandler ?? ((error) => notice(`${config.serviceName}: ${consoleText(error)}`));
+  const logger = new ComponentLogger('service', target, platform.clock);
+  const onError = logger.errorHandlerFor(options);
   return {
     config: await withAppVersionValidator(config, appVersionValidator),
     sources: { properties, environment },
     platform: options.platform ?? nodePlatform({ fileAccess: config.fileAccess }),
-    notice,
+    logger,
     callingThread,
     driverAgentInvoker,
     signal,

@@ -10,6 +10,7 @@ import { RewriteRequestFlyweight } from '@aeron/codecs/cluster';
 import {
   AeronError,
   AgentTerminationError,
+  type ComponentLogger,
   type ErrorHandler,
   type Platform,
   polling,
@@ -63,7 +64,7 @@ interface OnlineFileRepairDependencies {
   readonly tap: ServiceTap;
   readonly damagedBytes: { set(value: number): void };
   readonly openSource: (archive: MemberArchive) => FileSource;
-  readonly notice: (text: string) => void;
+  readonly logger: ComponentLogger;
   readonly onError: ErrorHandler;
 }
 
@@ -392,11 +393,14 @@ export class OnlineFileRepair implements DamageListener {
   }
 
   #onWhole({ file, reported }: UnverifiedFile): void {
-    const { notice, onError, platform, store } = this.#dependencies;
+    const { logger, onError, platform, store } = this.#dependencies;
     const repaired = outside(reported, file.givenUp);
     this.#unverifiedFiles.delete(file.name);
     if (repaired.length > 0) {
-      notice(`a file of a service is repaired: path=${filePath(store.directory, file.name)} ${rangesText(repaired)}`);
+      logger.log(
+        'REPAIR_PROGRESS',
+        `a file of a service is repaired: path=${filePath(store.directory, file.name)} ${rangesText(repaired)}`,
+      );
     }
     try {
       deleteIfPresent(platform.files, filePath(store.directory, file.name, 'unverified'));

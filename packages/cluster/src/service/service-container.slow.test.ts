@@ -2,6 +2,7 @@
 import { ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import { FragmentAssembler, type Header } from '@aeron/client';
 import { AgentTerminationError, type AtomicBuffer } from '@aeron/core';
+import { testLogger } from '@aeron/core/testing';
 import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { findClusterCounter } from '../status/cluster-counter-details.ts';
 import { ScriptedModule } from '../testing/scripted-peers.ts';
@@ -72,7 +73,7 @@ describe('a service container', () => {
         platform: stage.platform(),
         environment: {},
         egressQueueBytes: 2000,
-        notice: () => undefined,
+        logger: testLogger(),
         errorHandler: (error) => {
           errors.push(error.message);
           reported.push(error);

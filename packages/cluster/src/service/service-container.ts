@@ -45,10 +45,10 @@ export class ClusteredServiceContainer implements AsyncDisposable {
    */
   static async launch(options: ContainerOptions): Promise<ClusteredServiceContainer> {
     const plan = await planContainer(options);
-    const { config, notice, callingThread } = plan;
+    const { config, logger, callingThread } = plan;
     plan.signal?.throwIfAborted();
     if (config.printConfiguration) {
-      notice(describeSettings(containerSettings, config));
+      logger.log('SETTINGS', `it has these settings:\n${describeSettings(containerSettings, config)}`);
     }
     if (callingThread === 'invoked') {
       return new ClusteredServiceContainer(config, invokeServer(await assembleContainer(plan)));

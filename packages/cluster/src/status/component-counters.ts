@@ -4,7 +4,7 @@ import type { Aeron, Counter } from '@aeron/client';
 import { addLimitCounters, type LimitCounters, pollUntil } from '@aeron/client/internal';
 import { CLUSTER_COUNTERS, type ClusterCounterName } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
-import { AtomicCounter, DutyCycleTracker, formatDurationNs } from '@aeron/core/internal';
+import { AtomicCounter, type ComponentLogger, DutyCycleTracker, formatDurationNs } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { clusterCounter, findClusterCounter, serviceCounter } from './cluster-counter-details.ts';
 import { Pauses } from './pauses.ts';
@@ -155,7 +155,7 @@ interface CountedService {
 export async function addContainerCounters(
   aeron: Aeron,
   config: CountedService,
-  notice: (text: string) => void,
+  logger: ComponentLogger,
 ): Promise<ContainerCounters> {
   const { cycleThresholdNs, snapshotDurationThresholdNs } = config;
   const add = (name: ClusterCounterName, thresholdNs?: number): Promise<Counter> => {
@@ -191,7 +191,7 @@ export async function addContainerCounters(
     add('CONTAINER_REPLAY_TIME'),
     add('CONTAINER_SNAPSHOT_TIME'),
   ]);
-  const pauses = new Pauses({ subject: `service ${config.serviceId}`, counter, platform: aeron.platform, notice });
+  const pauses = new Pauses({ subject: `service ${config.serviceId}`, counter, platform: aeron.platform, logger });
   return {
     errors,
     problems,

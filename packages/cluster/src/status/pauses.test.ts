@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { NS_PER_MS } from '@aeron/core/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld, testLogger } from '@aeron/core/testing';
 import { causeOf, Pauses } from './pauses.ts';
 
 interface InfoInMs {
@@ -42,7 +42,7 @@ it('counts each pause after the start, and prints at most ten in ten seconds', (
   const lines: string[] = [];
   let count = 0;
   const counter = { isClosed: false, increment: () => count++ };
-  const pauses = new Pauses({ subject: 'member 0', counter, platform, notice: (text) => lines.push(text) });
+  const pauses = new Pauses({ subject: 'member 0', counter, platform, logger: testLogger((text) => lines.push(text)) });
   pauses.onStall(500 * NS_PER_MS);
   for (let i = 0; i < 12; i++) {
     pauses.poll(platform.clock.nanoTime());
@@ -51,10 +51,16 @@ it('counts each pause after the start, and prints at most ten in ten seconds', (
     world.step(200 * NS_PER_MS);
   }
   pauses.poll(platform.clock.nanoTime());
-  expect([count, lines]).toEqual([12, Array(10).fill('member 0 has paused for 150 ms: the cause is unknown')]);
-  world.step(10e9);
-  pauses.report(120 * NS_PER_MS, 'a cause');
-  expect(lines.at(-1)).toBe('member 0 has paused for 120 ms: a cause (earlier pauses without a line: count=2)');
+  pauses.report(900 * NS_PER_MS, 'a cause');
+  pauses.report(1000 * NS_PER_MS, 'a grave cause');
+  world.step(60e9);
+  pauses.poll(platform.clock.nanoTime());
+  expect(count).toBe(14);
+  expect(lines).toEqual([
+    'short pauses in the last minute: count=1 totalMs=150. In the longest, member 0 has paused for 150 ms: the cause is unknown [PAUSES]',
+    'member 0 has paused for 1000 ms: a grave cause (durationMs=1000) [LONG_PAUSE]',
+    'short pauses in the last minute: count=12 totalMs=2550. In the longest, member 0 has paused for 900 ms: a cause [PAUSES]',
+  ]);
 });
 
 it('names the cause of a stall that came before the poll of the same pass', () => {
@@ -68,7 +74,7 @@ it('names the cause of a stall that came before the poll of the same pass', () =
   const platform = { host, clock: { nanoTime: () => nowNs, epochMs: () => 0 } };
   const lines: string[] = [];
   const counter = { isClosed: false, increment: () => 0 };
-  const pauses = new Pauses({ subject: 'member 0', counter, platform, notice: (text) => lines.push(text) });
+  const pauses = new Pauses({ subject: 'member 0', counter, platform, logger: testLogger((text) => lines.push(text)) });
   pauses.poll(nowNs);
   const passNs = 20 * NS_PER_MS;
   nowNs = passNs + 3000 * NS_PER_MS;
@@ -76,5 +82,7 @@ it('names the cause of a stall that came before the poll of the same pass', () =
   pauses.onStall(nowNs - passNs);
   nowNs += 100 * NS_PER_MS;
   pauses.poll(nowNs);
-  expect(lines).toEqual(['member 0 has paused for 3000 ms: other code in its thread ran for 3000 ms']);
+  expect(lines).toEqual([
+    'member 0 has paused for 3000 ms: other code in its thread ran for 3000 ms (durationMs=3000) [LONG_PAUSE]',
+  ]);
 });

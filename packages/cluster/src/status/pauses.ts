@@ -4,7 +4,13 @@
  * docs/internals/consensus.md#pauses.
  */
 import type { Counter } from '@aeron/client';
-import { NS_PER_MS, type Platform, type ThreadTimes, type ThreadWatch } from '@aeron/core/internal';
+import {
+  type ComponentLogger,
+  NS_PER_MS,
+  type Platform,
+  type ThreadTimes,
+  type ThreadWatch,
+} from '@aeron/core/internal';
 
 /**
  * How often the times of the thread are sampled. The parts of a pause are measured from the last sample, so they can
@@ -16,9 +22,9 @@ const SAMPLE_INTERVAL_NS = 20 * NS_PER_MS;
  * turns.
  */
 const REPORT_DELAY_NS = 100 * NS_PER_MS;
-/** Limits the printed lines, so that a machine that is always overloaded does not flood the program's output. */
-const LINES_PER_PERIOD = 10;
-const PERIOD_NS = 10e9;
+/** Shorter pauses share one record in each period, so that a busy machine does not flood the log. */
+const LONG_PAUSE_NS = 1e9;
+const PERIOD_NS = 60e9;
 /** A cause is named only if it took at least this fraction of the pause. */
 const MIN_FRACTION = 0.2;
 
@@ -74,12 +80,14 @@ interface PausesDependencies {
   readonly subject: string;
   readonly counter: Pick<Counter, 'increment' | 'isClosed'>;
   readonly platform: Pick<Platform, 'clock' | 'host'>;
-  readonly notice: (text: string) => void;
+  readonly logger: ComponentLogger;
 }
 
 interface Stall extends Omit<PauseInfo, 'collectingNs'> {
   readonly endNs: number;
 }
+
+const NO_PAUSES = { count: 0, totalNs: 0, longestNs: 0, longestText: '' };
 
 export class Pauses {
   /** The time from which the next `poll` is due. */
@@ -100,8 +108,8 @@ export class Pauses {
   #earlierSample: ThreadTimes | undefined;
   #isWatching = false;
   #periodEndNs = Number.NEGATIVE_INFINITY;
-  #lineCount = 0;
-  #omittedCount = 0;
+  /** The short pauses that have no record yet. */
+  #short = NO_PAUSES;
 
   constructor(dependencies: PausesDependencies) {
     this.#dependencies = dependencies;
@@ -126,7 +134,10 @@ export class Pauses {
       this.#stalls.shift();
       const { durationNs, endNs } = stall;
       const collectingNs = this.#watch?.collectingNs(clock.nanoTime() - endNs + durationNs, durationNs) ?? 0;
-      this.#print(durationNs, causeOf({ ...stall, collectingNs }));
+      this.#log(durationNs, causeOf({ ...stall, collectingNs }));
+    }
+    if (nowNs >= this.#periodEndNs) {
+      this.#sumUp();
     }
   }
 
@@ -155,10 +166,11 @@ export class Pauses {
   /** Reports a pause in which the cluster's log had to wait, although this thread kept running. */
   report(durationNs: number, cause: string): void {
     this.#count();
-    this.#print(durationNs, cause);
+    this.#log(durationNs, cause);
   }
 
   close(): void {
+    this.#sumUp();
     this.#watch?.close();
   }
 
@@ -169,20 +181,29 @@ export class Pauses {
     }
   }
 
-  #print(durationNs: number, cause: string): void {
-    const { notice, platform, subject } = this.#dependencies;
-    const nowNs = platform.clock.nanoTime();
-    if (nowNs >= this.#periodEndNs) {
-      this.#periodEndNs = nowNs + PERIOD_NS;
-      this.#lineCount = 0;
-    }
-    if (++this.#lineCount > LINES_PER_PERIOD) {
-      this.#omittedCount++;
+  #log(durationNs: number, cause: string): void {
+    const { logger, subject } = this.#dependencies;
+    const text = `${subject} has paused for ${inMs(durationNs)} ms: ${cause}`;
+    if (durationNs >= LONG_PAUSE_NS) {
+      logger.log('LONG_PAUSE', `${text} (durationMs=${inMs(durationNs)})`);
       return;
     }
-    const omitted = this.#omittedCount === 0 ? '' : ` (earlier pauses without a line: count=${this.#omittedCount})`;
-    this.#omittedCount = 0;
-    notice(`${subject} has paused for ${inMs(durationNs)} ms: ${cause}${omitted}`);
+    const { count, totalNs, ...earlier } = this.#short;
+    const longest = durationNs > earlier.longestNs ? { longestNs: durationNs, longestText: text } : earlier;
+    this.#short = { count: count + 1, totalNs: totalNs + durationNs, ...longest };
+  }
+
+  #sumUp(): void {
+    const { logger, platform } = this.#dependencies;
+    const { count, totalNs, longestText } = this.#short;
+    if (count > 0) {
+      this.#short = NO_PAUSES;
+      this.#periodEndNs = platform.clock.nanoTime() + PERIOD_NS;
+      logger.log(
+        'PAUSES',
+        `short pauses in the last minute: count=${count} totalMs=${inMs(totalNs)}. In the longest, ${longestText}`,
+      );
+    }
   }
 }
 

@@ -6,48 +6,76 @@
 import type { Counter } from '@aeron/client';
 import { CLUSTER_COUNTERS, NOT_READY_MARK, problemInLabel } from '@aeron/codecs/internal';
 import type { AeronErrorCode, CountersReader } from '@aeron/core';
-import { readCounters } from '@aeron/core/internal';
+import { type ComponentLogger, readCounters } from '@aeron/core/internal';
 import { CLUSTER_KEY, findClusterCounter } from './cluster-counter-details.ts';
+
+/** A wait that is usual at a start or a stop becomes a warning after this long. */
+export const USUAL_WAIT_MS = 60_000;
+
+interface OpenProblem {
+  readonly reason: string;
+  readonly isWarned: boolean;
+  readonly elapsedMs: () => number;
+  /** Logs the end, for each code that the subject has had. */
+  readonly ends: Map<AeronErrorCode, () => void>;
+}
 
 export class Readiness {
   readonly #counter: Counter;
   readonly #label: string;
-  readonly #notice: (text: string) => void;
-  readonly #reasons = new Map<string, string>();
+  readonly #logger: ComponentLogger;
+  readonly #problems = new Map<string, OpenProblem>();
 
-  constructor(counter: Counter, notice: (text: string) => void) {
+  constructor(counter: Counter, logger: ComponentLogger) {
     this.#counter = counter;
     this.#label = counter.label;
-    this.#notice = notice;
+    this.#logger = logger;
   }
 
   /**
    * Reports a problem. The member is not ready until `clear` is called for the same subject. Each new reason is
-   * printed, so a reason should not contain values that change.
+   * logged, so a reason should not contain values that change.
    *
    * @param text completes "not ready, because …".
+   * @param isUsual whether a healthy start or stop explains it. Then it is no warning, until a later call finds that it
+   * lasts.
    */
-  report(subject: string, code: AeronErrorCode, text: string): void {
+  report(subject: string, code: AeronErrorCode, text: string, isUsual = false): void {
+    const logger = this.#logger;
     const reason = `${text} [${code}]`;
-    if (this.#reasons.get(subject) !== reason) {
-      this.#reasons.set(subject, reason);
-      this.#notice(`not ready, because ${reason}`);
-      this.#publish();
+    const problem = this.#problems.get(subject) ?? {
+      reason: '',
+      isWarned: false,
+      elapsedMs: logger.startTimer(),
+      ends: new Map(),
+    };
+    const isWarned = problem.isWarned || !isUsual || problem.elapsedMs() >= USUAL_WAIT_MS;
+    if (problem.reason === reason && problem.isWarned === isWarned) {
+      return;
     }
+    this.#problems.set(subject, { ...problem, reason, isWarned });
+    if (!problem.ends.has(code)) {
+      const logEnd = logger.beginProblem(code);
+      problem.ends.set(code, () => logEnd(`this problem is over: ${text.split('. ')[0]}`));
+    }
+    logger.log(isWarned ? code : 'WAITING', `not ready, because ${text}${isWarned ? '' : ` (problem=${code})`}`);
+    this.#publish();
   }
 
   /** No-op if the subject has no problem. */
   clear(subject: string): void {
-    const reason = this.#reasons.get(subject);
-    if (reason !== undefined) {
-      this.#reasons.delete(subject);
-      this.#notice(`this problem is over: ${reason}`);
+    const problem = this.#problems.get(subject);
+    if (problem !== undefined) {
+      this.#problems.delete(subject);
+      for (const logEnd of problem.ends.values()) {
+        logEnd();
+      }
       this.#publish();
     }
   }
 
   #publish(): void {
-    const reasons = [...this.#reasons.values()];
+    const reasons = Array.from(this.#problems.values(), ({ reason }) => reason);
     if (!this.#counter.isClosed) {
       this.#counter.updateLabel(reasons.length === 0 ? this.#label : this.#label + NOT_READY_MARK + reasons.join('; '));
       this.#counter.set(reasons.length);

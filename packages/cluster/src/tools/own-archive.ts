@@ -3,6 +3,8 @@
 import { ArchivingMediaDriver } from '@aeron/archive';
 import { AeronArchive } from '@aeron/archive/low-level';
 import { randomAeronDirectory } from '@aeron/codecs/internal';
+import type { Logger } from '@aeron/core';
+import { type LogCode, loggerOf, withoutErrors } from '@aeron/core/internal';
 import type { ClusterToolCall } from './tool-call.ts';
 
 /**
@@ -48,8 +50,8 @@ export async function withOwnArchive<Result>(
     properties,
     // Ignore the environment, because on a member's machine it holds the ports and directories of that member.
     environment: {},
-    driver: { ...common, aeronDirectoryName, dirDeleteOnShutdown: true, notice: (_stream, text) => print(text) },
-    archive: { ...common, archiveDirectoryName, controlChannelEnabled: false, notice: print },
+    driver: { ...common, aeronDirectoryName, dirDeleteOnShutdown: true, logger: toolLogger(print) },
+    archive: { ...common, archiveDirectoryName, controlChannelEnabled: false, logger: toolLogger(print) },
   });
   let archive: AeronArchive | undefined;
   try {
@@ -66,4 +68,23 @@ export async function withOwnArchive<Result>(
     await archive?.close();
     await server.close();
   }
+}
+
+/** These records are routine in a tool. Its service replays a whole log, and no client waits for it. */
+const UNPRINTED_CODES: readonly LogCode[] = [
+  'STARTED',
+  'STOPPED',
+  'WAITING',
+  'PROBLEM_OVER',
+  'RECORDING_STARTED',
+  'RECORDING_ENDED',
+  'RECORDING_CHANGED',
+  'SERVICE_BEHIND',
+  'PAUSES',
+  'LONG_PAUSE',
+];
+
+/** Prints the records of the servers that a tool runs, as a part of its output. */
+export function toolLogger(print: (line: string) => void): Logger {
+  return withoutErrors(loggerOf(({ code, message }) => UNPRINTED_CODES.includes(code) || print(message)));
 }

@@ -23,7 +23,7 @@ import { BackupDiskError } from '../points/part-store.ts';
 import { OtherIncarnationError } from '../points/point-incarnation.ts';
 import { PointTaker, type RunMemory, type TakerDependencies } from '../points/take-point.ts';
 import { restoredBytesOf } from '../points/write-point.ts';
-import { ownDriverOptions } from './own-archive.ts';
+import { ownDriverOptions, toolLogger } from './own-archive.ts';
 import { progressOf, prune, runPointTask } from './point-commands.ts';
 import { type ClusterToolCall, fail } from './tool-call.ts';
 
@@ -56,7 +56,7 @@ export async function takeBackup(call: ClusterToolCall, [endpoints = '']: readon
   backup.parts.onDamage = (problem) => print(`${problem}. The new point does not rely on that copy`);
   try {
     backup.lockToWrite();
-    return await withToolDriver({ ...ownDriverOptions(call), notice: print }, async (aeron) => {
+    return await withToolDriver({ ...ownDriverOptions(call), logger: toolLogger(print) }, async (aeron) => {
       const subscription = await aeron.addSubscription(plan.config.consensusChannel, plan.config.consensusStreamId);
       const choices = { follows: settings.follow, readsLocalFiles: settings.readsLocalFiles };
       return new BackupRun(call, {
@@ -86,7 +86,13 @@ async function planOf(call: ClusterToolCall, endpoints: string): Promise<BackupP
       () => undefined,
     );
   }
-  const options = { platform, catchupEndpoint, clusterConsensusEndpoints: endpoints, notice: print };
+  const options = {
+    platform,
+    catchupEndpoint,
+    clusterConsensusEndpoints: endpoints,
+    logger: toolLogger(print),
+    errorHandler: ownDriverOptions(call).errorHandler,
+  };
   return planBackup({ ...options, ...credentials, properties: { ...DEFAULTS, ...properties } });
 }
 

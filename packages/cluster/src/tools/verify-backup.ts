@@ -12,7 +12,7 @@ import { lengthOf, olderOf, partsOf, positionsText, type RestorePoint } from '..
 import { checkRoom, LOG_RECORDING_ID, writePoint } from '../points/write-point.ts';
 import { ClusteredServiceContainer } from '../service/service-container.ts';
 import { clusterCounter, recoveryCounter } from '../status/cluster-counter-details.ts';
-import { scratchDirectoryOf, withOwnArchive } from './own-archive.ts';
+import { scratchDirectoryOf, toolLogger, withOwnArchive } from './own-archive.ts';
 import { progressOf, runPointTask, withBackup } from './point-commands.ts';
 import { type OpenPoint, openPoint } from './restore.ts';
 import { type ClusterToolCall, fail, serviceModuleOf, waitFor } from './tool-call.ts';
@@ -118,9 +118,7 @@ async function runServices(
         markFileDirectoryName: node.scratch,
         errorHandler: (error) =>
           isAeronError(error) && error.category === 'WARN' ? call.print(error.message) : failure.abort(error),
-        // Suppress the notices about lag and pauses. The service replays a whole log, so it is expected to be behind,
-        // and no client waits for it.
-        notice: (text) => (/behind the committed log| has paused for /.test(text) ? undefined : call.print(text)),
+        logger: toolLogger(call.print),
       });
       container.closed.catch((error) => failure.abort(error));
       containers.push(container);

@@ -8,6 +8,7 @@
 
 import { errorText } from '../base/error-data.ts';
 import { DistinctErrorLog } from '../counters/distinct-error-log.ts';
+import type { ComponentLogger } from '../log/component-logger.ts';
 import type { MarkFile } from '../mark-file/mark-file.ts';
 import type { Clock } from '../platform/platform.ts';
 import type { ErrorHandler } from './agent.ts';
@@ -69,12 +70,16 @@ function record(error: Error, { errorLog, print }: CountedErrorHandlerOptions): 
  * before closing the mark file.
  */
 export class ServerErrors extends CountedErrorHandler {
-  /** @param hooks `onError` receives every error after it was logged. `notice` receives messages for the operator. */
+  /** @param hooks `onError` receives every error after it was logged.  */
   constructor(
     { errorLog }: Pick<MarkFile, 'errorLog'>,
     clock: Clock,
-    hooks: { readonly onError: ErrorHandler; readonly notice: (text: string) => void },
+    hooks: { readonly onError: ErrorHandler; readonly logger: ComponentLogger },
   ) {
-    super({ errorLog: new DistinctErrorLog(errorLog, clock), delegate: hooks.onError, print: hooks.notice });
+    super({
+      errorLog: new DistinctErrorLog(errorLog, clock),
+      delegate: hooks.onError,
+      print: (text) => hooks.logger.log('ERROR_LOG_UNAVAILABLE', text),
+    });
   }
 }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options that archive, consensus module and service container have in common. */
+
+import type { Logger } from '@aeron/base/internal';
 import type { ErrorHandler } from '../agent/agent.ts';
 import type { Platform } from '../platform/platform.ts';
 
@@ -7,8 +9,8 @@ import type { Platform } from '../platform/platform.ts';
 export interface ServerDependencies {
   /** Called for errors and warnings. They are also recorded in the error log. */
   readonly errorHandler?: ErrorHandler;
-  /** Receives texts for users. By default they are written to standard error. */
-  readonly notice?: (text: string) => void;
+  /** Receives the log records. By default, warnings and errors go to standard error, and so do all records of a member. */
+  readonly logger?: Logger | undefined;
   /** Settings from a properties file. Options and the environment have priority. */
   readonly properties?: Readonly<Record<string, string | undefined>>;
   /** Replaces the environment of the process. */

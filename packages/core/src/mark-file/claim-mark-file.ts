@@ -11,10 +11,11 @@
  * @source agrona/MarkFile, aeron-archive/ArchiveMarkFile, aeron-cluster/ClusterMarkFile
  */
 
-import { AeronError, toError, warningLine } from '@aeron/base/internal';
+import { AeronError, toError } from '@aeron/base/internal';
 import { isWarningText } from '../base/error-data.ts';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { alignErrorRecord, distinctErrors, formatErrorLog, saveErrorText } from '../counters/distinct-error-log.ts';
+import type { ComponentLogger } from '../log/component-logger.ts';
 import { asFileError } from '../platform/map-range.ts';
 import type { MappedFile, OpenFile, Platform } from '../platform/platform.ts';
 import { NS_PER_MS } from '../platform/time-units.ts';
@@ -72,7 +73,7 @@ export async function claimMarkFile(platform: MarkFilePlatform, options: MarkFil
   const { path } = options;
   const replacement = onFile('open', path, () => replaceIfUnreadable(platform.files, path));
   if (replacement !== undefined) {
-    options.notice(replacement);
+    options.logger.log('FILE_DAMAGED', replacement);
   }
   const file = onFile('open', path, () => platform.files.open(path, 'open-or-create'));
   let mapped: MappedFile | undefined;
@@ -86,8 +87,8 @@ export async function claimMarkFile(platform: MarkFilePlatform, options: MarkFil
     const buffer = new AtomicBuffer(mapped.memory, mapped.memoryOffset, mapped.length);
     const oldLayout = isUsed(buffer) ? options.checkExisting?.(buffer) : undefined;
     const last = new MarkFileHeader(buffer, oldLayout ?? options.layout);
-    const { livenessTimeoutMs = DEFAULT_LIVENESS_TIMEOUT_MS, notice, signal } = options;
-    await awaitClaim(platform, { header: last, path, isLocked, livenessTimeoutMs, notice, signal });
+    const { livenessTimeoutMs = DEFAULT_LIVENESS_TIMEOUT_MS, logger, signal } = options;
+    await awaitClaim(platform, { header: last, path, isLocked, livenessTimeoutMs, logger, signal });
     claimed = last;
     const errorLog = openErrorLog(platform, options, { buffer, oldLayout, isReserved });
     claimed = writeOwner(platform, options, { buffer, oldLayout, isLocked });
@@ -169,11 +170,9 @@ function openErrorLog(
   if (isReserved && buffer.capacity - newStart >= ERROR_LOG_MIN_LENGTH) {
     return buffer.slice(newStart, buffer.capacity - newStart);
   }
-  options.notice(
-    warningLine(
-      'STORAGE_SPACE',
-      `no space for the error log in the mark file, tools won't see errors: path=${options.path}`,
-    ),
+  options.logger.log(
+    'STORAGE_SPACE',
+    `no space for the error log in the mark file, tools won't see errors: path=${options.path}`,
   );
   return AtomicBuffer.allocate(ERROR_LOG_MIN_LENGTH);
 }
@@ -237,7 +236,7 @@ export interface LastOwnerOptions {
   readonly path: string;
   readonly isLocked: boolean;
   readonly livenessTimeoutMs: number;
-  readonly notice: (text: string) => void;
+  readonly logger: ComponentLogger;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -246,12 +245,12 @@ export async function awaitClaim(
   { clock, host, scheduler }: Pick<Platform, 'clock' | 'host' | 'scheduler'>,
   options: LastOwnerOptions,
 ): Promise<void> {
-  const { header, path, isLocked, livenessTimeoutMs, notice, signal } = options;
+  const { header, path, isLocked, livenessTimeoutMs, logger, signal } = options;
   const seenMs = header.activityTimestampMs;
   const hasCrashed = isLocked && header.isLockMarked(host.bootId);
   const endNs = clock.nanoTime() + livenessTimeoutMs * NS_PER_MS;
   if (!hasCrashed && !header.isFree(clock.epochMs(), livenessTimeoutMs)) {
-    notice(`waiting to see whether the last owner is alive: path=${path} pid=${header.pid}`);
+    logger.log('LAST_RUN', `waiting to see whether the last owner is alive: path=${path} pid=${header.pid}`);
   }
   while (!hasCrashed && !header.isFree(clock.epochMs(), livenessTimeoutMs) && clock.nanoTime() < endNs) {
     signal?.throwIfAborted();
@@ -284,8 +283,7 @@ function activeError(path: string, reason: string): AeronError {
 export interface SaveErrorsOptions {
   /** Start of the path of the text file. Date and time follow. */
   readonly pathPrefix: string;
-  /** Takes messages for the operator. */
-  readonly notice: (text: string) => void;
+  readonly logger: ComponentLogger;
 }
 
 /**
@@ -297,7 +295,7 @@ export interface SaveErrorsOptions {
 export function saveOldErrors(
   platform: Pick<Platform, 'files' | 'clock'>,
   errorLog: AtomicBuffer,
-  { pathPrefix, notice }: SaveErrorsOptions,
+  { pathPrefix, logger }: SaveErrorsOptions,
 ): number {
   const usedLength = usedErrorLogLength(errorLog);
   if (usedLength === 0) {
@@ -307,23 +305,21 @@ export function saveOldErrors(
   try {
     path = saveErrorText(platform, pathPrefix, formatErrorLog(errorLog).text);
   } catch (error) {
-    notice(
-      warningLine(
-        'EARLIER_ERRORS',
-        `could not save the errors of the last run, they stay in the mark file: ${toError(error).message}`,
-      ),
+    logger.log(
+      'EARLIER_ERRORS',
+      `could not save the errors of the last run, they stay in the mark file: ${toError(error).message}`,
     );
     return usedLength;
   }
-  // Each election logs a warning. If the log has only warnings, the notice should not alarm an operator who restarts
+  // Each election logs a warning. If the log has only warnings, the record should not alarm an operator who restarts
   // the server weeks later.
   const hasOnlyWarnings = distinctErrors(errorLog).every(({ text }) => isWarningText(text));
   errorLog.setMemory(0, usedLength, 0);
-  notice(
-    hasOnlyWarnings
-      ? `the last run had no error, and what it has logged is saved: path=${path}`
-      : warningLine('EARLIER_ERRORS', `errors of the last run saved to: ${path}`),
-  );
+  if (hasOnlyWarnings) {
+    logger.log('LAST_RUN', `the warnings of the last run are saved: path=${path}`);
+  } else {
+    logger.log('EARLIER_ERRORS', `the errors of the last run are saved: path=${path}`);
+  }
   return 0;
 }
 

@@ -12,6 +12,7 @@ import { nodePlatform } from '../platform/node/node-platform.ts';
 import type { Platform } from '../platform/platform.ts';
 import type { SimulatedPlatform } from '../platform/sim/simulated-platform.ts';
 import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
+import { testLogger } from '../testing/test-logger.ts';
 import { claimMarkFile, type MarkFileOptions, startWithMarkFile } from './claim-mark-file.ts';
 import type { MarkFile } from './mark-file.ts';
 import { findMarkDirectory, updateMarkFileLink } from './mark-file.ts';
@@ -41,7 +42,7 @@ function optionsIn(directory: string, notices: string[] = []): MarkFileOptions {
     layout: LAYOUT,
     length: LENGTH,
     writeMessageHeader: (buffer) => buffer.putBigInt64(0, MESSAGE_HEADER),
-    notice: (text) => notices.push(text),
+    logger: testLogger((text) => notices.push(text)),
   };
 }
 
@@ -237,7 +238,7 @@ describe('a mark file on a simulated host', () => {
       await recordAndCrash(warning, 'the peer has said: WARN - late');
       expect(notices.join()).not.toMatch(/warning/i);
       const { platform } = await start();
-      expect(notices).toContainEqual(expect.stringContaining('WARNING: errors of the last run'));
+      expect(notices).toContainEqual(expect.stringContaining('errors of the last run'));
       expect(savedErrors(platform, DIRECTORY)).toMatch(/election started[\s\S]*election started/);
     });
 

@@ -12,6 +12,7 @@
 import { DURATION_FORMS } from '@aeron/base/internal';
 import { Argument, Command, CommanderError, Help, InvalidArgumentError, Option } from 'commander';
 import { COMMIT, VERSION } from '../base/version.ts';
+import { logSettings } from '../config/log-settings.ts';
 import { splitPair } from '../config/properties.ts';
 import { resolveSettings } from '../config/resolve-settings.ts';
 import type { Setting, SettingsConfig, SettingsOptions, SettingsTable } from '../config/settings.ts';
@@ -56,6 +57,8 @@ export interface CommandLineDefinition<T extends SettingsTable = SettingsTable> 
   readonly otherSettings?: readonly SettingsTable[];
   /** Options that take no value and are not settings. The keys are their flags, and the values are their help texts. */
   readonly switches?: Readonly<Record<string, string>>;
+  /** Whether the program has `--log-level` and `--log-format`. */
+  readonly hasLog?: boolean;
   /** What `--version` prints; default: name, version and commit. */
   readonly versionText?: string;
 }
@@ -86,6 +89,11 @@ export class ProgramExit extends Error {
 
 /** Other spellings of `--help`, which Aeron's Java tools accept. */
 const HELP_ALIASES: ReadonlySet<string> = new Set(['-?', '-help']);
+
+const LOG_OPTIONS = {
+  '--log-level <level>': logSettings.rows.logLevel,
+  '--log-format <format>': logSettings.rows.logFormat,
+};
 
 /** @throws ProgramExit if there is nothing more to do. */
 export function parseCommandLine<T extends SettingsTable>(
@@ -178,6 +186,11 @@ function createCommand(definition: CommandLineDefinition, sources: ProgramSettin
       options.set(key, option);
       command.addOption(option);
     }
+  }
+  for (const [flags, row] of definition.hasLog ? Object.entries(LOG_OPTIONS) : []) {
+    // These options set properties, so that they also reach the processes that the program starts.
+    const option = settingOption(flags, row, definition.defaults);
+    command.addOption(option.argParser((value) => setProperty(sources, row.property as string, value)));
   }
   for (const [flag, doc] of Object.entries(definition.switches ?? {})) {
     command.option(flag, doc);
@@ -272,7 +285,7 @@ function chosenCommand({ arguments: rows = [], commands = {} }: CommandLineDefin
 function foreignOptions(row: CommandInfo, { command, options }: CreatedCommand): Option[] {
   return [
     ...[...options].flatMap(([key, option]) => (row.options?.includes(key) ? [] : option)),
-    ...command.options.filter(({ long }) => long === '--json' && row.onlyLogs),
+    ...command.options.filter(({ flags }) => (row.onlyLogs ? flags === '--json' : flags in LOG_OPTIONS)),
   ];
 }
 

@@ -5,6 +5,7 @@ import * as os from 'node:os';
 import { EXIT_BY_SIGNAL, EXIT_FAILURE, EXIT_SUCCESS } from './exit-status.ts';
 
 const PARENT_CHECK_INTERVAL_MS = 500;
+const OUTPUT_WAIT_MS = 2000;
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 
 /** Text to print, in chunks of any length. */
@@ -26,10 +27,10 @@ export function stopOnSignals(stopping: AbortController, onSignal: (status: numb
         process.exit(EXIT_BY_SIGNAL + os.constants.signals[signal]);
       }
       onSignal(EXIT_BY_SIGNAL + os.constants.signals[signal]);
-      stopping.abort();
+      stop(stopping, `it has received signal=${signal}`);
     });
   }
-  process.on('message', (message) => message === 'close' && stopping.abort());
+  process.on('message', (message) => message === 'close' && stop(stopping, 'its parent process has asked for that'));
   process.channel?.unref(); // the channel must not keep this process alive
 }
 
@@ -45,10 +46,20 @@ export function stopWithNpx(stopping: AbortController): void {
   const timer = setInterval(() => {
     if (process.ppid !== ppid) {
       clearInterval(timer);
-      stopping.abort();
+      stop(stopping, 'its parent process has ended');
     }
   }, PARENT_CHECK_INTERVAL_MS);
   timer.unref();
+}
+
+function stop(stopping: AbortController, reason: string): void {
+  stopping.abort(new DOMException(`the program stops, because ${reason}`, 'AbortError'));
+}
+
+/** Call it when a server has done its work. Text that a service has printed into a blocked pipe would keep it alive. */
+export function exitDespiteBlockedOutput(): void {
+  const isBlocked = (): boolean => process.stdout.writableLength + process.stderr.writableLength > 0;
+  setInterval(() => isBlocked() && process.exit(), OUTPUT_WAIT_MS).unref();
 }
 
 /** Prints no faster than standard output is read, so that a long text does not pile up in memory. */

@@ -4,14 +4,25 @@
  * has gone wrong and what to do about it, and sets the exit status.
  */
 import { readdirSync } from 'node:fs';
-import { isAeronError, toError } from '@aeron/base/internal';
+import { errorRecord, isAeronError, toError } from '@aeron/base/internal';
+import { logSettings } from '../config/log-settings.ts';
 import { findMisspeltNames } from '../config/nearest-name.ts';
-import { selectsEvents } from '../config/resolve-settings.ts';
+import { resolveSettings, selectsEvents } from '../config/resolve-settings.ts';
 import { environmentName, environmentNameOf, type SettingsTable } from '../config/settings.ts';
+import { ComponentLogger } from '../log/component-logger.ts';
+import { type StandardLogger, standardLogger } from '../log/standard-logger.ts';
 import { type CommandLine, type CommandLineDefinition, ProgramExit, parseCommandLine } from './command-line.ts';
 import { EXIT_FAILURE, EXIT_SUCCESS, EXIT_USAGE } from './exit-status.ts';
 import { type Print, printer } from './json-output.ts';
-import { onOutputError, type ProgramText, print, stopOnSignals, stopWithNpx, USAGE_ADVICE } from './program-process.ts';
+import {
+  exitDespiteBlockedOutput,
+  onOutputError,
+  type ProgramText,
+  print,
+  stopOnSignals,
+  stopWithNpx,
+  USAGE_ADVICE,
+} from './program-process.ts';
 import { loadProperties, type ProgramSettings } from './program-settings.ts';
 
 /** @aeron/agent, if loaded, sets this hook to receive the settings that a server reads from files. */
@@ -29,6 +40,10 @@ export interface ProgramCall<T extends SettingsTable = SettingsTable> extends Co
   readonly signal: AbortSignal;
   /** Prints a result to standard output: as text, or with `--json` as an object. */
   readonly print: Print;
+  /** For the servers that the program launches. It follows `--log-level` and `--log-format`. */
+  readonly logger: StandardLogger;
+  /** Makes the records of the program itself. */
+  readonly programLogger: ComponentLogger;
 }
 
 export interface Program<T extends SettingsTable = SettingsTable> extends CommandLineDefinition<T> {
@@ -68,16 +83,10 @@ export async function runProgram<T extends SettingsTable>(
 ): Promise<void> {
   const isServer = program.isServer === true;
   const stopping = new AbortController();
-  const report = (thrown: unknown): number => {
-    const error = toError(thrown);
-    const wantsStack = args.includes('--stack-trace');
-    console.error(`${program.name}: ${errorLines(error, program.advise?.(error), wantsStack).join('\n')}`);
-    if (wantsStack) {
-      console.error(error);
-    }
-    return isUsageError(error) ? EXIT_USAGE : EXIT_FAILURE;
-  };
+  let call: ProgramCall<T> | undefined;
+  const report = (thrown: unknown): number => reportEnd(program, toError(thrown), call, args.includes('--stack-trace'));
   process.stdout.on('error', isServer ? () => undefined : onOutputError);
+  process.stderr.on('error', () => undefined); // there is no place left to report it
   if (!isServer) {
     // The handler prints the stack only with --stack-trace. A server therefore gets no handler: its log must keep the
     // stack of a crash, because the crash may be impossible to repeat with that option.
@@ -86,7 +95,7 @@ export async function runProgram<T extends SettingsTable>(
   let interruptedStatus: number | undefined;
   let status: number | undefined;
   try {
-    const call = await prepare(program, args, stopping);
+    call = await prepare(program, args, stopping);
     stopOnSignals(stopping, (signalStatus) => {
       interruptedStatus = isServer ? undefined : signalStatus;
     });
@@ -108,6 +117,28 @@ export async function runProgram<T extends SettingsTable>(
   }
   // A command that has finished its work despite a signal exits with success, so that a script does not repeat it.
   process.exitCode = status === EXIT_SUCCESS ? status : (interruptedStatus ?? status ?? EXIT_SUCCESS);
+  if (isServer) {
+    exitDespiteBlockedOutput();
+  }
+}
+
+/** Reports the error that ends the program. @returns the exit status. */
+function reportEnd(
+  { name, advise }: Pick<Program, 'name' | 'advise'>,
+  error: Error,
+  call: Pick<ProgramCall, 'logger' | 'programLogger'> | undefined,
+  wantsStack: boolean,
+): number {
+  const text = errorLines(error, advise?.(error), wantsStack).join('\n');
+  if (call?.logger.standardOptions.logFormat === 'json') {
+    call.programLogger.write({ ...errorRecord(error, name, Date.now()), level: 'error', message: text });
+  } else {
+    console.error(`${name}: ${text}`);
+    if (wantsStack) {
+      console.error(error);
+    }
+  }
+  return isUsageError(error) ? EXIT_USAGE : EXIT_FAILURE;
 }
 
 function isUsageError(error: Error): boolean {
@@ -133,23 +164,38 @@ async function prepare<T extends SettingsTable>(
   stopping: AbortController,
 ): Promise<ProgramCall<T>> {
   const switches = { ...(program.onlyLogs !== true && JSON_SWITCH), ...STACK_SWITCH };
-  const commandLine = parseCommandLine({ ...withPropertiesFiles(program), switches }, args);
+  const hasLog = program.isServer === true;
+  const otherSettings = [...(program.otherSettings ?? []), ...(hasLog ? [logSettings] : [])];
+  const definition = { ...withPropertiesFiles(program), switches, hasLog, otherSettings };
+  const commandLine = parseCommandLine(definition, args);
   const isFile = (word: string): boolean =>
     program.presets !== undefined && (program.arguments === undefined || word.endsWith('.properties'));
   for (const source of commandLine.arguments.filter(isFile)) {
     await loadProperties(commandLine.sources, source, program.presets);
   }
-  warnAboutMisspeltNames(program, Object.keys(commandLine.sources.properties));
+  const logOptions = resolveSettings(logSettings, hasLog ? commandLine.sources : { environment: {} });
+  const logger = standardLogger({ ...logOptions, usesStandardOutput: !commandLine.has('--json') });
+  const programLogger = new ComponentLogger(program.name, logger);
+  for (const text of misspeltNameWarnings(definition, Object.keys(commandLine.sources.properties))) {
+    if (hasLog) {
+      programLogger.log('SETTING_NOT_APPLIED', text);
+    } else {
+      console.error(`${program.name}: ${text}`);
+    }
+  }
   if (program.logsEvents?.(commandLine.arguments)) {
     await startEventLog(commandLine.sources);
   }
   if (program.isServer === true) {
     stopWithNpx(stopping);
+    stopping.signal.addEventListener('abort', () => programLogger.log('STOPPING', stopping.signal.reason.message));
   }
   return {
     ...commandLine,
     arguments: commandLine.arguments.filter((word) => !isFile(word)),
     signal: stopping.signal,
+    logger,
+    programLogger,
     print: printer(commandLine.has('--json'), (line) => console.log(line)),
   };
 }
@@ -185,16 +231,16 @@ function withPropertiesFiles<T extends SettingsTable>(program: Program<T>): Comm
   return { ...program, arguments: [{ usage: '[properties...]', doc }] };
 }
 
-function warnAboutMisspeltNames(
-  { name, settings, otherSettings = [] }: CommandLineDefinition,
+function misspeltNameWarnings(
+  { settings, otherSettings = [] }: CommandLineDefinition,
   names: readonly string[],
-): void {
+): string[] {
   const rows = [settings, ...otherSettings].flatMap((table) => Object.values(table?.rows ?? {}));
   const known = rows.flatMap(({ property }) => property ?? []);
   // A property also sets its environment variable, so the case of its letters does not matter, as in the C driver.
   const variables = new Set(rows.map(environmentName));
   const unknown = names.filter((given) => !variables.has(environmentNameOf(given)));
-  for (const misspelt of findMisspeltNames(unknown, known)) {
-    console.error(`${name}: unknown setting ${misspelt.given} is ignored, did you mean ${misspelt.known}?`);
-  }
+  return findMisspeltNames(unknown, known).map(
+    (each) => `unknown setting ${each.given} is ignored, did you mean ${each.known}?`,
+  );
 }

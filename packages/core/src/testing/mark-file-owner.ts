@@ -4,12 +4,13 @@
  */
 import { claimMarkFile } from '../mark-file/claim-mark-file.ts';
 import { nodePlatform } from '../platform/node/node-platform.ts';
+import { testLogger } from './test-logger.ts';
 
 const platform = nodePlatform();
 const markFile = await claimMarkFile(platform, {
   ...JSON.parse(process.argv[2] ?? '{}'),
   writeMessageHeader: (buffer) => buffer.putUint8(0, 1),
-  notice: (text) => console.error(text),
+  logger: testLogger((text) => console.error(text)),
 });
 markFile.signalReady(1, platform.clock.epochMs());
 console.log('claimed');

@@ -6,6 +6,7 @@
 
 import { isAeronError, toError } from '@aeron/base/internal';
 import type { ErrorHandler } from '../agent/agent.ts';
+import type { ComponentLogger } from '../log/component-logger.ts';
 import type { Platform } from '../platform/platform.ts';
 import { ThreadedServer, type ThreadPlan } from './threaded-server.ts';
 
@@ -20,7 +21,7 @@ export class AgentThreads {
     platform: AgentPlatform,
     plans: readonly ThreadPlan[],
     onError: ErrorHandler,
-    notice?: (text: string) => void,
+    logger?: ComponentLogger,
   ) {
     let onCrash: ErrorHandler = () => undefined;
     this.failed = new Promise((resolve) => {
@@ -38,8 +39,7 @@ export class AgentThreads {
         }
         onCrash(failure);
       };
-      const onMessage = (text: unknown): void => notice?.(text as string);
-      const thread = new ThreadedServer(platform, 'agent', plan, { onError, onMessage, onFailure });
+      const thread = new ThreadedServer(platform, 'agent', plan, { onError, logger, onFailure });
       return thread;
     });
   }
@@ -49,16 +49,16 @@ export class AgentThreads {
    *
    * @param plans one plan for each thread, in the order in which the threads are to be closed.
    * @param onError receives the errors of the agents.
-   * @param notice receives the messages that the agents have for the operator.
+   * @param logger receives the log records of the agents.
    * @throws Error of the first agent that failed to start. In that case the threads are closed.
    */
   static async start(
     platform: AgentPlatform,
     plans: readonly ThreadPlan[],
     onError: ErrorHandler,
-    notice?: (text: string) => void,
+    logger?: ComponentLogger,
   ): Promise<AgentThreads> {
-    const threads = new AgentThreads(platform, plans, onError, notice);
+    const threads = new AgentThreads(platform, plans, onError, logger);
     const starts = await Promise.allSettled(threads.#threads.map((thread) => thread.started));
     const failed = starts.find((start) => start.status === 'rejected');
     if (failed !== undefined) {

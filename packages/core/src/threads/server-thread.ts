@@ -4,12 +4,13 @@
  * protocol.
  */
 
-import { AeronError, isAeronError } from '@aeron/base/internal';
+import { AeronError, isAeronError, type Logger } from '@aeron/base/internal';
 import type { ErrorHandler } from '../agent/agent.ts';
 import { errorFromData, errorToData } from '../base/error-data.ts';
 import type { Platform, ThreadContext } from '../platform/platform.ts';
 import type { LocalServer } from './local-server.ts';
 import type { RunningAgent } from './run-agent.ts';
+import { ThreadLog } from './thread-log.ts';
 import type { FromThread, ToThread } from './thread-messages.ts';
 import { RelayedThreads } from './thread-relay.ts';
 
@@ -19,6 +20,8 @@ export interface ServerThread<Data, Message> {
   readonly data: Data;
   /** Passes an error to the owner's error handler. */
   readonly onError: ErrorHandler;
+  /** Passes records to the owner's logger. */
+  readonly log: ThreadLog;
   /** Sends a message to the owner. */
   post(message: Message): void;
   /** Calls the owner's `onCall` handler, and resolves when that has finished. Make only one call at a time. */
@@ -78,6 +81,7 @@ export async function serveServerThread<Data, Message>(
     const started = await start({
       data: context.data as Data,
       onError: (error) => post({ kind: 'error', error: errorToData(error) }),
+      log: new ThreadLog(post),
       post: (message) => post({ kind: 'message', message }),
       callOwner: () =>
         new Promise((resolve) => {
@@ -114,21 +118,21 @@ export async function serveServerThread<Data, Message>(
  * Runs some agents of a server until the owner of the thread closes them. If they end before that, the thread has
  * failed. Call it once from the thread's module.
  *
- * @param start starts the agents with `runAgent`. It gets the data of the thread's plan, and functions that pass errors
- * and notices to the owner. If it fails, the owner gets the error and the thread ends.
+ * @param start starts the agents with `runAgent`. It gets the data of the thread's plan, and the means to pass errors
+ * and log records to the owner. If it fails, the owner gets the error and the thread ends.
  */
 export function serveAgentThread<Data>(
   context: ThreadContext,
-  start: (data: Data, onError: ErrorHandler, notice: (text: string) => void) => RunningAgent | Promise<RunningAgent>,
+  start: (data: Data, onError: ErrorHandler, logger: Logger) => RunningAgent | Promise<RunningAgent>,
 ): Promise<void> {
-  return serveServerThread<Data, string>(context, async (thread) => {
+  return serveServerThread<Data, never>(context, async (thread) => {
     let termination: Error | undefined;
     let isClosing = false;
     const onError = (error: Error): void => {
       termination ??= isAeronError(error, 'TERMINATED') ? error : undefined;
       thread.onError(error);
     };
-    const agent = await start(thread.data, onError, thread.post);
+    const agent = await start(thread.data, onError, thread.log.logger);
     const closed = agent.closed.then(() => {
       if (!isClosing) {
         throw (

@@ -8,6 +8,7 @@
 import { AeronError } from '@aeron/base/internal';
 import type { ErrorHandler } from '../agent/agent.ts';
 import { errorFromData, errorToData } from '../base/error-data.ts';
+import type { ComponentLogger } from '../log/component-logger.ts';
 import type { Platform, ThreadHandle } from '../platform/platform.ts';
 import { CLOSE, CLOSE_TIMEOUT_MS, type FromThread, type ThreadRole, type ToThread } from './thread-messages.ts';
 import { ThreadRelay } from './thread-relay.ts';
@@ -27,6 +28,8 @@ export interface ThreadPlan {
 export interface ThreadHandlers {
   /** Takes the errors that the server passes on. */
   readonly onError: ErrorHandler;
+  /** Takes the records that the server logs. */
+  readonly logger?: ComponentLogger | undefined;
   /** Takes what the server sends with `post`. */
   readonly onMessage?: (message: unknown) => void;
   /** Runs when the server calls `callOwner`, which waits for the result. It must not reject. */
@@ -149,6 +152,10 @@ export class ThreadedServer {
         break;
       case 'error':
         this.#handlers.onError(errorFromData(message.error));
+        break;
+      case 'log':
+        Atomics.add(message.takenCount, 0, 1n);
+        this.#handlers.logger?.write(message.record);
         break;
       case 'message':
         this.#handlers.onMessage?.(message.message);

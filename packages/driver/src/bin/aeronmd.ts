@@ -26,7 +26,7 @@ void runProgram({
   isServer: true,
   logsEvents: () => true,
   onlyLogs: true,
-  run: async ({ sources, resolve, signal }) => {
+  run: async ({ sources, resolve, signal, logger }) => {
     let endInOrder: () => void = () => undefined;
     const ending = new Promise<undefined>((end) => {
       endInOrder = () => end(undefined);
@@ -38,6 +38,7 @@ void runProgram({
     const driver = await MediaDriver.launch({
       ...sources,
       properties: { ...defaults, ...sources.properties },
+      logger,
       callingThread: 'owner',
       onTerminationRequested: endInOrder,
     });
@@ -47,12 +48,13 @@ void runProgram({
       // The rejection is ignored here, because `driver.closed` rejects with the same error.
       driver.fail(toError(thrown)).catch(() => undefined);
     });
-    const health = await answerDriverProbes(resolve().health, driver.aeronDirectoryName).catch(async (error) => {
-      await driver.close();
-      throw error;
-    });
+    const health = await answerDriverProbes(resolve().health, logger, driver.aeronDirectoryName).catch(
+      async (error) => {
+        await driver.close();
+        throw error;
+      },
+    );
     const status = await Promise.race([ending, driver.closed.then(() => EXIT_FAILURE)]);
-    console.log('Shutting down driver...');
     await health?.close();
     await driver.close();
     return status;

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Module of the worker threads for sender, receiver and native resources in the modes DEDICATED and SHARED_NETWORK. */
-import { nodePlatform, nodeThreadContext, serveAgentThread } from '@aeron/core/internal';
+import { ComponentLogger, nodePlatform, nodeThreadContext, serveAgentThread } from '@aeron/core/internal';
 import { platformOptions } from '../config/driver-config.ts';
 import { type AgentThreadData, startThreadAgents } from '../launch/agent-thread.ts';
 import { loadSuppliers } from '../shared/driver-suppliers.ts';
 
-void serveAgentThread<AgentThreadData>(nodeThreadContext(), async (data, onError, notice) => {
+void serveAgentThread<AgentThreadData>(nodeThreadContext(), async (data, onError, target) => {
   const suppliers = await loadSuppliers(data.config);
-  return startThreadAgents(data, nodePlatform(platformOptions(data.config)), suppliers, { onError, notice });
+  const logger = new ComponentLogger('driver', target);
+  return startThreadAgents(data, nodePlatform(platformOptions(data.config)), suppliers, { onError, logger });
 });

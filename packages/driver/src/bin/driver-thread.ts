@@ -3,7 +3,7 @@
  * Module of the worker thread that runs a driver, so that the application's event loop can't delay it. It runs all
  * agents in SHARED mode, otherwise only the conductor.
  */
-import { nodePlatform, nodeThreadContext, serveServerThread } from '@aeron/core/internal';
+import { ComponentLogger, nodePlatform, nodeThreadContext, serveServerThread } from '@aeron/core/internal';
 import { platformOptions } from '../config/driver-config.ts';
 import { isTerminationAllowed } from '../config/termination.ts';
 import { type DriverThreadData, type DriverThreadMessage, startInCallingThread } from '../launch/start-driver.ts';
@@ -15,7 +15,7 @@ void serveServerThread<DriverThreadData, DriverThreadMessage>(nodeThreadContext(
   const platform = thread.platform(nodePlatform(platformOptions(config)));
   const hooks: DriverHooks = {
     onError: thread.onError,
-    notice: (stream, text) => thread.post({ kind: 'notice', stream, text }),
+    logger: new ComponentLogger('driver', thread.log.logger),
     onTerminationRequested: () => thread.post({ kind: 'termination-requested' }),
     validateTermination: () => isTerminationAllowed(config),
   };

@@ -106,7 +106,7 @@ export class BaseDependencies {
       queues,
       () => this.logMemories.promisedLength + this.budgets.sparseLength,
     );
-    this.exposure = new ExposureGuard(config, resources.notice);
+    this.exposure = new ExposureGuard(config, resources.logger);
     this.revokedClients = new RevokedClients(resources.security);
     this.stateSlots = new StateSlots(stateMemory);
   }

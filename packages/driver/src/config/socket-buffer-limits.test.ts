@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { isAeronError, nodePlatform, settableLimits } from '@aeron/core/internal';
+import { testLogger } from '@aeron/core/testing';
 import { probeSocketBuffers, type SocketBufferConfig } from './socket-buffer-limits.ts';
 
 const CONFIG: SocketBufferConfig = {
@@ -18,7 +19,7 @@ async function probe(changes: Partial<SocketBufferConfig>, reported = REPORTED, 
     {
       datagrams: { bufferLimits: () => Promise.resolve(reported) },
       host: { operatingSystem },
-      warn: (text) => warnings.push(text),
+      logger: testLogger((text) => warnings.push(text)),
     },
   ).catch((error: unknown) => error);
   return { limits, warnings };
@@ -61,14 +62,14 @@ describe('the socket buffers of a driver', () => {
   it('can be smaller than in the settings, with a warning', async () => {
     expect((await probe({ socketReceiveBufferLength: 212_992, socketSendBufferLength: 8192 })).warnings).toEqual([]);
     expect((await probe({ socketReceiveBufferLength: 212_993, socketSendBufferLength: 8193 })).warnings).toEqual([
-      'WARNING: Could not set desired SO_SNDBUF, adjust OS to allow aeron.socket.so_sndbuf attempted=8193, actual=8192 [SETTING_NOT_APPLIED]',
-      'WARNING: Could not set desired SO_RCVBUF, adjust OS to allow aeron.socket.so_rcvbuf attempted=212993, actual=212992 [SETTING_NOT_APPLIED]',
+      'Could not set desired SO_SNDBUF, adjust OS to allow aeron.socket.so_sndbuf attempted=8193, actual=8192 [SETTING_NOT_APPLIED]',
+      'Could not set desired SO_RCVBUF, adjust OS to allow aeron.socket.so_rcvbuf attempted=212993, actual=212992 [SETTING_NOT_APPLIED]',
     ]);
   });
 
   it('of this machine are large enough for the defaults', async () => {
     const { datagrams, host } = nodePlatform();
-    const limits = await probeSocketBuffers(CONFIG, { datagrams, host, warn: () => undefined });
+    const limits = await probeSocketBuffers(CONFIG, { datagrams, host, logger: testLogger() });
     expect(limits.defaultSend).toBeGreaterThanOrEqual(1408);
     expect(limits.maxReceive).toBeGreaterThanOrEqual(limits.defaultReceive);
   });

@@ -4,13 +4,13 @@
  * small does not start.
  */
 import {
+  type ComponentLogger,
   ConfigurationError,
   type Datagrams,
   formatSize,
   type Host,
   type SocketBufferLimits,
   settableLimits,
-  warningLine,
 } from '@aeron/core/internal';
 import type { DriverConfig } from './driver-config.ts';
 
@@ -22,7 +22,7 @@ export type SocketBufferConfig = Pick<
 export interface SocketBufferProbe {
   readonly datagrams: Pick<Datagrams, 'bufferLimits'>;
   readonly host: Pick<Host, 'operatingSystem'>;
-  readonly warn: (text: string) => void;
+  readonly logger: ComponentLogger;
 }
 
 /**
@@ -35,11 +35,11 @@ export interface SocketBufferProbe {
  */
 export async function probeSocketBuffers(
   config: SocketBufferConfig,
-  { datagrams, host, warn }: SocketBufferProbe,
+  { datagrams, host, logger }: SocketBufferProbe,
 ): Promise<SocketBufferLimits> {
   const limits = settableLimits(await datagrams.bufferLimits(), host.operatingSystem);
   for (const warning of socketBufferWarnings(config, limits)) {
-    warn(warningLine('SETTING_NOT_APPLIED', warning));
+    logger.log('SETTING_NOT_APPLIED', warning);
   }
   const problems = socketBufferProblems(config, limits);
   if (problems.length > 0) {

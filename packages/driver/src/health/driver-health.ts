@@ -4,7 +4,7 @@
  * its driver.
  */
 import { ARCHIVE_COUNTERS, readArchiveId } from '@aeron/codecs/internal';
-import type { CountersReader } from '@aeron/core';
+import type { CountersReader, Logger } from '@aeron/core';
 import { readCounters, threadModule } from '@aeron/core/internal';
 import { answerProbes, type HealthEndpoint } from './health-endpoint.ts';
 import { gaugeLines, type HealthSubject, unhealthy } from './health-reader.ts';
@@ -24,13 +24,14 @@ interface ArchiveInfo {
  */
 export async function answerDriverProbes(
   endpoint: string | undefined,
+  logger: Logger,
   aeronDirectoryName: string,
   archive?: ArchiveInfo,
 ): Promise<HealthEndpoint | undefined> {
   const module = threadModule('health-thread', '../bin', import.meta.url);
   return endpoint === undefined
     ? undefined
-    : answerProbes({ endpoint, aeronDirectoryName, info: archive }, module, driverSubject);
+    : answerProbes({ endpoint, aeronDirectoryName, info: archive }, module, driverSubject, logger);
 }
 
 export function driverSubject(archive: ArchiveInfo | undefined): HealthSubject {

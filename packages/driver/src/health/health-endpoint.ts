@@ -5,7 +5,9 @@
  * docs/internals/transport.md#observability.
  */
 import { setPriority } from 'node:os';
+import type { Logger } from '@aeron/core';
 import {
+  ComponentLogger,
   ConfigurationError,
   isModulePresent,
   nodePlatform,
@@ -13,7 +15,6 @@ import {
   settingsTable,
   text,
   toError,
-  warningLine,
 } from '@aeron/core/internal';
 import { HealthReader, type HealthSubject, unhealthy } from './health-reader.ts';
 import { type HealthServer, serveHealth } from './health-server.ts';
@@ -58,13 +59,13 @@ export async function answerProbes<Info>(
   plan: HealthPlan<Info>,
   module: string,
   subjectOf: (info: Info) => HealthSubject,
+  target: Logger,
 ): Promise<HealthEndpoint> {
+  const logger = new ComponentLogger('health', target);
   if (!isModulePresent(module)) {
-    console.error(
-      warningLine(
-        'THREAD_MODULE_MISSING',
-        `the health endpoint runs in this event loop, because a bundle lacks the module of its thread: module=${module}`,
-      ),
+    logger.log(
+      'THREAD_MODULE_MISSING',
+      `the health endpoint runs in this event loop, because a bundle lacks the module of its thread: module=${module}`,
     );
     const server = await serveSubject(plan, subjectOf(plan.info));
     return { close: async () => server.close() };
@@ -86,7 +87,7 @@ export async function answerProbes<Info>(
   const problem = await new Promise<unknown>((resolve) => {
     thread.onMessage(resolve);
     thread.onError((error) => {
-      console.error(`the health endpoint has failed: ${error.message}`);
+      logger.log('ENDPOINT_UNAVAILABLE', `the health endpoint has failed: ${error.message}`);
       resolve(error.message);
     });
   });

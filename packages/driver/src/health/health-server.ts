@@ -94,7 +94,8 @@ export async function serveHealth(endpoint: string, source: HealthSource): Promi
   } catch (error) {
     throw new ConfigurationError(`can't listen for probes: healthEndpoint=${endpoint}: ${toError(error).message}`);
   }
-  server.on('error', (error) => console.error(`health endpoint: ${error.message}`)).unref();
+  // After the start, an error is one connection that could not be accepted. Its prober sees that, and asks again.
+  server.on('error', () => undefined).unref();
   return {
     port: (server.address() as AddressInfo).port,
     close() {

@@ -96,7 +96,7 @@ export function startThreadAgents(
   data: AgentThreadData,
   ownPlatform: Platform,
   suppliers: DriverSuppliers,
-  { onError, notice }: Pick<AgentResources, 'onError' | 'notice'>,
+  { onError, logger }: Pick<AgentResources, 'onError' | 'logger'>,
 ): RunningAgent {
   const { config, thread, roles, stateMemory, resolverCounterIds } = data;
   const platform = threadPlatform(ownPlatform);
@@ -114,7 +114,7 @@ export function startThreadAgents(
     security: data.security,
     stateMemory,
     onError,
-    notice,
+    logger,
     wakeFile: WakeFile.open(platform, config.aeronDirectoryName),
     events: findDriverEvents(platform),
   };

@@ -90,12 +90,11 @@ export class AssembledDriver {
       const limitCounters = allocateLimitCounters(counters);
       this.#files = files;
       this.#servedDirectory = new ServedDirectory(platform);
-      const target = config.fallbackLogger;
       this.#errorHandler = new CountedErrorHandler({
         errorLog: new DistinctErrorLog(cnc.errorLog, platform.clock),
         errorCounter: systemCounters.get('ERRORS'),
         delegate: hooks.onError,
-        print: target === 'no_op' ? () => undefined : (text) => hooks.notice(target, text),
+        print: (text) => config.fallbackLogger !== 'no_op' && hooks.logger.log('ERROR_LOG_UNAVAILABLE', text),
       });
       this.resources = Object.freeze({
         config,
@@ -114,7 +113,7 @@ export class AssembledDriver {
         socketBufferLimits,
         events: findDriverEvents(platform),
         onError: this.#errorHandler.onError,
-        notice: (text: string) => hooks.notice('stderr', text),
+        logger: hooks.logger,
         conductorDutyCycle: newConductorDutyCycle(systemCounters, config),
         isDirectoryRemoved: () => isRemoved(platform.files, files.openCnc),
         validateTermination: suppliers.validateTermination ?? hooks.validateTermination,

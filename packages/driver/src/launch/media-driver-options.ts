@@ -2,16 +2,20 @@
 /** The options of `MediaDriver.launch`: the settings, and the options that are code. */
 
 import { driverEvents, missingAgentNotices } from '@aeron/codecs/internal';
+import type { Logger } from '@aeron/core';
 import {
+  ComponentLogger,
   ConfigurationError,
   type ErrorHandler,
   isAeronError,
   isModulePresent,
+  type LogCode,
   nodePlatform,
   type Platform,
+  quietLogger,
   splitOptions,
+  standardOptionsOf,
   type ThreadUse,
-  warningLine,
 } from '@aeron/core/internal';
 import { adjustSettings } from '../config/adjusted-settings.ts';
 import {
@@ -24,7 +28,7 @@ import {
 } from '../config/driver-config.ts';
 import { isTerminationAllowed } from '../config/termination.ts';
 import { hasAgentThreads } from '../config/thread-settings.ts';
-import type { DriverHooks, DriverSuppliers, NoticeStream, TerminationValidator } from '../shared/driver-suppliers.ts';
+import type { DriverHooks, DriverSuppliers, TerminationValidator } from '../shared/driver-suppliers.ts';
 import type { DriverDiagnostics } from '../status/driver-diagnostics.ts';
 import { driverThreadModule } from './driver-thread-module.ts';
 
@@ -32,7 +36,7 @@ import { driverThreadModule } from './driver-thread-module.ts';
 export interface DriverDependencies {
   /**
    * Called for errors that were not reported to a client. All errors are also counted and recorded in the error log.
-   * The default handler prints only errors about security keys.
+   * Only errors about security keys are printed by default.
    */
   readonly errorHandler?: ErrorHandler;
   /** Called when a client has requested termination and is allowed to. By default the driver closes. */
@@ -47,8 +51,8 @@ export interface DriverDependencies {
    * `suppliersModule`.
    */
   readonly suppliers?: DriverSuppliers;
-  /** Receives texts for users. By default they are written to standard output and standard error. */
-  readonly notice?: (stream: NoticeStream, text: string) => void;
+  /** Receives the log records, and all errors. By default, warnings go to standard error. */
+  readonly logger?: Logger | undefined;
   /**
    * Runs the driver in the calling thread instead of a new one. If the other agents have their own threads, only the
    * conductor runs in the calling thread. This option is for processes that do little else.
@@ -74,7 +78,7 @@ const DEPENDENCY_KEYS = [
   'onTerminationRequested',
   'validateTermination',
   'suppliers',
-  'notice',
+  'logger',
   'callingThread',
   'properties',
   'environment',
@@ -89,7 +93,7 @@ export type MediaDriverOptions = DriverOptions & DriverDependencies;
 export interface LaunchPlan {
   readonly config: DriverConfig;
   /** Warnings about settings that were adjusted or skipped. */
-  readonly warnings: readonly string[];
+  readonly warnings: readonly (readonly [LogCode, string])[];
   readonly platform: Platform;
   readonly dependencies: DriverDependencies;
 }
@@ -117,9 +121,9 @@ export function planLaunch(options: MediaDriverOptions): LaunchPlan {
         ...warnings,
         ...missingAgentNotices(driverEvents, sources, platform),
         ...smallSpaceWarnings(config, platform.files.totalSpace(config.aeronDirectoryName)),
-      ].map((text) => warningLine('SETTING_NOT_APPLIED', text)),
+      ].map((text) => ['SETTING_NOT_APPLIED', text] as const),
       ...(isGuest
-        ? [warningLine('THREAD_MODULE_MISSING', `the driver runs in this event loop, because ${BUNDLED}`)]
+        ? [['THREAD_MODULE_MISSING', `the driver runs in this event loop, because ${BUNDLED}`] as const]
         : []),
     ],
     platform: dependencies.platform ?? ownPlatform(config, dependencies),
@@ -170,35 +174,30 @@ function refuseUnusable(config: DriverConfig, dependencies: DriverDependencies):
 
 /** @param close closes the driver. By default, a termination request calls it. */
 export function hooksOf(
-  { config, dependencies }: LaunchPlan,
+  { config, dependencies, platform }: LaunchPlan,
   diagnostics: DriverDiagnostics,
   close: () => void,
 ): DriverHooks {
-  const { notice = printNotice, onTerminationRequested = close } = dependencies;
-  // By default, print security errors. People read the error log only after something has failed, and a key revocation
-  // that did not take effect causes no visible failure.
-  const {
-    errorHandler = (error) =>
-      isAeronError(error) && error.code.startsWith('SECURITY') && notice('stderr', `[${error.code}] ${error.message}`),
-  } = dependencies;
+  const { errorHandler, logger: target = quietLogger(config), onTerminationRequested = close } = dependencies;
+  const logger = new ComponentLogger('driver', target, platform.clock);
+  const logAndHandle = logger.errorHandlerFor(dependencies);
+  // Aeron's drivers keep the errors of streams off standard error, and its tests demand that. The exceptions are errors
+  // that nobody would look for in the error log: a key revocation without effect, and messages lost at the close.
+  const isLogged = (error: Error): boolean =>
+    standardOptionsOf(target) === undefined ||
+    (isAeronError(error) && error.code.startsWith('SECURITY')) ||
+    isAeronError(error, 'NOT_DELIVERED');
   return {
     onError: (error) => {
       diagnostics.publish('aeron:driver:error', error);
-      errorHandler(error);
+      (isLogged(error) ? logAndHandle : errorHandler)?.(error);
     },
-    notice,
+    logger,
     onTerminationRequested: () => {
       diagnostics.publish('aeron:driver:termination');
+      logger.log('STOPPING', 'a client has asked the media driver to terminate');
       onTerminationRequested();
     },
     validateTermination: dependencies.validateTermination ?? (() => isTerminationAllowed(config)),
   };
-}
-
-function printNotice(stream: NoticeStream, text: string): void {
-  if (stream === 'stdout') {
-    console.log(text);
-  } else {
-    console.error(text);
-  }
 }

@@ -19,7 +19,7 @@ import {
   nodePlatform,
   readErrorLog,
 } from '@aeron/core/internal';
-import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
+import { type SimulatedPlatform, SimulatedWorld, testLogger, warningLogger } from '@aeron/core/testing';
 import { describeUnless, NOT_POSIX } from '../../../../tests/support/skips.ts';
 import { MediaDriver } from './media-driver.ts';
 import type { MediaDriverOptions } from './media-driver-options.ts';
@@ -68,11 +68,11 @@ describe('a driver in INVOKER mode', () => {
       resolverName: 'a',
       resolverInterface: '127.0.0.1:8050',
       resolverBootstrapNeighbor: ['just-a-name', '127.0.0.1:8051'],
-      notice: (stream, text) => notices.push(`${stream} ${text}`),
+      logger: warningLogger((text) => notices.push(text)),
     });
     expect(notices).toEqual([
-      'stderr WARNING: aeron.nak.unicast.delay=0ns is less than 1us: using 1us [SETTING_NOT_APPLIED]',
-      'stderr WARNING: skipped aeron.driver.resolver.bootstrap.neighbor=just-a-name: must have the format host:port [SETTING_NOT_APPLIED]',
+      'aeron.nak.unicast.delay=0ns is less than 1us: using 1us [SETTING_NOT_APPLIED]',
+      'skipped aeron.driver.resolver.bootstrap.neighbor=just-a-name: must have the format host:port [SETTING_NOT_APPLIED]',
     ]);
     expect(driver.config).toMatchObject({ nakUnicastDelayNs: 1000, resolverBootstrapNeighbor: ['127.0.0.1:8051'] });
     await driver.close();
@@ -81,7 +81,10 @@ describe('a driver in INVOKER mode', () => {
   it('says what to install if a setting selects events and no agent is loaded', async () => {
     const notices: string[] = [];
     const environment = { AERON_EVENT_LOG: 'admin' };
-    const driver = await launch(newWorld().platform, { environment, notice: (_, text) => notices.push(text) });
+    const driver = await launch(newWorld().platform, {
+      environment,
+      logger: warningLogger((text) => notices.push(text)),
+    });
     expect(notices).toEqual([expect.stringMatching(/aeron.event.log=admin has no effect.*install @aeron\/agent/)]);
     await driver.close();
   });
@@ -90,10 +93,10 @@ describe('a driver in INVOKER mode', () => {
     const notices: string[] = [];
     const driver = await launch(newWorld().platform, {
       properties: { 'aeron.unicast.flow.control.strategy': 'io.aeron.driver.UnicastFlowControl' },
-      notice: (_stream, text) => notices.push(text),
+      logger: warningLogger((text) => notices.push(text)),
     });
     expect(notices).toEqual([
-      'WARNING: aeron.unicast.flow.control.strategy=unicast has no effect here, because there is only one strategy for unicast [SETTING_NOT_APPLIED]',
+      'aeron.unicast.flow.control.strategy=unicast has no effect here, because there is only one strategy for unicast [SETTING_NOT_APPLIED]',
     ]);
     await driver.close();
   });
@@ -104,10 +107,10 @@ describe('a driver in INVOKER mode', () => {
       debugReceiveDataLossRate: 0.1,
       debugSendDataLossRate: 0.1,
       sendChannelEndpointSupplier: 'debug',
-      notice: (_stream, text) => notices.push(text),
+      logger: warningLogger((text) => notices.push(text)),
     });
     expect(notices).toEqual([
-      'WARNING: aeron.debug.receive.data.loss.rate=0.1 has no effect: set aeron.ReceiveChannelEndpoint.supplier=debug [SETTING_NOT_APPLIED]',
+      'aeron.debug.receive.data.loss.rate=0.1 has no effect: set aeron.ReceiveChannelEndpoint.supplier=debug [SETTING_NOT_APPLIED]',
     ]);
     await driver.close();
   });
@@ -188,7 +191,7 @@ describe('a driver in INVOKER mode', () => {
     const { world, platform } = newWorld();
     const volume = world.host('host').disk.volumeOf('/dev/shm');
     volume.capacity = 11_538_432 + 1000; // enough for the small CnC file, not for the loss report
-    expect(await failureOf(launch(platform, { notice: () => undefined }))).toMatch(/^STORAGE_SPACE .*loss-report.dat/);
+    expect(await failureOf(launch(platform, { logger: testLogger() }))).toMatch(/^STORAGE_SPACE .*loss-report.dat/);
     volume.capacity = 2 ** 30;
     await expect(launch(platform)).resolves.toBeInstanceOf(MediaDriver);
   });
@@ -248,7 +251,7 @@ describe('a driver in INVOKER mode', () => {
       let count = 0;
       const driver = await launch(platform, {
         fallbackLogger,
-        notice: (stream, text) => told.push(`${stream} ${text}`),
+        logger: warningLogger((text) => told.push(text)),
         validateTermination: () => {
           throw new Error(`${count++} ${'x'.repeat(2 ** 20)}`);
         },
@@ -302,7 +305,7 @@ describe('a driver in INVOKER mode', () => {
   it('prints its settings if printConfiguration is set', async () => {
     const { platform } = newWorld();
     const printed: string[] = [];
-    await launch(platform, { printConfiguration: true, notice: (stream, text) => printed.push(`${stream} ${text}`) });
+    await launch(platform, { printConfiguration: true, logger: testLogger((text) => printed.push(text)) });
     expect(printed).toHaveLength(2);
     expect(printed[0]).toMatch(/^stdout aeron\.dir=\/dev\/shm\/aeron-sim\n/);
     expect(printed[1]).toBe('stdout datagram transport in use: sim');

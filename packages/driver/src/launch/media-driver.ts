@@ -12,14 +12,7 @@
  * @source aeron-driver/MediaDriver
  */
 import { defaultAeronDirectory, randomAeronDirectory } from '@aeron/codecs/internal';
-import {
-  type AgentInvoker,
-  ConfigurationError,
-  describeSettings,
-  type ThreadUse,
-  toError,
-  warningLine,
-} from '@aeron/core/internal';
+import { type AgentInvoker, ConfigurationError, describeSettings, type ThreadUse, toError } from '@aeron/core/internal';
 import { type DriverConfig, driverSettings } from '../config/driver-config.ts';
 import { probeSocketBuffers } from '../config/socket-buffer-limits.ts';
 import { checkKeyFiles } from '../resources/driver-security.ts';
@@ -76,24 +69,30 @@ export class MediaDriver implements AsyncDisposable {
       isCloseRequested = true;
       void driver?.close();
     });
-    const warn = (text: string) => hooks.notice('stderr', text);
-    for (const warning of plan.warnings) {
-      warn(warning);
+    const { logger } = hooks;
+    for (const [code, text] of plan.warnings) {
+      logger.log(code, text);
     }
     checkKeyFiles(plan.platform.files, plan.config);
-    const socketBufferLimits = await probeSocketBuffers(plan.config, { ...plan.platform, warn });
+    const socketBufferLimits = await probeSocketBuffers(plan.config, { ...plan.platform, logger });
     const suppliers = { ...(await loadSuppliers(plan.config)), ...plan.dependencies.suppliers };
     // Prepare the directory only after all settings were checked, so that a launch with invalid settings neither
     // deletes nor creates a directory.
-    const directory = await prepareDirectory(plan.platform, plan.config, { notice: warn, signal });
+    const directory = await prepareDirectory(plan.platform, plan.config, { logger, signal });
     const { platform, config } = plan;
     const setup = { platform, config, hooks, socketBufferLimits, suppliers };
     driver = new MediaDriver(setup, await startIn(directory, setup, plan.dependencies.callingThread));
     await closeIfAborted(driver, signal);
     diagnostics.onLaunch(driver.closed);
-    if (plan.config.printConfiguration) {
-      hooks.notice('stdout', describeSettings(driverSettings, plan.config));
-      hooks.notice('stdout', `datagram transport in use: ${driver.datagramTransport}`);
+    const details = `pid=${platform.host.pid} aeronDirectory=${config.aeronDirectoryName} threadingMode=${config.threadingMode}`;
+    const logStop = logger.logStart('the media driver', details);
+    driver.closed.then(logStop, logStop);
+    if (config.printConfiguration) {
+      const transport = `datagram transport in use: ${driver.datagramTransport}`;
+      logger.log(
+        'SETTINGS',
+        `the driver has these settings:\n${describeSettings(driverSettings, config)}\n${transport}`,
+      );
     }
     if (isCloseRequested) {
       void driver.close();
@@ -195,7 +194,6 @@ export class MediaDriver implements AsyncDisposable {
       .catch((error) => [toError(error)])
       .then((errors) => {
         for (const error of errors) {
-          hooks.notice('stderr', warningLine('NOT_DELIVERED', error.message));
           hooks.onError(error);
         }
       });
@@ -233,10 +231,7 @@ async function startIn(
       // Windows can't delete a file while a client maps it. The driver has ended successfully all the same, so this is
       // only a warning.
       const details = `aeron.dir=${setup.config.aeronDirectoryName}`;
-      setup.hooks.notice(
-        'stderr',
-        warningLine('CLEANUP_FAILED', `can't delete: ${details}: ${toError(error).message}`),
-      );
+      setup.hooks.logger.log('CLEANUP_FAILED', `can't delete: ${details}: ${toError(error).message}`);
     }
   };
   const cancelOnExit = setup.platform.host.onExit(() => release(true));

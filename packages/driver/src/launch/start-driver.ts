@@ -13,13 +13,11 @@ import {
   type ThreadUse,
   threadPlatform,
   toError,
-  warningLine,
 } from '@aeron/core/internal';
 import { DriverConductor } from '../conductor/driver-conductor.ts';
 import type { DriverConfig } from '../config/driver-config.ts';
 import { hasAgentThreads } from '../config/thread-settings.ts';
 import { QUEUE_NAMES, type QueueContents, threadQueues } from '../shared/driver-queues.ts';
-import type { NoticeStream } from '../shared/driver-suppliers.ts';
 import { cleanUpCrashedDriver } from '../shared/prepare-directory.ts';
 import { agentThreadPlans } from './agent-thread.ts';
 import { AssembledDriver, type DriverSetup } from './assembled-driver.ts';
@@ -39,10 +37,8 @@ export interface DriverThreadData {
   readonly socketBufferLimits: SocketBufferLimits;
 }
 
-/** Messages from the driver's thread to its owner. Errors have their own channel. */
-export type DriverThreadMessage =
-  | { readonly kind: 'notice'; readonly stream: NoticeStream; readonly text: string }
-  | { readonly kind: 'termination-requested' };
+/** Messages from the driver's thread to its owner. Errors and log records have their own channels. */
+export type DriverThreadMessage = { readonly kind: 'termination-requested' };
 
 const SHARED_NAMES = { classic: 'aeron-driver', new: 'aeron-md-shd' } as const;
 const CONDUCTOR_NAMES = { classic: 'driver-conductor', new: 'aeron-md-cnd' } as const;
@@ -72,22 +68,15 @@ async function startInOwnThread(setup: DriverSetup): Promise<RunningDriver> {
   const plan = { name: names[config.threadNaming], module: driverThreadModule(), data };
   const server = await startServerThread(platform, plan, {
     onError: hooks.onError,
-    onMessage: (message) => onMessage(message as DriverThreadMessage, setup),
+    logger: hooks.logger,
+    onMessage: hooks.onTerminationRequested,
     onFailure: (failure, hasClosed) => onFailure(failure, hasClosed, setup),
   });
   return { server, datagramTransport: String(server.info) };
 }
 
-function onMessage(message: DriverThreadMessage, { hooks }: DriverSetup): void {
-  if (message.kind === 'notice') {
-    hooks.notice(message.stream, message.text);
-  } else {
-    hooks.onTerminationRequested();
-  }
-}
-
 function onFailure(failure: Error, hasClosed: boolean, { platform, config, hooks }: DriverSetup): void {
-  hooks.notice('stderr', `media driver failed: ${failure.message}`);
+  hooks.logger.log('TERMINATED', `media driver failed: ${failure.message}`);
   hooks.onError(failure);
   if (hasClosed) {
     return;
@@ -96,7 +85,7 @@ function onFailure(failure: Error, hasClosed: boolean, { platform, config, hooks
     cleanUpCrashedDriver(platform, config, failure);
   } catch (error) {
     // A failed clean-up gives only a warning, because the driver's own failure is the error that matters.
-    hooks.notice('stderr', warningLine('CLEANUP_FAILED', toError(error).message));
+    hooks.logger.log('CLEANUP_FAILED', toError(error).message);
   }
 }
 
@@ -117,10 +106,10 @@ async function assembleDriverServer(setup: DriverSetup): Promise<Server> {
     setup,
     (resources) => new DriverConductor(resources, threadQueues(queues, resources)),
   );
-  const { config, stateMemory, resolverCounterIds, security, onError, notice } = driver.resources;
+  const { config, stateMemory, resolverCounterIds, security, onError, logger } = driver.resources;
   const plans = agentThreadPlans({ config, queues, stateMemory, resolverCounterIds, security });
   try {
-    return openServer(driver, await AgentThreads.start(setup.platform, plans, onError, notice));
+    return openServer(driver, await AgentThreads.start(setup.platform, plans, onError, logger));
   } catch (error) {
     driver.discard();
     throw error;

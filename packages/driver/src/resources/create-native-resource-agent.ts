@@ -81,8 +81,8 @@ function createChannelDependencies(
 }
 
 /** Opens unencrypted sockets for the name resolver of a driver without security keys. */
-function plainSockets({ platform, config, notice }: AgentResources): SocketSource {
-  const exposure = new ExposureGuard(config, notice);
+function plainSockets({ platform, config, logger }: AgentResources): SocketSource {
+  const exposure = new ExposureGuard(config, logger);
   const subject = `aeron.driver.resolver.interface=${config.resolverInterface}`;
   return {
     open: (options) => {

@@ -53,7 +53,7 @@ export function createSharedSecurity(
 
 /** Creates the transport security of one agent. It must be called in that agent's thread. */
 export function createAgentSecurity(resources: AgentResources): TransportSecurity | undefined {
-  const { security, platform, config, onError, notice } = resources;
+  const { security, platform, config, onError, logger } = resources;
   if (security === undefined) {
     return undefined;
   }
@@ -65,14 +65,14 @@ export function createAgentSecurity(resources: AgentResources): TransportSecurit
     publishedPorts: config.securityPublishedPorts,
     isPublishedToClients: config.securityPublishedToClients,
   };
-  return new TransportSecurity({ platform, sharedKeys, counters, isPortable, onError, notice, ...published });
+  return new TransportSecurity({ platform, sharedKeys, counters, isPortable, onError, logger, ...published });
 }
 
 /**
  * @returns a function that the native-resource agent calls in each duty cycle. The function watches the key files, and
  * passes their changes on to all agents.
  */
-export function keyReloader({ platform, onError, notice }: AgentResources, security: SharedSecurity): () => void {
+export function keyReloader({ platform, onError, logger }: AgentResources, security: SharedSecurity): () => void {
   const sharedKeys = new SharedKeys(security.keyMemory);
   let watch: KeyFileWatch | undefined;
   let unwritten: Keys | undefined;
@@ -81,7 +81,7 @@ export function keyReloader({ platform, onError, notice }: AgentResources, secur
     const nowNs = platform.clock.nanoTime();
     if (watch === undefined) {
       const keys = sharedKeys.readChanged();
-      watch = keys && new KeyFileWatch(platform, security.paths, keys, { onError, notice });
+      watch = keys && new KeyFileWatch(platform, security.paths, keys, { onError, logger });
     } else if (nowNs >= nextCheckNs) {
       nextCheckNs = nowNs + KEY_FILE_CHECK_MS * NS_PER_MS;
       unwritten = watch.check() ?? unwritten;

@@ -4,7 +4,7 @@
  * such a socket or refuses to open it.
  */
 
-import { warningLine } from '@aeron/core/internal';
+import type { ComponentLogger } from '@aeron/core/internal';
 import { isLoopbackAddress, isMulticastAddress, isPrivateAddress } from '../channels/ip-addresses.ts';
 import type { ChannelSecurity } from '../channels/udp-channel.ts';
 
@@ -17,12 +17,12 @@ interface ExposureConfig {
 
 export class ExposureGuard {
   readonly #config: ExposureConfig;
-  readonly #notice: (text: string) => void;
+  readonly #logger: ComponentLogger;
   #hasWarned = false;
 
-  constructor(config: ExposureConfig, notice: (text: string) => void) {
+  constructor(config: ExposureConfig, logger: ComponentLogger) {
     this.#config = config;
-    this.#notice = notice;
+    this.#logger = logger;
   }
 
   /**
@@ -51,12 +51,10 @@ export class ExposureGuard {
       return;
     }
     this.#hasWarned = true;
-    this.#notice(
-      warningLine(
-        'PUBLIC_WITHOUT_KEYS',
-        `the driver listens on a public address without keys, so anybody who reaches it can read and forge messages: address=${address} ${subject}. ` +
-          `${KEYS_ADVICE}, or use a private address. aeron.security.required=true makes this an error`,
-      ),
+    this.#logger.log(
+      'PUBLIC_WITHOUT_KEYS',
+      `the driver listens on a public address without keys, so anybody who reaches it can read and forge messages: address=${address} ${subject}. ` +
+        `${KEYS_ADVICE}, or use a private address. aeron.security.required=true makes this an error`,
     );
   }
 }

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { encodeKey, formatPeer, formatPrivateKey, type PeerEntry } from '@aeron/codecs/internal';
 import { nodePlatform } from '@aeron/core/internal';
+import { testLogger } from '@aeron/core/testing';
 import { itUnless, NOT_POSIX } from '../../../../tests/support/skips.ts';
 import { resolveDriverConfig } from '../config/driver-config.ts';
 import { testKey } from '../testing/security-harness.ts';
@@ -79,7 +80,7 @@ function startWatch() {
   const [problems, notices]: [string[], string[]] = [[], []];
   const hooks = {
     onError: ({ message }: Error) => problems.push(message),
-    notice: (text: string) => notices.push(text.replace(/ [0-9a-f]{12}/, '')),
+    logger: testLogger((text) => notices.push(text.replace(/ [0-9a-f]{12}/, ''))),
   };
   return { watch: new KeyFileWatch(platform, paths, readKeys(files, paths), hooks), problems, notices };
 }

@@ -13,6 +13,7 @@ import {
 } from '@aeron/codecs/internal';
 import {
   AeronError,
+  type ComponentLogger,
   ConfigurationError,
   type Files,
   FORMATS,
@@ -71,8 +72,7 @@ type WatchPlatform = Pick<Platform, 'files' | 'cryptography'>;
 
 interface WatchHooks {
   readonly onError: (error: Error) => void;
-  /** Receives a message for each change of the trusted keys. */
-  readonly notice: (text: string) => void;
+  readonly logger: ComponentLogger;
 }
 
 /**
@@ -146,7 +146,7 @@ export class KeyFileWatch {
 
   #logChanges(before: readonly PeerEntry[], now: readonly PeerEntry[]): void {
     const log = (what: string, entry: PeerEntry): void =>
-      this.#hooks.notice(`key ${what}: ${describePeer(this.#platform.cryptography, entry)}`);
+      this.#hooks.logger.log('KEYS_CHANGED', `key ${what}: ${describePeer(this.#platform.cryptography, entry)}`);
     const left = new Map(before.map((entry) => [entry.key, entry]));
     for (const entry of now) {
       const old = left.get(entry.key);

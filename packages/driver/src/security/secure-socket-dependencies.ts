@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What the secure sockets of one agent share. */
 import type { SECURITY_COUNTERS } from '@aeron/codecs/internal';
-import { type Aead, type AtomicCounter, type Cryptography, NS_PER_MS, type Platform } from '@aeron/core/internal';
+import {
+  type Aead,
+  type AtomicCounter,
+  type ComponentLogger,
+  type Cryptography,
+  NS_PER_MS,
+  type Platform,
+} from '@aeron/core/internal';
 import { Explanations, type Subject } from './explanations.ts';
 import { FloodGuard, TokenBucket } from './flood-guard.ts';
 import { Keyring, type Peer } from './keyring.ts';
@@ -28,8 +35,7 @@ export interface SecurityDependencies {
   readonly counters: SecurityCounters;
   readonly isPortable: boolean;
   readonly onError: (error: Error) => void;
-  /** Receives a message when a key is accepted. */
-  readonly notice?: (text: string) => void;
+  readonly logger?: ComponentLogger;
   /** Each as `outside:inside`. */
   readonly publishedPorts?: readonly string[];
   readonly isPublishedToClients?: boolean;
@@ -61,7 +67,7 @@ export class SecureSocketDependencies {
   /** Monotonic time of the duty cycle. Never negative. */
   nowMs = 0;
   readonly #platform: SecurityDependencies['platform'];
-  readonly #notice: SecurityDependencies['notice'];
+  readonly #logger: SecurityDependencies['logger'];
   readonly #startNs: number;
   #lastTimestamp = 0;
   #hosts: readonly string[] = [];
@@ -73,7 +79,7 @@ export class SecureSocketDependencies {
     counters,
     isPortable,
     onError,
-    notice,
+    logger,
     publishedPorts = [],
     isPublishedToClients = false,
   }: SecurityDependencies) {
@@ -82,7 +88,7 @@ export class SecureSocketDependencies {
     this.keyring = new Keyring(crypto, (host) => this.isLocalHost(host));
     this.publishedPorts = publishedPorts;
     this.isPublishedToClients = isPublishedToClients;
-    this.#notice = notice;
+    this.#logger = logger;
     this.sharedKeys = sharedKeys;
     this.counters = counters;
     this.explanations = new Explanations(onError);
@@ -133,7 +139,10 @@ export class SecureSocketDependencies {
     const text = `key accepted: key=${peer} role=${peer.role} address=${address}`;
     if (this.sharedKeys.noteText(text)) {
       peer.noticeCount++;
-      this.#notice?.(peer.noticeCount < NOTICES_PER_KEY ? text : `${text}. Further addresses may not be logged`);
+      this.#logger?.log(
+        'KEY_ACCEPTED',
+        peer.noticeCount < NOTICES_PER_KEY ? text : `${text}. Further addresses may not be logged`,
+      );
     }
   }
 

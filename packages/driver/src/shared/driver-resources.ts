@@ -9,6 +9,7 @@
 
 import type {
   BroadcastTransmitter,
+  ComponentLogger,
   CountersManager,
   DutyCycleTracker,
   ErrorHandler,
@@ -45,8 +46,7 @@ export interface AgentResources {
    * Counts an error (system counter 15), records it in the error log, and passes it to the application. Never throws.
    */
   readonly onError: ErrorHandler;
-  /** Prints a message for the operator that is not an error. */
-  readonly notice: (text: string) => void;
+  readonly logger: ComponentLogger;
   /** Event logging of this thread. */
   readonly events: DriverEvents;
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The application code that a driver calls: hooks, and suppliers that replace parts of the driver. */
-import { ConfigurationError, type ErrorHandler, importConfigured } from '@aeron/core/internal';
+import { type ComponentLogger, ConfigurationError, type ErrorHandler, importConfigured } from '@aeron/core/internal';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import type { DriverConfig } from '../config/driver-config.ts';
 import type { NameResolverSupplier } from '../naming/create-name-resolver.ts';
@@ -54,14 +54,10 @@ export async function loadSuppliers({
 // The functions through which a driver reports to the process that launched it. They may run in another thread than the
 // driver.
 
-/** Where a text for users is written. */
-export type NoticeStream = 'stdout' | 'stderr';
-
 export interface DriverHooks {
   /** Called for errors that were not reported to a client. They are already counted and recorded in the error log. */
   readonly onError: ErrorHandler;
-  /** Writes a text for users. */
-  readonly notice: (stream: NoticeStream, text: string) => void;
+  readonly logger: ComponentLogger;
   /** Called when a client has requested termination and is allowed to. */
   readonly onTerminationRequested: () => void;
   readonly validateTermination: TerminationValidator;

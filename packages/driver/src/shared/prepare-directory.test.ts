@@ -2,7 +2,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { cncFilePath } from '@aeron/codecs/internal';
 import { DistinctErrorLog, isAeronError, ManyToOneRingBuffer } from '@aeron/core/internal';
-import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
+import { type SimulatedPlatform, SimulatedWorld, testLogger } from '@aeron/core/testing';
 import { type DriverOptions, resolveDriverConfig } from '../config/driver-config.ts';
 import { createCncFile, signalReady, signalShutdown } from './create-cnc-file.ts';
 import { prepareDirectory } from './prepare-directory.ts';
@@ -21,7 +21,7 @@ function configOf(platform: SimulatedPlatform, options: DriverOptions = {}) {
 }
 
 function prepare(platform: SimulatedPlatform, options: DriverOptions = {}, notices: string[] = []) {
-  return prepareDirectory(platform, configOf(platform, options), { notice: (text) => notices.push(text) });
+  return prepareDirectory(platform, configOf(platform, options), { logger: testLogger((text) => notices.push(text)) });
 }
 
 /** A directory as a driver without locks has left it, or holds it. */
@@ -170,7 +170,7 @@ describe('preparing the directory', () => {
     const notices: string[] = [];
     await prepare(world.platform('host'), { dirWarnIfExists: true }, notices);
     expect(notices).toEqual([
-      `WARNING: ${DIRECTORY} exists [DIRECTORY_EXISTS]`,
+      `${DIRECTORY} exists [DIRECTORY_EXISTS]`,
       `INFO: Aeron CnC file exists: ${DIRECTORY}/cnc.dat`,
       'INFO: Aeron toDriver consumer heartbeat age is (ms): 20000',
     ]);
@@ -186,7 +186,7 @@ describe('preparing the directory', () => {
     const [saved] = platform.files.list('/dev/shm').filter((name) => name.endsWith('-error.log'));
     expect(saved).toMatch(/^aeron-sim-\d{4}(-\d\d){5}-\d{3}\+0000-error\.log$/);
     expect(Buffer.from(platform.files.read(`/dev/shm/${saved}`)).toString()).toContain('what went wrong');
-    expect(notices).toEqual([`WARNING: Existing errors saved to: /dev/shm/${saved} [EARLIER_ERRORS]`]);
+    expect(notices).toEqual([`Existing errors saved to: /dev/shm/${saved} [EARLIER_ERRORS]`]);
   });
 
   it('prints that error log instead, if the driver is to leave nothing behind', async () => {

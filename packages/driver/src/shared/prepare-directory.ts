@@ -22,6 +22,7 @@ import {
   AeronError,
   type AeronErrorCode,
   AtomicCounter,
+  type ComponentLogger,
   DistinctErrorLog,
   type Files,
   formatDurationNs,
@@ -32,7 +33,6 @@ import {
   type Platform,
   saveErrorText,
   WAKE_DIRECTORY,
-  warningLine,
 } from '@aeron/core/internal';
 import type { DriverConfig } from '../config/driver-config.ts';
 import { signalShutdown } from './create-cnc-file.ts';
@@ -74,11 +74,8 @@ function killedHint(driverTimeoutMs: number): string {
   return `no such process here. If it has crashed, ${wait}, or set aeron.dir.delete.on.start=true`;
 }
 
-/** Prints a message for the user. */
-export type Notice = (text: string) => void;
-
 export interface Preparation {
-  readonly notice: Notice;
+  readonly logger: ComponentLogger;
   /** Aborts waiting for another driver that is starting. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -105,7 +102,7 @@ export async function prepareDirectory(
   removeAbandonedDirectories(platform);
   if (kind === 'directory') {
     if (config.dirWarnIfExists) {
-      preparation.notice(warningLine('DIRECTORY_EXISTS', `${path} exists`));
+      preparation.logger.log('DIRECTORY_EXISTS', `${path} exists`);
     }
     onFiles(path, 'delete', () => refuseOtherFiles(files, path));
     // A directory of another user is deleted and created again, because its owner could replace the driver's files.
@@ -149,10 +146,10 @@ function refuseOtherFiles(files: Files, directory: string): void {
 async function inspectOldDriver(
   platform: DriverActivityPlatform,
   config: DriverConfig,
-  { notice, signal }: Preparation,
+  { logger, signal }: Preparation,
   lastDriver: LastDriver,
 ): Promise<void> {
-  const log = config.dirWarnIfExists ? notice : undefined;
+  const log = config.dirWarnIfExists ? logger : undefined;
   const driverTimeoutMs = lastDriver === 'unknown' ? config.driverTimeoutMs : 0;
   const cnc = await mapOldCncFile(platform, { ...config, driverTimeoutMs }, { log, signal }).catch((error: unknown) => {
     if (lastDriver === 'unknown' || !isAeronError(error, 'DRIVER_TIMEOUT')) {
@@ -169,7 +166,7 @@ async function inspectOldDriver(
       throw new AeronError('ACTIVE_DRIVER', `active media driver detected: ${details}: ${hint}`);
     }
     if (cnc !== undefined) {
-      saveErrors(platform, config, cnc, notice);
+      saveErrors(platform, config, cnc, logger);
     }
   } finally {
     cnc?.close();
@@ -195,21 +192,24 @@ async function mapOldCncFile(
  * Writes the error log of the previous driver to a file next to the directory. With `dirDeleteOnShutdown` the driver
  * must leave no files behind, so the errors are printed instead.
  */
-function saveErrors(platform: DriverActivityPlatform, config: DriverConfig, cnc: CncFile, notice: Notice): void {
+function saveErrors(
+  platform: DriverActivityPlatform,
+  config: DriverConfig,
+  cnc: CncFile,
+  logger: ComponentLogger,
+): void {
   const directory = config.aeronDirectoryName;
   const report = formatErrorLog(cnc.errorLog);
   if (report.distinctErrorCount > 0 && config.dirDeleteOnShutdown) {
     // The stack traces are removed, because an old trace that is printed at the start would look like a new crash.
     const text = report.text.replace(/^\s+at .*\n/gm, '');
-    notice(warningLine('EARLIER_ERRORS', `the last driver in ${directory} has logged these errors:\n${text}`));
+    logger.log('EARLIER_ERRORS', `the last driver in ${directory} has logged these errors:\n${text}`);
   } else if (report.distinctErrorCount > 0) {
     try {
-      notice(
-        warningLine('EARLIER_ERRORS', `Existing errors saved to: ${saveErrorText(platform, directory, report.text)}`),
-      );
+      logger.log('EARLIER_ERRORS', `Existing errors saved to: ${saveErrorText(platform, directory, report.text)}`);
     } catch {
       // Print the errors instead. If the directory is a mount point, its parent directory is often read-only.
-      notice(warningLine('EARLIER_ERRORS', `Existing errors can't be saved next to: ${directory}\n${report.text}`));
+      logger.log('EARLIER_ERRORS', `Existing errors can't be saved next to: ${directory}\n${report.text}`);
     }
   }
 }

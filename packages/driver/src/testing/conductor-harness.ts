@@ -28,7 +28,7 @@ import {
   RING_BUFFER_TRAILER_LENGTH,
   ThreadLocalQueues,
 } from '@aeron/core/internal';
-import { type SimulatedHost, type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
+import { type SimulatedHost, type SimulatedPlatform, SimulatedWorld, testLogger } from '@aeron/core/testing';
 import { DriverConductor } from '../conductor/driver-conductor.ts';
 import { type DriverConfig, type DriverOptions, resolveDriverConfig } from '../config/driver-config.ts';
 import { allocateResolverCounters } from '../naming/resolver-counters.ts';
@@ -107,7 +107,7 @@ export class ConductorHarness {
     this.systemCounters = new SystemCounters(this.counters, this.config);
     this.platform.files.createDirectories(DIRECTORY);
     const resources: DriverResources = {
-      notice: () => undefined,
+      logger: testLogger(),
       config: this.config,
       platform: this.platform,
       suppliers: {},

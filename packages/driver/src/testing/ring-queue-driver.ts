@@ -26,9 +26,9 @@ export async function launchWithRingQueues(options: MediaDriverOptions): Promise
   const { platform, config } = plan;
   const diagnostics = new DriverDiagnostics(platform.diagnostics, platform.host.pid, config);
   const hooks = hooksOf(plan, diagnostics, () => undefined);
-  const notice = (text: string): void => hooks.notice('stderr', text);
-  const socketBufferLimits = await probeSocketBuffers(config, { ...platform, warn: notice });
-  const directory = await prepareDirectory(platform, config, { notice });
+  const { logger } = hooks;
+  const socketBufferLimits = await probeSocketBuffers(config, { ...platform, logger });
+  const directory = await prepareDirectory(platform, config, { logger });
   const setup = { platform, config, hooks, socketBufferLimits, suppliers: {} };
   const driver = new AssembledDriver(
     setup,

@@ -3,7 +3,7 @@
 import type { KeyRole } from '@aeron/codecs/internal';
 import { encodeKey, formatPeer, formatPrivateKey, type PeerEntry } from '@aeron/codecs/internal';
 import { type Cryptography, NS_PER_MS, type Platform, type SocketAddress } from '@aeron/core/internal';
-import { type SeededRandom, SimulatedWorld } from '@aeron/core/testing';
+import { type SeededRandom, SimulatedWorld, testLogger } from '@aeron/core/testing';
 import { eachCounter } from '../resources/driver-security.ts';
 import { putMac } from '../security/handshake-macs.ts';
 import type { Audience, OwnKey } from '../security/keyring.ts';
@@ -96,7 +96,7 @@ export class SecureEnd {
       counters,
       isPortable: false,
       onError,
-      notice: (text) => this.notices.push(text),
+      logger: testLogger((text) => this.notices.push(text)),
       publishedPorts,
       isPublishedToClients: options.isPublishedToClients === true,
     });

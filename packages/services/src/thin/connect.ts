@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Connects through a gateway, with neither a media driver nor native code. */
-import { ConfigurationError, type Duration, millisecondsOf } from '@aeron/base/internal';
+import {
+  ConfigurationError,
+  consoleLogger,
+  type Duration,
+  errorRecord,
+  type Logger,
+  millisecondsOf,
+  passRecord,
+} from '@aeron/base/internal';
 import { type ClientBase, createClient, type ServiceCalls } from '../client/service-client.ts';
 import { NO_RULES } from '../definition/rules.ts';
 import type { Definition } from '../definition/service-definition.ts';
@@ -37,8 +45,10 @@ export interface UrlConnectOptions extends OutageOptions {
   readonly connectTimeoutMs?: Duration | undefined;
   /** Ends the wait for the first connection. */
   readonly signal?: AbortSignal | undefined;
-  /** Receives the errors and warnings that belong to no pending call. By default they are printed. */
+  /** Receives the errors and warnings that belong to no pending call. By default they are logged. */
   readonly errorHandler?: ((error: Error) => void) | undefined;
+  /** Receives those errors and warnings as records, if there is no `errorHandler`. Default: the console. */
+  readonly logger?: Logger | undefined;
 }
 
 /** All calls of a client of a topic server, whichever transport it has. */
@@ -51,6 +61,7 @@ const OPTION_TYPES: Record<keyof UrlConnectOptions, string | undefined> = {
   allowInsecureToken: 'boolean',
   connectTimeoutMs: undefined,
   signal: 'object',
+  logger: 'object',
   errorHandler: 'function',
   onConnectionChange: 'function',
 };
@@ -75,7 +86,13 @@ export async function connect(first: Definition | UrlConnectOptions, second?: Ur
   const rules = (first as Definition | undefined)?.rules;
   const options = (rules === undefined ? first : second) as UrlConnectOptions;
   checkOptions(options);
-  const { url, token, signal, connectTimeoutMs = DEFAULT_TIMEOUT_MS, errorHandler = print } = options;
+  const {
+    url,
+    token,
+    signal,
+    connectTimeoutMs = DEFAULT_TIMEOUT_MS,
+    errorHandler = loggingTo(options.logger),
+  } = options;
   const timeoutMs = millisecondsOf('connectTimeoutMs', connectTimeoutMs);
   const urls = [url].flat().map(socketUrlOf);
   const insecure = urls.find((each) => each.protocol === 'ws:' && !isLoopback(each.hostname));
@@ -128,6 +145,7 @@ function checkOptions(options: UrlConnectOptions | undefined): void {
   }
 }
 
-function print(error: Error): void {
-  console.error(`Aeron cluster client: ${error.message}`);
+function loggingTo(logger = consoleLogger()): (error: Error) => void {
+  const log = async (error: Error) => passRecord(logger, errorRecord(error, 'cluster-client', Date.now()));
+  return (error) => void log(error).catch(() => undefined); // a logger that fails costs only the record
 }

@@ -132,7 +132,7 @@ function asUsageError(error: unknown): never {
     : error;
 }
 
-async function runServer({ signal, sources }: Call, settings: ToolSettings): Promise<undefined> {
+async function runServer({ signal, sources, logger, programLogger }: Call, settings: ToolSettings): Promise<undefined> {
   const { self, peers, directory, join, standby, health, securityKeyFile, securityPeersFile } = settings;
   const options = {
     self,
@@ -144,12 +144,14 @@ async function runServer({ signal, sources }: Call, settings: ToolSettings): Pro
     securityPeersFile,
     gateway: gatewayOf(settings),
   };
-  const member = await serve({ ...options, standby: standby || undefined, properties: sources.properties });
+  const member = await serve({ ...options, logger, standby: standby || undefined, properties: sources.properties });
   optimiseEarly();
-  console.log(`member ${member.memberId} of the topic server is running at ${self ?? 'localhost:9000'}`);
-  if (member.gatewayUrl !== undefined) {
-    console.log(`its gateway is at ${member.gatewayUrl}`);
-  }
+  const gateway = member.gatewayUrl === undefined ? '' : `, and its gateway is at ${member.gatewayUrl}`;
+  programLogger.memberId = member.memberId;
+  programLogger.log(
+    'STARTED',
+    `member ${member.memberId} of the topic server is running at ${self ?? 'localhost:9000'}${gateway}`,
+  );
   await Promise.race([member.closed, signal.aborted || once(signal, 'abort')]);
   await member.close();
   return undefined;

@@ -7,7 +7,8 @@ import { resolve } from 'node:path';
 import { socketDefaults } from '@aeron/cluster/internal';
 import type { NodeSources } from '@aeron/cluster/launcher';
 import { randomAeronDirectory } from '@aeron/codecs/internal';
-import { type ErrorHandler, nodePlatform } from '@aeron/core/internal';
+import type { Logger } from '@aeron/core';
+import { type ErrorHandler, loggerOf, nodePlatform, passRecord } from '@aeron/core/internal';
 import { MediaDriver } from '@aeron/driver';
 import { typedTermDefaults } from './term-defaults.ts';
 
@@ -18,6 +19,7 @@ interface DriverWishes {
   readonly properties?: NodeSources['properties'] | undefined;
   readonly egressChannel?: string | undefined;
   readonly errorHandler?: ErrorHandler | undefined;
+  readonly logger?: Logger | undefined;
 }
 
 /** One client's use of a driver. */
@@ -52,11 +54,18 @@ export async function leaseDriver(wishes: DriverWishes): Promise<DriverLease> {
   return { driver, release };
 }
 
-function keyOf({ securityKeyFile, securityPeersFile, properties = {}, egressChannel, errorHandler }: DriverWishes) {
+function keyOf({
+  securityKeyFile,
+  securityPeersFile,
+  properties = {},
+  egressChannel,
+  errorHandler,
+  logger,
+}: DriverWishes) {
   const variables = Object.entries(nodePlatform().host.environment).filter(([name]) => name.startsWith('AERON_'));
   const settings = [...variables, ...Object.entries(properties)].filter(([, value]) => value !== undefined).sort();
   const files = [securityKeyFile, securityPeersFile].map((path) => path && resolve(path));
-  return JSON.stringify([files, settings, egressChannel, errorHandler === undefined]);
+  return JSON.stringify([files, settings, egressChannel, errorHandler === undefined, logger === undefined]);
 }
 
 function share(key: string, wishes: DriverWishes): SharedDriver {
@@ -66,7 +75,14 @@ function share(key: string, wishes: DriverWishes): SharedDriver {
       handler?.(error);
     }
   };
-  const shared = { users, launched: launch({ ...wishes, errorHandler: wishes.errorHandler && tellAll }) };
+  const logToAll = loggerOf((record) => {
+    const loggers = new Set(Array.from(users, ({ logger }) => logger));
+    return Promise.all(Array.from(loggers, async (logger) => logger && passRecord(logger, record)));
+  });
+  const shared = {
+    users,
+    launched: launch({ ...wishes, logger: wishes.logger && logToAll, errorHandler: wishes.errorHandler && tellAll }),
+  };
   const onEnd = (): void => forget(key, shared);
   // An error is ignored here, because the users get it from `launched` or through their error handlers. The next client
   // launches another driver.
@@ -81,16 +97,6 @@ function forget(key: string, shared: SharedDriver): void {
   }
 }
 
-/**
- * Prints the driver's notices, except for "key accepted". That line is useful in the log of a member, but is only noise
- * in the output of a client.
- */
-function printNotice(stream: 'stdout' | 'stderr', text: string): void {
-  if (!text.startsWith('key accepted')) {
-    console[stream === 'stdout' ? 'log' : 'error'](text);
-  }
-}
-
 async function launch(options: DriverWishes): Promise<MediaDriver> {
   const { securityKeyFile, securityPeersFile, properties = {}, errorHandler, egressChannel } = options;
   const platform = nodePlatform();
@@ -101,7 +107,7 @@ async function launch(options: DriverWishes): Promise<MediaDriver> {
   const termLength = typedTermDefaults(files.totalSpace(aeronDirectoryName))['aeron.term.buffer.length'];
   return MediaDriver.launch({
     aeronDirectoryName,
-    notice: printNotice,
+    logger: options.logger,
     ...(securityKeyFile !== undefined && { securityKeyFile }),
     ...(securityPeersFile !== undefined && { securityPeersFile }),
     properties: {

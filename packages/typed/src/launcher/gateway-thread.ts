@@ -4,9 +4,9 @@
  * unauthenticated traffic can't delay the member. See docs/internals/typed-services.md#the-gateway.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type NodeSources, type Part, sessionSettings } from '@aeron/cluster/launcher';
-import { AeronError, type ErrorHandler } from '@aeron/core';
-import { nodePlatform, resolveSettings, startServerThread, threadModule } from '@aeron/core/internal';
+import { type NodeReporting, type NodeSources, type Part, sessionSettings } from '@aeron/cluster/launcher';
+import { AeronError } from '@aeron/core';
+import { ComponentLogger, nodePlatform, resolveSettings, startServerThread, threadModule } from '@aeron/core/internal';
 import { inspectKeys, securitySettings } from '@aeron/driver/internal';
 import { messageOf, type Rules } from '@aeron/services/internal';
 import { serveInputChecks } from '../gateway/plan/input-checks.ts';
@@ -54,8 +54,10 @@ export function planMemberGateway(
 export async function startGateway(
   data: GatewayData,
   rules: Rules,
-  onError: ErrorHandler,
+  reporting: NodeReporting,
 ): Promise<Part & { readonly url: string }> {
+  const logger = new ComponentLogger('gateway', reporting.logger);
+  const onError = logger.errorHandlerFor(reporting);
   const module = threadModule('gateway-thread', '../bin', import.meta.url);
   const handlers = { onError, onFailure: () => undefined }; // `supervise` gets failures from `thread.closed`
   const heapMiB = gatewayHeapMiB(data.plan.maxConnections);
@@ -76,6 +78,8 @@ export async function startGateway(
     for (let starting = Promise.resolve(first); ; starting = start(samePort)) {
       try {
         const thread = await starting;
+        const logStop = logger.logStart('the gateway', `url=${url}`);
+        thread.closed.then(logStop, logStop);
         await Promise.race([thread.closed, closing]);
         return await thread.close();
       } catch (cause) {

@@ -20,8 +20,8 @@ import {
   answerNodeProbes,
   ClusteredServiceContainer,
   closeInReverse,
-  consoleText,
   limitHeapGrowth,
+  type NodeReporting,
   type NodeSources,
   nodeSettings,
   type Part,
@@ -32,8 +32,17 @@ import {
   withNodeDefaults,
 } from '@aeron/cluster/launcher';
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
-import { AeronError, ConfigurationError, type ErrorHandler, isAeronError } from '@aeron/core';
-import { nodePlatform, preferArenas, resolveSettings, type SettingsTable } from '@aeron/core/internal';
+import { AeronError, ConfigurationError, type ErrorHandler, isAeronError, type Logger } from '@aeron/core';
+import {
+  ComponentLogger,
+  logSettings,
+  nodePlatform,
+  preferArenas,
+  resolveSettings,
+  type SettingsTable,
+  standardLogger,
+  withoutErrors,
+} from '@aeron/core/internal';
 import { inspectKeys, securitySettings } from '@aeron/driver/internal';
 import type { Definition, Shape } from '@aeron/services/internal';
 import type { ServiceClient } from '../client/open-client.ts';
@@ -103,8 +112,13 @@ export interface ServeOptions extends MemberCredentials, KeyFileOptions {
    * with options. With `true`, it listens on loopback, at the port of `self` plus 80. Default: no gateway.
    */
   readonly gateway?: boolean | string | GatewayOptions | undefined;
-  /** Called for the errors and warnings of all parts. By default they are printed to standard error. */
+  /** Called for the errors and warnings of all parts, which are also logged. */
   readonly errorHandler?: ErrorHandler | undefined;
+  /**
+   * Receives the log records of all parts. While the service blocks this thread, warnings also go to standard error.
+   * Default: standard error, as `aeron.log.level` and `aeron.log.format` say.
+   */
+  readonly logger?: Logger | undefined;
 }
 
 const OPTION_NAMES: Readonly<Record<keyof ServeOptions, true>> = {
@@ -117,6 +131,7 @@ const OPTION_NAMES: Readonly<Record<keyof ServeOptions, true>> = {
   health: true,
   gateway: true,
   errorHandler: true,
+  logger: true,
   credentialsSupplier: true,
   securityKeyFile: true,
   securityPeersFile: true,
@@ -152,8 +167,12 @@ export interface ServedMember<S extends Shape> extends AsyncDisposable {
 export async function serve<S extends Shape>(service: Definition<S>, options: ServeOptions): Promise<ServedMember<S>> {
   refuseUnknownOptions(options);
   const { self = DEFAULT_ADDRESS, peers = [self], gateway = false, credentialsSupplier } = options;
-  const { errorHandler = (error) => console.error(consoleText(error)) } = options;
   const sources = sourcesOf(options, self, peers);
+  const { logger = standardLogger(resolveSettings(logSettings, sources)) } = options;
+  const reporting = { logger, errorHandler: options.errorHandler };
+  const serviceLogger = new ComponentLogger('service', logger);
+  const errorHandler = serviceLogger.errorHandlerFor(reporting);
+  const stored = () => storedMembers(nodePlatform().files, sources.properties['aeron.cluster.dir'] as string);
   const plans = gateway === false ? [] : [planMemberGateway(gateway, { self, sources, rules: service.rules })];
   let gatewayUrl: string | undefined;
   let node: RunningNode;
@@ -166,6 +185,7 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
       // the service needs the node's storage reserve setting to calculate its default limits
       ...withNodeDefaults(sources),
       service: createTypedService(service, { credentialsSupplier }),
+      logger: withoutErrors(serviceLogger),
       errorHandler: (error) => {
         if (!followsFromShutdown(error)) {
           errorHandler(error);
@@ -174,14 +194,18 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
     });
   };
   const member = await startRestartable(() => [
-    () => answerNodeProbes(options.health, sources),
+    () => answerNodeProbes(options.health, sources, logger),
     async () => {
-      node = await startMember(sources, errorHandler, launch);
+      node = await startMember(sources, reporting, launch);
+      serviceLogger.memberId = stored().memberId;
       return node;
     },
     ...plans.map((plan) => async () => {
       const encodedCredentials = credentialsSupplier?.encodedCredentials();
-      const started = await startGateway({ plan, sources, encodedCredentials }, service.rules, errorHandler);
+      const started = await startGateway({ plan, sources, encodedCredentials }, service.rules, {
+        ...reporting,
+        logger: serviceLogger,
+      });
       gatewayUrl = started.url;
       // The gateway closes only after the leadership transfer. So no call has to wait both for the transfer and for its
       // client to move to another gateway (docs/internals/consensus.md#leadership-transfer).
@@ -196,7 +220,6 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
     await closeInReverse([member]); // ignores errors, because the promise `closed` rejects if the member fails
   };
   const aeronDirectoryName = sources.properties['aeron.dir'];
-  const stored = () => storedMembers(nodePlatform().files, sources.properties['aeron.cluster.dir'] as string);
   if (stored().peers.length === 1) {
     checkOwnRole(sources, errorHandler);
   }
@@ -206,7 +229,13 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
     // A new promise, so that a rejection counts as unhandled until the caller handles it.
     closed: member.closed.then(),
     async connect(more) {
-      const client = await connect(service, { peers: stored().peers, aeronDirectoryName, errorHandler, ...more });
+      const client = await connect(service, {
+        peers: stored().peers,
+        aeronDirectoryName,
+        logger,
+        errorHandler: more?.logger ? undefined : errorHandler,
+        ...more,
+      });
       for (const each of clients) {
         if (each.cluster.isClosed) {
           clients.delete(each);
@@ -319,7 +348,7 @@ function followsFromShutdown(error: unknown): boolean {
  */
 async function startMember(
   sources: NodeSources,
-  onError: ErrorHandler,
+  reporting: NodeReporting,
   launch: () => Promise<Part>,
 ): Promise<RunningNode> {
   let services: readonly Part[] = [];
@@ -350,7 +379,7 @@ async function startMember(
       throw failures[0];
     }
   };
-  const node = await startNodeThread(sources, onError, () => {
+  const node = await startNodeThread(sources, reporting, () => {
     replacing = replaceService().catch(onFailure);
     return replacing;
   }).catch(async (error) => {

@@ -229,7 +229,7 @@ export class Observer {
     const { featureLevel } = this.#state.scalars;
     if (this.#featureLevel !== 0 && featureLevel > this.#featureLevel) {
       const text = `the feature level has risen, so releases that lack it no longer start: featureLevel=${featureLevel}`;
-      this.#cluster.context.notice(text);
+      this.#cluster.context.logger.log('FEATURE_LEVEL', text);
     }
     this.#featureLevel = featureLevel;
   }
@@ -246,7 +246,10 @@ export class Observer {
       this.#warned.add(HEAP_WARNING);
       context.onError(new AeronError('SERVICE_HEAP_SMALL', problem));
     } else if (this.#warned.delete(HEAP_WARNING)) {
-      context.notice('the limits of the service have been lowered, and now fit the heap of this member');
+      context.logger.log(
+        'PROBLEM_OVER',
+        'the limits of the service have been lowered, and now fit the heap of this member',
+      );
     }
   }
 
@@ -317,7 +320,10 @@ export class Observer {
     const { used, limit } = usage;
     if (used < RELIEF_FRACTION * limit) {
       if (this.#warned.delete(resource)) {
-        context.notice(`a limit of the service is no longer near: name=${resource} used=${used} limit=${limit}`);
+        context.logger.log(
+          'PROBLEM_OVER',
+          `a limit of the service is no longer near: name=${resource} used=${used} limit=${limit}`,
+        );
       }
     } else if (used >= WARNING_FRACTION * limit && !this.#warned.has(resource)) {
       this.#warned.add(resource);

@@ -19,8 +19,8 @@ void runProgram({
   options: { port: '-p, --port <port>', connect: '-c, --connect <views>' },
   listsProperties: true,
   isServer: true,
-  async run({ resolve, arguments: directories, signal, print }) {
-    const view = await AeronView.launch({ ...resolve(), directories });
+  async run({ resolve, arguments: directories, signal, print, logger }) {
+    const view = await AeronView.launch({ ...resolve(), directories, logger });
     print(`Open ${view.url}`, { url: view.url });
     if (!signal.aborted) {
       await once(signal, 'abort');

@@ -5,7 +5,8 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { AeronError, nodePlatform, resolveSettings, toError } from '@aeron/core/internal';
+import type { Logger } from '@aeron/core';
+import { AeronError, ComponentLogger, nodePlatform, quietLogger, resolveSettings, toError } from '@aeron/core/internal';
 import { MachineObserver } from '@aeron/driver/observe';
 import { getRequestListener } from '@hono/node-server';
 import { Hono } from 'hono';
@@ -27,6 +28,8 @@ export interface AeronViewOptions {
   readonly token?: string | undefined;
   /** Views of other machines to show as well, each as `name=URL`. */
   readonly connect?: readonly string[] | undefined;
+  /** Receives the log records. By default, warnings and errors go to standard error. */
+  readonly logger?: Logger | undefined;
 }
 
 /** A web server on the loopback interface that shows drivers, archives and clusters. It only reads their files. */
@@ -47,14 +50,19 @@ export class AeronView implements AsyncDisposable {
    *
    * @throws AeronError CONFIGURATION if an option is invalid or the port is taken.
    */
-  static async launch({ directories = [], ...options }: AeronViewOptions = {}): Promise<AeronView> {
+  static async launch({
+    directories = [],
+    logger: target = quietLogger(),
+    ...options
+  }: AeronViewOptions = {}): Promise<AeronView> {
     const { port, connect = [], token = randomBytes(16).toString('hex') } = resolveSettings(viewSettings, { options });
     const platform = nodePlatform();
+    const logger = new ComponentLogger('view', target);
     const remotes = connect.map((target, index) => new RemoteView(`r${index}`, target));
     const monitor = new Monitor(platform, new MachineObserver(platform, directories), remotes);
     // By default the library would replace Request and Response for the whole program.
     const server = createServer(
-      getRequestListener(createRoutes(monitor, token).fetch, { overrideGlobalObjects: false }),
+      getRequestListener(createRoutes(monitor, token, logger).fetch, { overrideGlobalObjects: false }),
     );
     try {
       await once(server.listen(port, '127.0.0.1'), 'listening');
@@ -66,6 +74,8 @@ export class AeronView implements AsyncDisposable {
       );
     }
     monitor.refresh();
+    // The URL is not logged, because it contains the token.
+    server.once('close', logger.logStart('the view', `port=${(server.address() as AddressInfo).port}`));
     return new AeronView(server, monitor, token);
   }
 
@@ -116,8 +126,12 @@ const CONTENT_POLICY = {
   frameAncestors: NOTHING,
 };
 
-function createRoutes(monitor: Monitor, token: string): Hono {
+function createRoutes(monitor: Monitor, token: string, logger: ComponentLogger): Hono {
   const routes = new Hono();
+  routes.onError((error, context) => {
+    logger.logError(error);
+    return context.text('The view has failed. Its log says why.\n', 500);
+  });
   routes.use(secureHeaders({ contentSecurityPolicy: CONTENT_POLICY, strictTransportSecurity: false }));
   routes.use(async (context, next) => {
     context.header('Cache-Control', 'no-store');

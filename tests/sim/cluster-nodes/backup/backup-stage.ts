@@ -9,6 +9,7 @@ import {
   type ClusterToolOptions,
 } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, type SimulationOptions, simulate } from '@aeron/cluster/testing';
+import { testLogger } from '@aeron/core/testing';
 import { createTally } from '../tally-service.ts';
 
 type Tally = ReturnType<typeof createTally>;
@@ -106,7 +107,7 @@ export class BackupStage {
   /** Starts a process with media driver and archive on the machine for backups. */
   async startArchive(properties: Readonly<Record<string, string>> = PROPERTIES) {
     const platform = this.#process(VAULT);
-    const common = { platform, threadingMode: 'SHARED', callingThread: 'guest', notice: () => undefined } as const;
+    const common = { platform, threadingMode: 'SHARED', callingThread: 'guest', logger: testLogger() } as const;
     const server = await ArchivingMediaDriver.launch({
       properties,
       errorHandler: (error) => this.cluster.note(`vault: ${error.message}`),
@@ -129,7 +130,7 @@ export class BackupStage {
       clusterDirectoryName: BACKUP,
       clusterConsensusEndpoints: this.endpoints,
       catchupEndpoint: `${VAULT}:0`,
-      notice: (text) => this.cluster.note(text),
+      logger: testLogger((text) => this.cluster.note(text)),
       ...options,
     });
     return { platform, backup };

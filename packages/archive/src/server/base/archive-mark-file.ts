@@ -39,7 +39,7 @@ const LOCK_MARK_OFFSET = 120;
 const OLD_LAYOUT = layoutFrom(0);
 export const MARK_FILE_LAYOUT: MarkFileLayout = layoutFrom(ARCHIVE_MARK_SCHEMA.header.length);
 
-type Notices = Pick<MarkFileOptions, 'notice' | 'signal'>;
+type Launch = Pick<MarkFileOptions, 'logger' | 'signal'>;
 
 /**
  * The options for opening the archive's mark file.
@@ -47,10 +47,10 @@ type Notices = Pick<MarkFileOptions, 'notice' | 'signal'>;
  * @param isOwnVersion whether other files show that the directory has our version. If so, a different version in the
  * mark file counts as damage, not as an incompatible directory.
  */
-export function markFileOptions(config: ArchiveConfig, notices: Notices, isOwnVersion = false): MarkFileOptions {
+export function markFileOptions(config: ArchiveConfig, launch: Launch, isOwnVersion = false): MarkFileOptions {
   const { markFileDirectoryName, errorBufferLength } = config;
   return {
-    ...notices,
+    ...launch,
     path: `${markFileDirectoryName}/${MARK_FILE_NAME}`,
     pathPrefix: `${markFileDirectoryName}/archive`,
     layout: MARK_FILE_LAYOUT,

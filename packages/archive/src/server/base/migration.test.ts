@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { archiveEvents, findEvents } from '@aeron/codecs/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld, testLogger } from '@aeron/core/testing';
 import { segmentFileName } from '../../common/segment-files.ts';
 import { resolveArchiveConfig } from '../../config/archive-config.ts';
 import type { NewRecording } from '../../storage/recording-descriptor.ts';
@@ -33,7 +33,7 @@ function start(world: SimulatedWorld) {
   const notices: string[] = [];
   const config = resolveArchiveConfig({ options: { archiveDirectoryName: DIRECTORY } }, platform);
   const events = findEvents(archiveEvents, platform);
-  const storage = openStorage(platform, config, { notice: (text) => notices.push(text), events });
+  const storage = openStorage(platform, config, { logger: testLogger((text) => notices.push(text)), events });
   return { ...storage, files: platform.files, notices };
 }
 

@@ -5,6 +5,7 @@
  * another archive may have used the directory in between.
  */
 import {
+  type ComponentLogger,
   decodeVersionedJson,
   encodeVersionedJson,
   type FileSync,
@@ -104,18 +105,19 @@ export class PendingChanges {
   }
 
   /** Finishes the changes of an archive that was killed. A change that fails does not prevent the start. */
-  finish(catalog: Catalog, notice: (text: string) => void): void {
+  finish(catalog: Catalog, logger: ComponentLogger): void {
     const store = this.#store;
-    for (const change of this.#read(notice)) {
+    for (const change of this.#read(logger)) {
       try {
-        notice(
+        logger.log(
+          'RECOVERED',
           change.type === 'delete'
             ? finishDeletion(change, store, catalog)
             : finishMigration(change, { store, catalog }),
         );
       } catch (error) {
         const details = `type=${change.type} recordingIds=${recordingIdsOf(change)}`;
-        notice(`a change of segment files could not be finished: ${details}: ${toError(error).message}`);
+        logger.log('ARCHIVE', `a change of segment files could not be finished: ${details}: ${toError(error).message}`);
       }
     }
     this.#write();
@@ -126,7 +128,7 @@ export class PendingChanges {
    *
    * @param notice is called if the file can't be read. The changes in the file are lost in that case.
    */
-  #read(notice: (text: string) => void): readonly PendingChange[] {
+  #read(logger: ComponentLogger): readonly PendingChange[] {
     const { files } = this.#store;
     if (files.kind(this.#path) !== 'file') {
       return [];
@@ -142,7 +144,10 @@ export class PendingChanges {
       if (isAeronError(error, 'FORMAT_TOO_NEW')) {
         throw error;
       }
-      notice(`unfinished changes of segment files can't be read: path=${this.#path}: ${toError(error).message}`);
+      logger.log(
+        'FILE_DAMAGED',
+        `unfinished changes of segment files can't be read: path=${this.#path}: ${toError(error).message}`,
+      );
       return [];
     }
   }

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+
+import { testLogger } from '@aeron/core/testing';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
 
 const messagesOf = (stage: ArchiveStage): string[] => stage.errors.map(({ message }) => message);
@@ -21,7 +23,7 @@ describe('an archive that starts', () => {
       controlChannel: 'aeron:udp?endpoint=0.0.0.0:8010',
       replicationChannel: 'aeron:udp?endpoint=archive-host:0',
       replicationResponseChannel: 'aeron:udp?endpoint=localhost:0',
-      notice: (text) => notices.push(text),
+      logger: testLogger((text) => notices.push(text)),
     });
     await stage.until(() => notices.length > 0);
     await stage.advance(100); // no second notice and no error may follow

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
+import { testLogger } from '@aeron/core/testing';
 import { ArchiveClient } from '../../client/archive-client.ts';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
@@ -19,7 +20,7 @@ async function open(options: ArchiveOptions) {
   const stage = await ArchiveStage.open({
     segmentFileLength: SEGMENT_LENGTH,
     retentionIntervalNs: '1s',
-    notice: (text) => notices.push(text),
+    logger: testLogger((text) => notices.push(text)),
     ...options,
   });
   const client = await RawArchiveClient.connect(stage);

@@ -7,7 +7,7 @@
 
 import { NULL_VALUE } from '@aeron/client/low-level';
 import { type RetentionRequestFlyweight, RetentionResultFlyweight } from '@aeron/codecs/archive';
-import { NS_PER_MS, toError } from '@aeron/core/internal';
+import { type ComponentLogger, type LogCode, NS_PER_MS, toError } from '@aeron/core/internal';
 import { segmentBasePosition } from '../../common/segment-files.ts';
 import type { ArchiveConfig } from '../../config/archive-config.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
@@ -115,16 +115,16 @@ export function hasRetention(config: ArchiveConfig): boolean {
 export class Retention implements Session {
   readonly isDone = false;
   readonly #archive: ServerOperations;
-  readonly #notice: (text: string) => void;
+  readonly #logger: ComponentLogger;
   /** The last notice about each recording, so that it is not repeated at each pass. */
   readonly #notices = new Map<number, string>();
   #nextNs: number | undefined;
   #pass: RetentionPass | undefined;
 
   /** @param notice called for each deletion, and for each deletion that has to be postponed. */
-  constructor(archive: ServerOperations, notice: (text: string) => void) {
+  constructor(archive: ServerOperations, logger: ComponentLogger) {
     this.#archive = archive;
-    this.#notice = notice;
+    this.#logger = logger;
   }
 
   get isDormant(): boolean {
@@ -145,7 +145,11 @@ export class Retention implements Session {
         return 0;
       }
       if (value !== undefined) {
-        this.#notify(value.recordingId, noticeOf(value));
+        this.#notify(
+          value.recordingId,
+          value.problem === undefined ? 'RETENTION' : 'RETENTION_DELAYED',
+          noticeOf(value),
+        );
       }
       if (done !== true) {
         return 1;
@@ -184,15 +188,15 @@ export class Retention implements Session {
       if (overduePosition > Math.max(segmentBasePosition(recording, position), recording.startPosition)) {
         const problem = `retention keeps data beyond its age limit, because it is in the last segment of an active recording: recordingId=${recordingId}`;
         const advice = 'Let the publisher begin a new recording regularly, or use a topic of @aeron/topics';
-        this.#notify(recordingId, `${problem}. ${advice}`);
+        this.#notify(recordingId, 'RETENTION_DELAYED', `${problem}. ${advice}`);
       }
     }
   }
 
-  #notify(recordingId: number, text: string): void {
+  #notify(recordingId: number, code: LogCode, text: string): void {
     if (this.#notices.get(recordingId) !== text) {
       this.#notices.set(recordingId, text);
-      this.#notice(text);
+      this.#logger.log(code, text);
     }
   }
 }

@@ -4,7 +4,7 @@
 import type { Subscription } from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
 import { ARCHIVE_COUNTERS, ChannelUri } from '@aeron/codecs/internal';
-import { AeronError, readCounters, toError } from '@aeron/core/internal';
+import { AeronError, type ComponentLogger, readCounters, toError } from '@aeron/core/internal';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
 
@@ -70,7 +70,7 @@ const MULTICAST = /^((22[4-9]|23\d)(\.\d+){3}$|\[ff)/i;
  * @param notice called for each replication channel that works only within this machine. Such a channel is not an
  * error, because the user may intend it.
  */
-export function checkEndpoints(dependencies: ConductorDependencies, notice: (text: string) => void): void {
+export function checkEndpoints(dependencies: ConductorDependencies, logger: ComponentLogger): void {
   const { config, sessions } = dependencies;
   const controlHost = config.controlChannelEnabled ? hostOf(config.controlChannel) : undefined;
   const isPublic = controlHost !== undefined && !LOOPBACK.test(controlHost);
@@ -79,7 +79,10 @@ export function checkEndpoints(dependencies: ConductorDependencies, notice: (tex
     const setting = `${PROPERTIES[name]}=${config[name]}`;
     const isLocal = LOOPBACK.test(host) || WILDCARD.test(host);
     if (isLocal && isPublic) {
-      notice(`to replicate from another machine, set an address at which it can reach this one: ${setting}`);
+      logger.log(
+        'SETTINGS',
+        `to replicate from another machine, set an address at which it can reach this one: ${setting}`,
+      );
     }
     // The host of the control channel needs no check, because the driver has already bound it.
     if (!isLocal && host !== '' && host !== controlHost && !MULTICAST.test(host)) {

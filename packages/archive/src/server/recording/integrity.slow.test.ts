@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** An archive with default settings, whose client asks for protection as a cluster member does. */
 
+import { warningLogger } from '@aeron/core/testing';
 import { variants } from '../../../../../tests/support/variants.ts';
 import { listDamage, verifyRecording } from '../../client/recording/integrity.ts';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
@@ -92,7 +93,7 @@ describe('group commit', () => {
 
   it('is off at an explicit level 0, which is named', async () => {
     const notice = jest.fn();
-    await open({ fileSyncLevel: 0, notice });
+    await open({ fileSyncLevel: 0, logger: warningLogger(notice) });
     await record();
     expect(notice.mock.calls).toEqual([[expect.stringContaining('aeron.archive.file.sync.level=0')]]);
     await member.restart('lost');

@@ -11,12 +11,13 @@ import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { clusterEvents, missingAgentNotices } from '@aeron/codecs/internal';
 import { ConfigurationError, type ErrorHandler, type ServerDependencies } from '@aeron/core';
 import {
+  ComponentLogger,
   createConfigured,
   ignoredSettingNotices,
   nodePlatform,
   type Platform,
+  standardLogger,
   type ThreadUse,
-  warningLine,
 } from '@aeron/core/internal';
 import {
   type ConsensusModuleConfig,
@@ -26,7 +27,6 @@ import {
 } from '../../config/consensus-module-config.ts';
 import { type MemberPolicy, policyOf } from '../../config/member-policy.ts';
 import { type AppVersionValidator, withAppVersionValidator } from '../../config/versions.ts';
-import { consoleText } from '../../protocol/console-text.ts';
 import type { ConsensusModuleExtension } from './consensus-module-extension.ts';
 
 /** The options that are code, not data. */
@@ -55,7 +55,7 @@ export interface ConsensusModulePlan {
   readonly config: ConsensusModuleConfig;
   readonly platform: Platform;
   readonly onError: ErrorHandler;
-  readonly notice: (text: string) => void;
+  readonly logger: ComponentLogger;
   readonly callingThread: ThreadUse | 'invoked';
   readonly authenticator: Authenticator;
   readonly authorisationService: AuthorisationService;
@@ -86,7 +86,7 @@ const AUTHORISATION_SERVICES: ReadonlyMap<string, AuthorisationService> = new Ma
 export async function planConsensusModule(options: ConsensusModuleOptions): Promise<ConsensusModulePlan> {
   const {
     errorHandler,
-    notice = (text) => console.error(text),
+    logger: target = standardLogger({ logLevel: 'info' }),
     callingThread = 'guest',
     authenticator,
     authorisationService,
@@ -99,22 +99,23 @@ export async function planConsensusModule(options: ConsensusModuleOptions): Prom
     ...settings
   } = options;
   const config = resolveConsensusModuleConfig({ options: settings, environment, properties }, platform);
+  const logger = new ComponentLogger('consensus', target, platform.clock);
   for (const text of [
     ...ignoredSettingNotices(consensusModuleSettings, config),
     ...missingAgentNotices(clusterEvents, { environment, properties }, platform),
   ]) {
-    notice(warningLine('SETTING_NOT_APPLIED', text));
+    logger.log('SETTING_NOT_APPLIED', text);
   }
   const access = await resolveAccess(config, { authenticator, authorisationService });
   return {
     ...access,
     config: await withAppVersionValidator(config, appVersionValidator),
     platform: options.platform ?? nodePlatform({ fileAccess: config.fileAccess }),
-    notice,
+    logger,
     callingThread,
     signal,
     extension: await resolveExtension(config, extension),
-    onError: errorHandler ?? ((error) => notice(`consensus module: ${consoleText(error)}`)),
+    onError: logger.errorHandlerFor(options),
   };
 }
 

@@ -3,7 +3,7 @@
 
 import type { Aeron } from '@aeron/client';
 import type { ErrorHandler } from '@aeron/core';
-import type { Platform } from '@aeron/core/internal';
+import type { ComponentLogger, Platform } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { MemberPolicy } from '../../config/member-policy.ts';
 import type { MemberFiles } from '../../files/member-files.ts';
@@ -35,8 +35,7 @@ export interface ModuleDependencies {
   readonly extension?: ExtensionHost | undefined;
   /** Receives errors that have no caller, and errors that operators must see. */
   readonly onError: ErrorHandler;
-  /** Receives notices for the operator. */
-  readonly notice: (text: string) => void;
+  readonly logger: ComponentLogger;
 }
 
 /** The free bytes for the archive or for the files of the services, whichever are fewer. */

@@ -150,7 +150,7 @@ export class Maintenance {
   }
 
   #retain(nowNs: number): void {
-    const { config, counters, notice, platform, syncLevel } = this.#dependencies;
+    const { config, counters, logger, platform, syncLevel } = this.#dependencies;
     const snapshotCount = counters.snapshotCount.get();
     const intervalNs = this.isDiskLow
       ? Math.min(LOW_DISK_RETENTION_INTERVAL_NS, config.retentionIntervalNs)
@@ -168,7 +168,7 @@ export class Maintenance {
         this.#purgedSnapshotCount = snapshotCount;
       }
       if (result.deletedSnapshotPositions.length > 0 || result.deletedLogBytes > 0) {
-        notice(`retention ${purgeLines(result, false).join('; ')}`);
+        logger.log('RETENTION', `retention ${purgeLines(result, false).join('; ')}`);
       }
     };
     const run = (): void => this.purge({}, { resolve, reject: this.#report });

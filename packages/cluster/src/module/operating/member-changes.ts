@@ -414,7 +414,7 @@ export class MemberChanges {
   }
 
   #begin(request: MemberRequest, plan: ChangePlan): MemberAnswer {
-    const { notice, platform, membership, view } = this.#dependencies;
+    const { logger, platform, membership, view } = this.#dependencies;
     const key = JSON.stringify(request);
     const nowNs = platform.clock.nanoTime();
     const { firstNs, heardMs } = this.#noteAttempt(key, nowNs);
@@ -429,7 +429,7 @@ export class MemberChanges {
     }
     this.#attempts.delete(key);
     if (plan.type === 'change') {
-      notice(`member ${membership.memberId} ${plan.text}`);
+      logger.log('MEMBERSHIP', `member ${membership.memberId} ${plan.text}`);
       this.#maintenance.changeMembers(plan.configuration);
     } else {
       this.#maintenance.transferLeadership(NULL_VALUE, { reject: () => undefined }); // the next request tries again

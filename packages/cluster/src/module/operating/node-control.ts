@@ -71,7 +71,7 @@ export class NodeControl {
  * @source aeron-cluster/RecordingLogValidator
  */
 function* validateSnapshots(dependencies: ModuleDependencies, archive: ArchiveSession): Task<void> {
-  const { notice, recordingLog } = dependencies;
+  const { logger, recordingLog } = dependencies;
   for (const entry of recordingLog.snapshots) {
     const { recordingId, logPosition, serviceId } = entry;
     const descriptor = yield* describeRecording(archive, recordingId);
@@ -79,7 +79,8 @@ function* validateSnapshots(dependencies: ModuleDependencies, archive: ArchiveSe
       const entryIndex = recordingLog.entries.indexOf(entry);
       logEvent(dependencies, 'SNAPSHOT_ENTRY_INVALIDATION', { entryIndex, recordingId, logPosition, serviceId });
       recordingLog.invalidate((each) => each === entry);
-      notice(
+      logger.log(
+        'SNAPSHOT_DISCARDED',
         `snapshot without recording: recordingId=${recordingId} logPosition=${logPosition} serviceId=${serviceId}`,
       );
     }

@@ -128,12 +128,12 @@ export class StatusDisplay {
   }
 
   onChange(effect: ElectionStarted | ElectionStateChanged | ModuleStateChanged, nowNs: number): void {
-    const { config, counters, notice, onError, pauses } = this.#dependencies;
+    const { config, counters, logger, onError, pauses } = this.#dependencies;
     this.showStates();
     if (effect.type === 'electionStarted') {
       counters.electionCount.increment();
       if (effect.isPlanned === true) {
-        notice(`member ${config.clusterMemberId} leaves its term: ${effect.reason}`);
+        logger.log('TERM_LEFT', `member ${config.clusterMemberId} leaves its term: ${effect.reason}`);
       } else {
         onError(new AeronError('CLUSTER_ELECTION', `election started: ${effect.reason}`, { category: 'WARN' }));
       }
@@ -142,7 +142,10 @@ export class StatusDisplay {
     if (effect.type === 'electionStateChanged') {
       counters.electionState.set(ELECTION_STATES[effect.to]);
       if (effect.to === 'CLOSED') {
-        notice(`member ${config.clusterMemberId} ${effect.reason}: leadershipTermId=${this.#view.leadershipTermId}`);
+        logger.log(
+          'TERM_JOINED',
+          `member ${config.clusterMemberId} ${effect.reason}: leadershipTermId=${this.#view.leadershipTermId}`,
+        );
       }
       return;
     }

@@ -158,7 +158,7 @@ export class StorageReserve {
   }
 
   #measure(): void {
-    const { config, counters, onError, notice, membership } = this.#dependencies;
+    const { config, counters, onError, logger, membership } = this.#dependencies;
     const usableBytes = usableBytesOf(this.#dependencies);
     const level = diskLevelOf(usableBytes, config.storageReserveBytes, this.ownLevel);
     const isNear = usableBytes < WARNING_FACTOR * config.storageReserveBytes;
@@ -169,7 +169,7 @@ export class StorageReserve {
       onError(new AeronError('STORAGE_SPACE', `${problem}: memberId=${membership.memberId} ${details}`, { category }));
       this.#wantsSnapshot = true;
     } else if (level === DISK_OK && this.ownLevel !== DISK_OK) {
-      notice(`member ${membership.memberId} has disk space again: usableSpace=${usableBytes}`);
+      logger.log('PROBLEM_OVER', `member ${membership.memberId} has disk space again: usableSpace=${usableBytes}`);
     }
     this.#usableBytes = usableBytes;
     this.ownLevel = level;
@@ -193,14 +193,14 @@ export class StorageReserve {
   }
 
   #announce(level: DiskLevel, lowIds: readonly number[], isShut: boolean): void {
-    const { notice, onError } = this.#dependencies;
+    const { logger, onError } = this.#dependencies;
     if (level > this.clusterLevel) {
       const typedEffect = level === DISK_LOW ? 'refuses commands that need space' : 'can only read and delete';
       const problem = `the disks are low, so the cluster ${isShut ? 'takes no messages' : typedEffect}`;
       const advice = isShut ? 'Give these members more space' : 'Delete data, or give these members more space';
       onError(new AeronError('STORAGE_SPACE', `${problem}: memberIds=${lowIds}. ${advice}`));
     } else if (level === DISK_OK && this.clusterLevel !== DISK_OK) {
-      notice('a majority has disk space again, so the cluster takes all messages');
+      logger.log('PROBLEM_OVER', 'a majority has disk space again, so the cluster takes all messages');
     }
     this.#wantsSnapshot ||= level > this.clusterLevel || lowIds.length > this.lowMemberIds.length;
     this.#show(level, lowIds);

@@ -113,7 +113,7 @@ export class ConfigurationExchange {
     if (this.#state.ending !== undefined && nowNs >= this.#state.ending.atNs) {
       const { isExpected, reason } = this.#state.ending;
       if (isExpected) {
-        this.#dependencies.notice(reason);
+        this.#dependencies.logger.log('STOPPING', reason);
       }
       throw new AgentTerminationError(reason, { isExpected });
     }

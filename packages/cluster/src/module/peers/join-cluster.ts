@@ -40,7 +40,7 @@ export async function joinCluster(
   plan: ConsensusModulePlan,
   dependencies: JoinDependencies,
 ): Promise<StoredMembership> {
-  const { config, notice, platform, signal } = plan;
+  const { config, logger, platform, signal } = plan;
   const { aeron, markFile, onError } = dependencies;
   const request = { ...config, timeUnit: ClusterTimeUnit[config.timeUnit], endpoints: formatEndpoints(config.member) };
   const { clusterId, appVersion, timeUnit, serviceCount, isStandby, endpoints } = request;
@@ -85,7 +85,10 @@ export async function joinCluster(
       noticeAtNs = Number.POSITIVE_INFINITY;
       const needs =
         'It needs a leader that is no Java member, and must reach this address, and trust its key if it has keys';
-      notice(`the new member waits for the cluster: join=${config.join} address=${addressOf(config.member)}. ${needs}`);
+      logger.log(
+        'WAITING_FOR_MEMBERS',
+        `the new member waits for the cluster: join=${config.join} address=${addressOf(config.member)}. ${needs}`,
+      );
     }
     return readAnswer();
   };

@@ -65,14 +65,14 @@ export class TimeKeeper {
   }
 
   #report({ memberId, offsetMs, isWrong }: ClockFinding): void {
-    const { config, notice, onError } = this.#dependencies;
+    const { config, logger, onError } = this.#dependencies;
     if (isWrong) {
       // A late message carries an old reading, which looks like a clock that is behind.
       const doubt = offsetMs < 0 && memberId !== config.clusterMemberId ? ', unless its messages only arrive late' : '';
       const text = `the wall clock of member ${memberId} differs from cluster time: offsetMs=${offsetMs}; check its time service${doubt}`;
       onError(new AeronError('CLUSTER_CLOCK', text, { category: 'WARN' }));
     } else {
-      notice(`the wall clock of member ${memberId} agrees with cluster time again`);
+      logger.log('PROBLEM_OVER', `the wall clock of member ${memberId} agrees with cluster time again`);
     }
   }
 }

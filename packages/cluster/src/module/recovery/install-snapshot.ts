@@ -93,7 +93,7 @@ export function* installSnapshot(disk: Disk, installation: Installation): Task<b
  * @returns undefined if the copy has failed, or does not fit on the disk.
  */
 function* fetchSnapshots(disk: Disk, { disks, plan, files, room }: Installation): Task<NewStart | undefined> {
-  const { archive, config, notice, onError, membership } = disk;
+  const { archive, config, logger, onError, membership } = disk;
   const { logPosition } = plan;
   const sources = disks.filter(({ snapshots }) => snapshots.some((each) => each.logPosition === logPosition));
   if (!(yield* room.makeForSnapshots(logPosition))) {
@@ -128,7 +128,8 @@ function* fetchSnapshots(disk: Disk, { disks, plan, files, room }: Installation)
       return undefined;
     }
     const logRecordingId = yield* createLog(disk, logPosition, source);
-    notice(
+    logger.log(
+      'REPAIR_PROGRESS',
       `member ${config.clusterMemberId} has copied the snapshots of member ${memberId}: logPosition=${logPosition}`,
     );
     return { snapshots, logRecordingId };
@@ -172,7 +173,10 @@ export function* purgeRetired(disk: Disk): Task<void> {
     }
   }
   disk.memberFiles.change({ retiredRecordingIds: [] });
-  disk.notice(`the repair is complete, and the old recordings are deleted: recordingIds=${retiredRecordingIds}`);
+  disk.logger.log(
+    'REPAIR_PROGRESS',
+    `the repair is complete, and the old recordings are deleted: recordingIds=${retiredRecordingIds}`,
+  );
 }
 
 function namedRecordings({ recordingLog }: Disk): number[] {

@@ -49,7 +49,7 @@ export function* findIncarnation(dependencies: ModuleDependencies, member: Start
  * @param more further changes to the member's record, which are stored in the same step.
  */
 export function joinIncarnation(
-  { config, memberFiles, notice }: ModuleDependencies,
+  { config, memberFiles, logger }: ModuleDependencies,
   incarnationId: number,
   more: Parameters<ModuleDependencies['memberFiles']['change']>[0] = {},
 ): void {
@@ -61,7 +61,8 @@ export function joinIncarnation(
       ...(incarnationId === NO_INCARNATION && { origin: undefined }),
     });
     if (incarnationId !== NO_INCARNATION) {
-      notice(
+      logger.log(
+        'MEMBERSHIP',
         `member ${config.clusterMemberId} belongs to the cluster with incarnationId=${incarnationText(incarnationId)}`,
       );
     }

@@ -120,7 +120,7 @@ export class RepairRoom {
    * snapshot whose log or files are gone.
    */
   *#discardRecordings(): Task<void> {
-    const { archive, notice, recordingLog, membership } = this.#disk;
+    const { archive, logger, recordingLog, membership } = this.#disk;
     if (this.hasDiscarded || !this.spareRecordingIds?.length) {
       return;
     }
@@ -139,7 +139,10 @@ export class RepairRoom {
         yield* purgeSegments(archive, recordingId, segmentBasePosition(log, log.stopPosition));
       }
     }
-    notice(`member ${membership.memberId} has deleted its old log and snapshots, to make room for those of the others`);
+    logger.log(
+      'REPAIR_PROGRESS',
+      `member ${membership.memberId} has deleted its old log and snapshots, to make room for those of the others`,
+    );
   }
 
   #shortenLongestFile(): void {

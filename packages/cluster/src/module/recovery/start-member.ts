@@ -22,7 +22,6 @@ import {
   type Task,
   toError,
   until,
-  warningLine,
 } from '@aeron/core/internal';
 import type { RecoveredState } from '../../consensus/member-setup.ts';
 import {
@@ -74,11 +73,9 @@ import { StartupFileRepair } from './startup-file-repair.ts';
  * each new copy would fill up with copies.
  */
 const MAX_INSTALL_COUNT = 3;
-const UNPROTECTED_WARNING = warningLine(
-  'WEAK_DURABILITY',
+const UNPROTECTED_WARNING =
   'this archive does not verify the log. A power failure can lose answered messages, unless the archive has ' +
-    'aeron.archive.file.sync.level=1 and aeron.archive.catalog.file.sync.level=1',
-);
+  'aeron.archive.file.sync.level=1 and aeron.archive.catalog.file.sync.level=1';
 
 export interface StartedMember extends Peers {
   readonly archive: ArchiveSession;
@@ -111,7 +108,7 @@ export function* startMember(
   const archive = yield* until('CONNECT_ARCHIVE', connect);
   const syncLevel = yield* polling(archive, protectRecordings(archive));
   if (syncLevel === undefined) {
-    dependencies.notice(UNPROTECTED_WARNING);
+    dependencies.logger.log('WEAK_DURABILITY', UNPROTECTED_WARNING);
   } else {
     // The member shares its service files before its own repair. That repair may wait for another member that needs
     // these files.
@@ -238,7 +235,7 @@ function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
  *
  * @throws ConfigurationError if that beginning is gone. The disk is intact then, and must not be repaired.
  */
-function checkServiceCount({ config, notice }: Disk, { entries, base }: InspectedDisk, { row }: Verdict): void {
+function checkServiceCount({ config, logger }: Disk, { entries, base }: InspectedDisk, { row }: Verdict): void {
   const storedCount = snapshotServiceCount(entries) ?? config.serviceCount;
   const problem = `the member has more services than its newest snapshot: aeron.cluster.service.count=${config.serviceCount} snapshotServiceCount=${storedCount}`;
   if (storedCount < config.serviceCount && row === 'NO_BASE') {
@@ -249,7 +246,7 @@ function checkServiceCount({ config, notice }: Disk, { entries, base }: Inspecte
     );
   }
   if (storedCount < config.serviceCount && base !== undefined) {
-    notice(`${problem}. All services therefore replay the log from position ${base.logPosition}`);
+    logger.log('SETTINGS', `${problem}. All services therefore replay the log from position ${base.logPosition}`);
   }
 }
 
@@ -371,12 +368,13 @@ function* openLog(
  * Tells the operator if the configured term length or MTU differs from that of the recorded log. The setting then has
  * no effect, because the format of a recording never changes.
  */
-function explainOtherFormat({ config, notice }: ModuleDependencies, { termBufferLength, mtuLength }: LogFormat): void {
+function explainOtherFormat({ config, logger }: ModuleDependencies, { termBufferLength, mtuLength }: LogFormat): void {
   const uri = ChannelUri.parse(config.logChannel);
   for (const [key, recorded] of Object.entries({ 'term-length': termBufferLength, mtu: mtuLength })) {
     const wanted = uri.get(key);
     if (wanted !== undefined && parseSize(wanted) !== recorded) {
-      notice(
+      logger.log(
+        'SETTING_NOT_APPLIED',
         `the log keeps ${key}=${recorded}, though aeron.cluster.log.channel has ${key}=${wanted}; ` +
           'to change it, run on each member: cluster-tool CLUSTER_DIR reconfigure',
       );
@@ -388,10 +386,11 @@ function explainOtherFormat({ config, notice }: ModuleDependencies, { termBuffer
  * Invalidates the snapshots beyond the end of the log. They reflect entries that the log has lost, and the log may
  * continue with different entries.
  */
-function invalidateLostSnapshots({ notice, recordingLog }: ModuleDependencies, stopPosition: number): void {
+function invalidateLostSnapshots({ logger, recordingLog }: ModuleDependencies, stopPosition: number): void {
   const lost = recordingLog.invalidate(({ type, logPosition }) => type === 'SNAPSHOT' && logPosition > stopPosition);
   for (const entry of lost) {
-    notice(
+    logger.log(
+      'SNAPSHOT_DISCARDED',
       `a snapshot is beyond the end of the log, and is not used: logPosition=${entry.logPosition} stopPosition=${stopPosition}`,
     );
   }

@@ -54,7 +54,7 @@ export class StartupFileRepair {
     firstId?: number,
     connectLimitNs?: number,
   ): Task<CopiedFiles & { hasFirstAnswered: boolean }> {
-    const { archive, config, notice, platform } = this.#disk;
+    const { archive, config, logger, platform } = this.#disk;
     const sources = otherArchives(this.#disk)
       .sort((a, b) => Number(b.memberId === firstId) - Number(a.memberId === firstId))
       .map((each) => new ArchiveFileSource(archive, each, config.clusterId));
@@ -62,7 +62,10 @@ export class StartupFileRepair {
     try {
       const copied = yield* this.#copier.copyAvailable(wanted, pool);
       if (copied.fileCount > 0) {
-        notice(`member ${config.clusterMemberId} has copied files of its services: ${copiedText(copied)}`);
+        logger.log(
+          'REPAIR_PROGRESS',
+          `member ${config.clusterMemberId} has copied files of its services: ${copiedText(copied)}`,
+        );
       }
       return { ...copied, hasFirstAnswered: copied.incomplete.length === 0 || sources[0]?.poll() === true };
     } finally {

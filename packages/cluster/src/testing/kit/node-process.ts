@@ -16,7 +16,7 @@ import {
   invokeServer,
   toError,
 } from '@aeron/core/internal';
-import { type SimulatedPlatform, wokenPlatform } from '@aeron/core/testing';
+import { type SimulatedPlatform, testLogger, wokenPlatform } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { refuseNewerNode, withNodeDefaults } from '../../launcher/node-defaults.ts';
 import { closeInReverse, endingOnlyByFailure, type Part, startRestartable } from '../../launcher/start-parts.ts';
@@ -47,7 +47,7 @@ export interface MemberCode {
 }
 
 type InvokedPart = Part & { readonly invoker: AgentInvoker };
-type CommonOptions = Pick<ConsensusModuleOptions, 'errorHandler' | 'notice' | 'platform' | 'properties'>;
+type CommonOptions = Pick<ConsensusModuleOptions, 'errorHandler' | 'logger' | 'platform' | 'properties'>;
 
 export interface NodeProcessPlan {
   readonly hostName: string;
@@ -136,11 +136,11 @@ export class NodeProcess {
     const { properties } = withNodeDefaults({ properties: this.#plan.properties, environment: {} });
     const errorHandler = (error: Error): void => (this.isAlive ? onError(error) : undefined);
     const platform = this.#platform;
-    const notice = (text: string): void => this.#timeline.note(`${hostName}: ${text}`);
-    const common = { platform: wokenPlatform(platform, this.#timeline.world.seed), properties, errorHandler, notice };
+    const logger = testLogger((line) => this.isAlive && this.#timeline.note(`${hostName}: ${line}`));
+    const common = { platform: wokenPlatform(platform, this.#timeline.world.seed), properties, errorHandler, logger };
     const { member, aeronDirectoryName } = (await planConsensusModule({ ...common, ...firstCode.module })).config;
     refuseNewerNode(platform.files, { properties, environment: {} });
-    const driver = await MediaDriver.launch({ ...common, notice: (_, text) => notice(text), threadingMode: 'INVOKER' });
+    const driver = await MediaDriver.launch({ ...common, threadingMode: 'INVOKER' });
     this.#add(this.#invoked('driver', driver));
     const aeron = Aeron.connectNow({ platform, aeronDirectoryName, errorHandler, useConductorAgentInvoker: true });
     this.aeron = aeron;

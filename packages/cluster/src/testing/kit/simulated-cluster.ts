@@ -6,6 +6,7 @@ import {
   type SeededRandom,
   type SimulatedHost,
   type SimulatedWorld,
+  testLogger,
   wokenPlatform,
 } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
@@ -225,7 +226,6 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
 
   /** Connects a real client. All clients share one more machine, and need not be closed. */
   async connect(options: ClusterConnectOptions = {}): Promise<ClusterClient> {
-    const notice = (text: string): void => this.note(`${CLIENT_HOST}: ${text}`);
     const common = {
       platform: this.world.platform(CLIENT_HOST, { minTimerMs: () => this.#timeline.tickMs }),
       properties: this.#setup.properties,
@@ -234,7 +234,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     const activityCount = (): number => common.platform.process.host.receivedCount + this.#timeline.resumeCount;
     this.#clientDriver ??= MediaDriver.launch({
       ...common,
-      notice: (_, text) => notice(text),
+      logger: testLogger((line) => this.note(`${CLIENT_HOST}: ${line}`)),
       platform: wokenPlatform(this.world.platform(CLIENT_HOST), this.world.seed),
       threadingMode: 'INVOKER',
     }).then(({ invoker }) =>

@@ -5,6 +5,7 @@ import * as fs from 'node:fs';
 import * as os from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import { getEnvironmentData, isMainThread, resourceLimits, setEnvironmentData } from 'node:worker_threads';
+import { consoleLogger, errorRecord, passRecord, toError } from '@aeron/base/internal';
 import type { Host, ThreadWatch } from '../platform.ts';
 import { cgroupMemoryLength } from './cgroup.ts';
 import { loadOptionalModule } from './native/bind-koffi.ts';
@@ -141,7 +142,8 @@ function runExitCallbacks(): void {
     try {
       callback();
     } catch (error) {
-      console.error(error); // nobody else can handle it now, and the other callbacks must still run
+      // Nobody else can handle it now, and the other callbacks must still run.
+      passRecord(consoleLogger(), errorRecord(toError(error), 'process', Date.now()));
     }
   }
 }

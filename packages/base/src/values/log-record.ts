@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The records of the log that operators read. They are plain data, so that they can pass between threads. */
+import { type AeronErrorCode, isAeronError } from './aeron-error.ts';
+import type { INFO_CODES } from './info-codes.ts';
+
+/** `error` needs a person now, `warn` needs one if it lasts, and `info` is a change of state. */
+export type LogLevel = 'info' | 'warn' | 'error';
+
+/** The code of a log record. The meaning of a code never changes. */
+export type LogCode = AeronErrorCode | keyof typeof INFO_CODES;
+
+/** The first argument of the methods of a {@link Logger}. */
+export interface LogDetails {
+  /** When it happened, in ms since 1970. The record of another thread reaches the logger later. */
+  readonly timeMs: number;
+  readonly code: LogCode;
+  /** Such as `driver`, `archive`, `consensus`, `service` or `gateway`. */
+  readonly component: string;
+  /** The member of a cluster that has written the record, once it knows its id. */
+  readonly memberId?: number | undefined;
+  /** The `name=value` pairs of the message. */
+  readonly fields: Readonly<Record<string, string | number | boolean>>;
+  /** The name of the error, if the record reports one that an `errorHandler` would get. */
+  readonly errorName?: string | undefined;
+  /** The stack of the root cause, if an error is unexpected or comes from a service. */
+  readonly stack?: string | undefined;
+}
+
+/** Receives log records. An instance of pino fits. If a method throws, only that record is lost. */
+export interface Logger {
+  /** A state has changed. */
+  info(details: LogDetails, message: string): void;
+  /** Something needs a person if it lasts. */
+  warn(details: LogDetails, message: string): void;
+  /** Something needs a person now. */
+  error(details: LogDetails, message: string): void;
+}
+
+export interface LogRecord extends LogDetails {
+  readonly level: LogLevel;
+  readonly message: string;
+}
+
+/** The most causes that are followed, because a chain of causes can be circular. */
+const CAUSE_DEPTH_LIMIT = 8;
+/** These causes are decisions, so their stack says nothing. */
+const DELIBERATE_CODES = ['CONFIGURATION', 'FORMAT_TOO_NEW', 'TERMINATED', 'CLUSTER_RESTART'] as const;
+
+/** Returns a logger that passes whole records to one function. */
+export function loggerOf(write: (record: LogRecord) => unknown): Logger {
+  const at = (level: LogLevel) => (details: LogDetails, message: string) => write({ ...details, level, message });
+  return { info: at('info'), warn: at('warn'), error: at('error') };
+}
+
+/** @returns what the logger returns, which may be a promise. */
+export function passRecord(logger: Logger, { level, message, ...details }: LogRecord): unknown {
+  return logger[level](details, message);
+}
+
+/** Reads the `name=value` pairs of a message. The first of a name counts, because a peer's text may follow ours. */
+export function fieldsOf(message: string): LogDetails['fields'] {
+  const fields: Record<string, string | number | boolean> = {};
+  for (const [, name = '', text = ''] of message.matchAll(/(?:^|[\s(])([a-z][\w.-]*)=(\S*)/g)) {
+    const value = text.replace(/[.,:;)]{1,2}$/, '');
+    fields[name] ??=
+      /^(true|false|0|-?[1-9]\d{0,14})$/.test(value) && !name.endsWith('Ids') ? JSON.parse(value) : value;
+  }
+  return fields;
+}
+
+export function errorRecord(error: Error, component: string, timeMs: number): LogRecord {
+  const { code, category } = isAeronError(error) ? error : ({ code: 'AERON', category: 'ERROR' } as const);
+  // The end of an outage is an error object only so that it reaches the handler that was told of the beginning.
+  const level = code.endsWith('_REACHABLE') ? 'info' : category === 'WARN' ? 'warn' : 'error';
+  const message = String(error.message);
+  const fields = fieldsOf(message);
+  return { timeMs, level, code, component, message, fields, errorName: error.name, stack: stackOf(error) };
+}
+
+function stackOf(error: Error): string | undefined {
+  let origin = error;
+  for (let depth = 0; depth < CAUSE_DEPTH_LIMIT && origin.cause instanceof Error; depth++) {
+    origin = origin.cause;
+  }
+  const isCrash = isAeronError(error, 'TERMINATED') && !DELIBERATE_CODES.some((code) => isAeronError(origin, code));
+  const isOfService = origin !== error && isAeronError(error, 'CLUSTER_SERVICE');
+  return isCrash || isOfService || !('code' in origin) ? origin.stack : undefined;
+}
+
+/**
+ * Formats a record for people. Each line has the time and the level, and control characters are replaced. So a filter
+ * keeps a whole record, and the text of a peer can't pose as another record.
+ */
+export function recordText({ timeMs, level, code, component, memberId, message, stack }: LogRecord): string {
+  const source = memberId === undefined ? component : `${component}[${memberId}]`;
+  const head = `${new Date(timeMs).toISOString()} ${level.toUpperCase().padEnd(5)} ${source}`;
+  return (stack === undefined ? message : `${message}\ncaused by ${stack}`)
+    .trimEnd()
+    .split('\n')
+    .map((line, index) => (index === 0 ? `${head}: ${line} [${code}]` : `${head}| ${line}`).replace(/\p{Cc}/gu, ' '))
+    .join('\n');
+}
+
+/** The default of clients, which also works in a browser. */
+export function consoleLogger(method: 'error' | 'log' = 'error'): Logger {
+  // biome-ignore lint/suspicious/noConsole: this is the one place where a library prints to the console.
+  return loggerOf((record) => console[method](recordText(record)));
+}

@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+/** How our code writes the log that operators read. See docs/ARCHITECTURE.md#logging. */
+import {
+  type AeronErrorCode,
+  ConfigurationError,
+  errorRecord,
+  fieldsOf,
+  INFO_CODES,
+  type LogCode,
+  type LogDetails,
+  type Logger,
+  type LogLevel,
+  type LogRecord,
+  loggerOf,
+  passRecord,
+  WARNING_CODES,
+} from '@aeron/base/internal';
+import { VERSION } from '../base/version.ts';
+import type { Clock } from '../platform/platform.ts';
+
+export const LOG_LEVELS = ['info', 'warn', 'error'] as const satisfies readonly LogLevel[];
+
+type LogClock = Pick<Clock, 'epochMs' | 'nanoTime'>;
+
+const SYSTEM_CLOCK: LogClock = { epochMs: () => Date.now(), nanoTime: () => performance.now() * 1e6 };
+
+export function levelOf(code: LogCode): LogLevel {
+  return code in INFO_CODES ? 'info' : code in WARNING_CODES ? 'warn' : 'error';
+}
+
+/** The record that stands in the place of lost ones. */
+export function droppedRecord(count: number, timeMs: number): LogRecord {
+  const message = `the log could not take some records: count=${count}`;
+  return { timeMs, level: 'warn', code: 'LOG_DROPPED', component: 'log', message, fields: { count } };
+}
+
+/** Leaves out the records of errors, for an owner whose `errorHandler` reports them. */
+export function withoutErrors(logger: Logger): Logger {
+  return loggerOf((record) => record.errorName ?? passRecord(logger, record));
+}
+
+/**
+ * Makes the records of one component, and never throws. It is also a `Logger` for the parts that the component
+ * launches, whose records get its member id.
+ */
+export class ComponentLogger implements Logger {
+  /** It is set by the component, or taken from the records of its parts. */
+  memberId: number | undefined;
+  readonly #component: string;
+  readonly #target: Logger;
+  readonly #clock: LogClock;
+  #droppedCount = 0;
+
+  /** @throws ConfigurationError if the target is no logger, since all records would be lost without a sign. */
+  constructor(component: string, target: Logger, clock: LogClock = SYSTEM_CLOCK) {
+    if (LOG_LEVELS.some((level) => typeof target?.[level] !== 'function')) {
+      throw new ConfigurationError(`the option logger needs the methods ${LOG_LEVELS.join(', ')}`);
+    }
+    this.#component = component;
+    this.#target = target;
+    this.#clock = clock;
+  }
+
+  /** The table that has the code supplies the level. The `name=value` pairs of the message become the fields. */
+  log(code: LogCode, message: string): void {
+    const timeMs = this.#clock.epochMs();
+    this.write({ timeMs, level: levelOf(code), code, component: this.#component, message, fields: fieldsOf(message) });
+  }
+
+  readonly logError = (error: Error): void => {
+    this.write(errorRecord(error, this.#component, this.#clock.epochMs()));
+  };
+
+  /** @param subject such as `the archive`. @returns the function that logs the stop. */
+  logStart(subject: string, details: string): () => void {
+    const elapsedMs = this.startTimer();
+    this.log('STARTED', `${subject} has started: version=${VERSION} ${details}`);
+    return () => this.log('STOPPED', `${subject} has stopped: uptimeMs=${elapsedMs()}`);
+  }
+
+  /** Call it when a problem is reported. @returns the function that logs its end. */
+  beginProblem(code: AeronErrorCode): (message: string) => void {
+    const elapsedMs = this.startTimer();
+    return (message) => this.log('PROBLEM_OVER', `${message} (problem=${code} durationMs=${elapsedMs()})`);
+  }
+
+  /** @returns a function that gives the whole milliseconds since this call. */
+  startTimer(): () => number {
+    const startNs = this.#clock.nanoTime();
+    return () => Math.round((this.#clock.nanoTime() - startNs) / 1e6);
+  }
+
+  /** The error handler of a server. The default logger stays silent about errors that the user's handler gets. */
+  errorHandlerFor(given: {
+    readonly logger?: Logger | undefined;
+    readonly errorHandler?: ((error: Error) => void) | undefined;
+  }): (error: Error) => void {
+    const { logger, errorHandler } = given;
+    return (error) => {
+      if (logger !== undefined || errorHandler === undefined) {
+        this.logError(error);
+      }
+      errorHandler?.(error);
+    };
+  }
+
+  info(details: LogDetails, message: string): void {
+    this.write({ ...details, level: 'info', message });
+  }
+
+  warn(details: LogDetails, message: string): void {
+    this.write({ ...details, level: 'warn', message });
+  }
+
+  error(details: LogDetails, message: string): void {
+    this.write({ ...details, level: 'error', message });
+  }
+
+  write(record: LogRecord): void {
+    this.memberId = record.memberId ?? this.memberId;
+    const count = this.#droppedCount;
+    if (count > 0) {
+      this.#droppedCount = 0;
+      this.#pass(droppedRecord(count, record.timeMs), count);
+    }
+    this.#pass(record, 1);
+  }
+
+  #pass(record: LogRecord, count: number): void {
+    const onLost = (): void => {
+      this.#droppedCount += count;
+    };
+    try {
+      // A logger with async methods rejects instead of throwing, which would end the process.
+      (passRecord(this.#target, { ...record, memberId: this.memberId }) as Promise<void> | undefined)?.catch?.(onLost);
+    } catch {
+      onLost();
+    }
+  }
+}

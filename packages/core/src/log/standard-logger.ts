@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The logger of our programs, and the default of all servers. It is not pino, whose destination retries without end
+ * when it flushes into a blocked pipe, so that the process can't exit.
+ */
+import { type Logger, type LogLevel, type LogRecord, loggerOf, recordText } from '@aeron/base/internal';
+import { standardOutput } from '../platform/node/line-output.ts';
+import { droppedRecord, LOG_LEVELS } from './component-logger.ts';
+
+/** Plain data, from which another thread can make an equal logger. */
+export interface StandardLogOptions {
+  readonly logLevel: LogLevel;
+  readonly logFormat?: 'text' | 'json';
+  /** Whether `info` goes to standard output. A library leaves that to the application, and uses standard error. */
+  readonly usesStandardOutput?: boolean;
+}
+
+export interface StandardLogger extends Logger {
+  readonly standardOptions: StandardLogOptions;
+  /** Passes on a line that a child process has formatted. */
+  writeLine(line: string): void;
+}
+
+export function standardLogger(options: StandardLogOptions): StandardLogger {
+  const format = options.logFormat === 'json' ? recordJson : recordText;
+  const describeLoss = (count: number): string => format(droppedRecord(count, Date.now()));
+  const writeLine = (line: string, level: LogLevel = 'info'): void =>
+    standardOutput(level === 'info' && options.usesStandardOutput ? 1 : 2).write(line, describeLoss);
+  const logger = loggerOf((record) => {
+    if (LOG_LEVELS.indexOf(record.level) >= LOG_LEVELS.indexOf(options.logLevel)) {
+      writeLine(format(record), record.level);
+    }
+  });
+  return { ...logger, standardOptions: options, writeLine };
+}
+
+/** @returns undefined for a logger of the user. */
+export function standardOptionsOf(logger: Logger): StandardLogOptions | undefined {
+  return (logger as Partial<StandardLogger>).standardOptions;
+}
+
+/** The default of a server inside an application. It is silent while all is well, unless the settings were asked for. */
+export function quietLogger({ printConfiguration = false } = {}): Logger {
+  return standardLogger({ logLevel: printConfiguration ? 'info' : 'warn', usesStandardOutput: true });
+}
+
+function recordJson({ timeMs, level, code, component, memberId, message, ...rest }: LogRecord): string {
+  return JSON.stringify({ time: new Date(timeMs).toISOString(), level, code, component, memberId, message, ...rest });
+}

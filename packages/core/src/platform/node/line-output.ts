@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Writes lines to standard output or standard error from any thread, and neither blocks nor throws. Node's own streams
+ * queue without limit, block on files and terminals, end the process after an error, and need the main thread.
+ */
+import { constants, fstatSync, openSync, write, writeSync } from 'node:fs';
+
+const MAX_QUEUED_BYTES = 1024 * 1024;
+const RETRY_MS = 100;
+/** How long a thread that exits waits for a slow reader. */
+const EXIT_WAIT_MS = 500;
+const NEWLINE = 0x0a;
+
+interface QueuedText {
+  bytes: Uint8Array;
+  /** The number of lines that are lost with this text. The report of a loss stands for all lines that it counts. */
+  readonly lineCount: number;
+}
+
+export class LineOutput {
+  readonly #descriptor: number;
+  readonly #mayBlock: boolean;
+  readonly #queue: QueuedText[] = [];
+  #queuedBytes = 0;
+  #droppedCount = 0;
+  #state: 'IDLE' | 'WRITING' | 'WAITING' = 'IDLE';
+  /** Whether the output ends in the middle of a line, as it can when the disk fills up. */
+  #isInLine = false;
+
+  /** @param mayBlock if true, Node's thread pool does the writing. */
+  constructor(descriptor: number, mayBlock: boolean) {
+    this.#descriptor = descriptor;
+    this.#mayBlock = mayBlock;
+  }
+
+  /** @param describeLoss gives the line that goes first if earlier ones were dropped. */
+  write(line: string, describeLoss: (count: number) => string): void {
+    if (this.#queuedBytes >= MAX_QUEUED_BYTES) {
+      this.#droppedCount++;
+      return;
+    }
+    const lineEnd = this.#isInLine && this.#queue.length === 0 ? '\n' : '';
+    const loss = this.#droppedCount === 0 ? '' : `${describeLoss(this.#droppedCount)}\n`;
+    const bytes = new TextEncoder().encode(`${lineEnd}${loss}${line}\n`);
+    this.#queue.push({ bytes, lineCount: this.#droppedCount + 1 });
+    this.#queuedBytes += bytes.length;
+    this.#droppedCount = 0;
+    if (this.#state === 'IDLE') {
+      this.#drain();
+    }
+  }
+
+  /** Writes what is left without the event loop. */
+  flushAtExit(): void {
+    if (this.#state === 'WRITING') {
+      this.#queue.shift(); // the thread pool has it
+    }
+    const sleeper = new Int32Array(new SharedArrayBuffer(4));
+    for (let waitedMs = 0; !this.#writeNow() && waitedMs < EXIT_WAIT_MS; waitedMs += 10) {
+      Atomics.wait(sleeper, 0, 0, 10);
+    }
+  }
+
+  #drain(): void {
+    const first = this.#queue[0];
+    this.#state = 'IDLE';
+    if (first !== undefined && this.#mayBlock) {
+      this.#state = 'WRITING';
+      write(this.#descriptor, first.bytes, (error, length) =>
+        this.#onResult(first, error ?? length) ? this.#drain() : this.#retryLater(),
+      );
+    } else if (!this.#writeNow()) {
+      this.#retryLater();
+    }
+  }
+
+  #retryLater(): void {
+    this.#state = 'WAITING';
+    setTimeout(() => this.#drain(), RETRY_MS).unref();
+  }
+
+  /** @returns false if the reader is behind. */
+  #writeNow(): boolean {
+    for (let first = this.#queue[0]; first !== undefined; first = this.#queue[0]) {
+      const { bytes } = first;
+      if (
+        !this.#onResult(
+          first,
+          attempt(() => writeSync(this.#descriptor, bytes)),
+        )
+      ) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** @param result the written length, or the error. @returns false if the reader is behind. */
+  #onResult(first: QueuedText, result: number | NodeJS.ErrnoException): boolean {
+    if (typeof result === 'number' ? result === 0 : result.code === 'EAGAIN') {
+      return false;
+    }
+    if (typeof result === 'number') {
+      this.#isInLine = first.bytes[result - 1] !== NEWLINE;
+      this.#queuedBytes -= result;
+      first.bytes = first.bytes.subarray(result);
+      if (first.bytes.length === 0) {
+        this.#queue.shift();
+      }
+    } else {
+      this.#droppedCount += this.#queue.splice(0).reduce((sum, { lineCount }) => sum + lineCount, 0);
+      this.#queuedBytes = 0;
+    }
+    return true;
+  }
+}
+
+/** The outputs of this thread, by descriptor and by file. Two descriptors of one file share a queue, to keep order. */
+const outputs = new Map<number | string, LineOutput>();
+
+export function standardOutput(descriptor: 1 | 2): LineOutput {
+  let output = outputs.get(descriptor);
+  if (output === undefined) {
+    // Without `bigint`, the result for a pipe would stay in an array that Node 20 reads when it resolves a module.
+    const info = fstatSync(descriptor, { bigint: true });
+    const file = info.ino === 0n ? descriptor : `${info.dev}:${info.ino}`;
+    output = outputs.get(file) ?? open(descriptor, info.isFile(), info.isFIFO() || info.isSocket());
+    outputs.set(descriptor, output).set(file, output);
+  }
+  return output;
+}
+
+function open(descriptor: 1 | 2, isFile: boolean, isPipe: boolean): LineOutput {
+  // Linux opens a pipe or a terminal anew, so that no process that shares it can make it blocking again.
+  const flags = constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY;
+  const own = isFile ? undefined : attempt(() => openSync(`/proc/self/fd/${descriptor}`, flags));
+  // Otherwise we rely on Node, which makes a pipe or a socket non-blocking when it creates the stream for it.
+  const isNonBlocking = (): boolean =>
+    isPipe && process.platform !== 'win32' && process[descriptor === 1 ? 'stdout' : 'stderr'] !== undefined;
+  const output = typeof own === 'number' ? new LineOutput(own, false) : new LineOutput(descriptor, !isNonBlocking());
+  process.once('exit', () => output.flushAtExit());
+  return output;
+}
+
+function attempt(call: () => number): number | NodeJS.ErrnoException {
+  try {
+    return call();
+  } catch (error) {
+    return error as NodeJS.ErrnoException;
+  }
+}

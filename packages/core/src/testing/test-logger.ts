@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+import { type LogRecord, loggerOf } from '@aeron/base/internal';
+import { ComponentLogger, withoutErrors } from '../log/component-logger.ts';
+
+/** A logger that passes each record on as `message [CODE]`. It leaves errors to the `errorHandler` of the test. */
+export function testLogger(onLine: (line: string, record: LogRecord) => unknown = () => undefined): ComponentLogger {
+  const target = loggerOf((record) => onLine(`${record.message} [${record.code}]`, record));
+  return new ComponentLogger('test', withoutErrors(target));
+}
+
+/** As `testLogger`, without the level `info`. */
+export function warningLogger(onLine: (line: string) => unknown): ComponentLogger {
+  return testLogger((line, { level }) => level !== 'info' && onLine(line));
+}
