@@ -36,7 +36,7 @@ it.each<[InfoInMs, string]>([
   expect(cause).toBe(expected);
 });
 
-it('counts each pause after the start, and prints at most ten in ten seconds', () => {
+it('counts each pause after the start, and sums up the short ones once a minute', () => {
   const world = new SimulatedWorld(1);
   const platform = world.platform('member');
   const lines: string[] = [];

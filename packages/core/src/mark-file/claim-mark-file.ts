@@ -316,9 +316,9 @@ export function saveOldErrors(
   const hasOnlyWarnings = distinctErrors(errorLog).every(({ text }) => isWarningText(text));
   errorLog.setMemory(0, usedLength, 0);
   if (hasOnlyWarnings) {
-    logger.log('LAST_RUN', `the warnings of the last run are saved: path=${path}`);
+    logger.log('LAST_RUN', `the notes of the last run are saved: path=${path}`);
   } else {
-    logger.log('EARLIER_ERRORS', `the errors of the last run are saved: path=${path}`);
+    logger.log('EARLIER_ERRORS', `errors of the last run saved to: path=${path}`);
   }
   return 0;
 }

@@ -105,9 +105,9 @@ itUnless(NOT_POSIX)('follows the updates of a Kubernetes Secret, and logs each c
   fs.rmSync(join(directory, '..1'), { recursive: true });
   expect(watch.check()?.peers.map(({ name }) => name)).toEqual(['own', 'third']);
   expect([...problems, ...notices]).toEqual([
-    'key changed: member own cluster=test 10.0.0.9',
-    'key added: member third cluster=test',
-    'key revoked: client other cluster=test 10.0.0.1 ::1',
+    'key changed: member own cluster=test 10.0.0.9 [KEYS_CHANGED]',
+    'key added: member third cluster=test [KEYS_CHANGED]',
+    'key revoked: client other cluster=test 10.0.0.1 ::1 [KEYS_CHANGED]',
   ]);
 });
 

@@ -149,7 +149,9 @@ async function inspectOldDriver(
   { logger, signal }: Preparation,
   lastDriver: LastDriver,
 ): Promise<void> {
-  const log = config.dirWarnIfExists ? logger : undefined;
+  const log = config.dirWarnIfExists
+    ? (text: string) => logger.log('DIRECTORY_EXISTS', text.replace(/^INFO: /, ''))
+    : undefined;
   const driverTimeoutMs = lastDriver === 'unknown' ? config.driverTimeoutMs : 0;
   const cnc = await mapOldCncFile(platform, { ...config, driverTimeoutMs }, { log, signal }).catch((error: unknown) => {
     if (lastDriver === 'unknown' || !isAeronError(error, 'DRIVER_TIMEOUT')) {

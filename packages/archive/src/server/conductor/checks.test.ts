@@ -23,7 +23,7 @@ describe('an archive that starts', () => {
       controlChannel: 'aeron:udp?endpoint=0.0.0.0:8010',
       replicationChannel: 'aeron:udp?endpoint=archive-host:0',
       replicationResponseChannel: 'aeron:udp?endpoint=localhost:0',
-      logger: testLogger((text) => notices.push(text)),
+      logger: testLogger((text, { code }) => code !== 'STARTED' && notices.push(text)),
     });
     await stage.until(() => notices.length > 0);
     await stage.advance(100); // no second notice and no error may follow

@@ -20,7 +20,7 @@ async function open(options: ArchiveOptions) {
   const stage = await ArchiveStage.open({
     segmentFileLength: SEGMENT_LENGTH,
     retentionIntervalNs: '1s',
-    logger: testLogger((text) => notices.push(text)),
+    logger: testLogger((_, { code, message }) => code.startsWith('RETENTION') && notices.push(message)),
     ...options,
   });
   const client = await RawArchiveClient.connect(stage);
