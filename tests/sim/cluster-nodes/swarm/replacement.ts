@@ -3,14 +3,14 @@
 import type { AuthorisationService } from '@aeron/client/low-level';
 import { ClusterTool } from '@aeron/cluster';
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
-import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { CHANGE_MEMBERS } from '../../../../packages/cluster/src/module/base/request-actions.ts';
 
 /** Longer than a member repeats the request. A power cut ends the tool without a result. */
 const TOOL_LIMIT_MS = 31_000;
 
 /** A replaced member adds itself. The hostile client still may not change the members. */
 export const ALLOW_JOINS: AuthorisationService = {
-  isAuthorised: (_, actionId) => actionId === CLUSTER_SCHEMA.messages.MemberJoinRequest.templateId,
+  isAuthorised: (_protocolId, _actionId, type) => type !== CHANGE_MEMBERS,
 };
 
 /**

@@ -12,6 +12,7 @@ import { archiveErrorCode } from '../../common/archive-error.ts';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
 import { recordStream } from '../../testing/recorded-streams.ts';
+import { REQUESTS, type RequestName } from './request-table.ts';
 
 const CONNECT_TIMEOUT_MS = 6_000;
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -180,6 +181,27 @@ describe('authorisation', () => {
     const stage = await ArchiveStage.open({ authorisationService: { isAuthorised: isAuthorised as never } });
     const client = await RawArchiveClient.connect(stage);
     expect(await client.request('ArchiveIdRequest', {})).toMatchObject({ errorMessage: 'unauthorised action' });
+  });
+
+  it.each([
+    ['denies', true],
+    ['allows', false],
+  ])("a policy that %s exactly Java's actions decides each of our own requests alike", async (_, isRefused) => {
+    const isOwn = (templateId: number) => templateId >= 1000;
+    const stage = await ArchiveStage.open({
+      authorisationService: { isAuthorised: (_protocolId, actionId) => isOwn(actionId) === isRefused },
+    });
+    const client = await RawArchiveClient.connect(stage);
+    const names = (Object.keys(REQUESTS) as RequestName[]).filter((name) =>
+      isOwn(ARCHIVE_SCHEMA.messages[name].templateId),
+    );
+    expect(names).toContain('PositionAtTimeRequest');
+    for (const name of names) {
+      const blank = new ARCHIVE_SCHEMA.messages[name].Flyweight().wrapAndApplyHeader(AtomicBuffer.allocate(256), 0);
+      const { controlSessionId, correlationId, ...fields } = blank.toObject();
+      const { errorMessage } = await client.request(name, fields);
+      expect({ name, isRefused: errorMessage === 'unauthorised action' }).toEqual({ name, isRefused });
+    }
   });
 
   it('lets a client connect that may do nothing', async () => {

@@ -36,7 +36,7 @@ import { ControlSession } from '../control/control-session.ts';
 import { tokenOf } from '../replay/replay-tokens.ts';
 import { requesterParameters, strippedChannel } from '../rules/channels.ts';
 import { Rights } from '../rules/rights.ts';
-import { checkRights, type NamingFields, NEEDS, RETENTION_ACTIONS, subjectsOf } from './request-rights.ts';
+import { actionIdsOf, checkRights, type NamingFields, NEEDS, subjectsOf } from './request-rights.ts';
 import { ANSWERED_LATER, REQUESTS, type RequestName } from './request-table.ts';
 import type { ServerOperations } from './server-operations.ts';
 
@@ -59,23 +59,6 @@ const REFUSED_SESSIONS_MAX = 16;
  * limit leaves room for four channels of maximum length, and for credentials.
  */
 const MAX_REQUEST_LENGTH = 32 * 1024;
-const MESSAGES = ARCHIVE_SCHEMA.messages;
-/**
- * For each request that Java Aeron lacks, the actions that the authorisation service must allow. A policy that was
- * written for Java Aeron does not know these requests, so it is asked about related requests that it does know. That
- * way the new requests can't bypass the policy, and the policy does not block the requests that a cluster needs.
- */
-const REQUIRED_ACTIONS: ReadonlyMap<number, readonly number[]> = new Map([
-  [MESSAGES.RetentionRequest.templateId, RETENTION_ACTIONS],
-  [MESSAGES.ProtectRecordingsRequest.templateId, []],
-  [MESSAGES.DurablePositionRequest.templateId, [MESSAGES.StopPositionRequest.templateId]],
-  [MESSAGES.AwaitPositionRequest.templateId, [MESSAGES.StopPositionRequest.templateId]],
-  [MESSAGES.ReadTimesRequest.templateId, [MESSAGES.ReplayRequest.templateId]],
-  [MESSAGES.VerifyRecordingRequest.templateId, [MESSAGES.ReplayRequest.templateId]],
-  [MESSAGES.ShareFilesRequest.templateId, []],
-  [MESSAGES.ReadFileRequest.templateId, [MESSAGES.ReplayRequest.templateId]],
-  [MESSAGES.ListDamageRequest.templateId, [MESSAGES.ListRecordingRequest.templateId]],
-]);
 
 /**
  * The requests that stop something, which a client sends just before it closes. They are served even if the archive has
@@ -240,7 +223,7 @@ export class ControlSessions {
           `the request is too long: length=${message.encodedLength} max=${MAX_REQUEST_LENGTH}`,
         );
       }
-      this.#authorise(session, message, templateId);
+      this.#authorise(session, message, name);
       session.activate();
       checkRights(NEEDS[name], message, request.rights, this.#archive.dependencies.catalog);
       const result = handle(message, this.#archive, request);
@@ -281,13 +264,13 @@ export class ControlSessions {
     this.#sessionOf(message, image, templateId)?.responses.error(correlationId, error);
   }
 
-  #authorise(session: ControlSession, message: SessionMessage, templateId: number): void {
+  #authorise(session: ControlSession, message: SessionMessage, name: RequestName): void {
     const { authorisationService, catalog } = this.#archive.dependencies;
     if (authorisationService === ALLOW_ALL) {
       return;
     }
     const subjects = subjectsOf(message, catalog);
-    for (const actionId of REQUIRED_ACTIONS.get(templateId) ?? [templateId]) {
+    for (const actionId of actionIdsOf(name)) {
       if (!subjects.every((subject) => session.isAuthorised(actionId, subject))) {
         throw new ArchiveError('UNAUTHORISED_ACTION', 'unauthorised action');
       }

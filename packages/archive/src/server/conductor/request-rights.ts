@@ -21,12 +21,6 @@ import { ownedOf, type Rights, subjectOf } from '../rules/rights.ts';
  */
 type Need = 'session' | 'selects' | 'read' | 'change' | 'record' | 'readsAll' | 'readsFiles' | 'unlimited' | 'local';
 
-const { RetentionRequest, PurgeRecordingRequest, PurgeSegmentsRequest } = ARCHIVE_SCHEMA.messages;
-/** The actions that a retention request needs. Retention deletes, so a policy that forbids purging forbids it too. */
-export const RETENTION_ACTIONS: readonly number[] = [RetentionRequest, PurgeRecordingRequest, PurgeSegmentsRequest].map(
-  ({ templateId }) => templateId,
-);
-
 export const NEEDS = {
   KeepAliveRequest: 'session',
   ArchiveIdRequest: 'session',
@@ -83,6 +77,38 @@ export const NEEDS = {
   ShareFilesRequest: 'local',
   ReadFileRequest: 'readsFiles',
 } as const satisfies Record<string, Need>;
+
+type RequestName = keyof typeof NEEDS;
+type Digit = 0 | 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9;
+type TemplateIdText<Name extends RequestName> = `${(typeof ARCHIVE_SCHEMA)['messages'][Name]['templateId']}`;
+/** The requests that Java Aeron lacks. Their template ids are from 1000 to 1999. */
+type OwnRequestName = {
+  [Name in RequestName]: TemplateIdText<Name> extends `1${Digit}${Digit}${Digit}` ? Name : never;
+}[RequestName];
+type JavaRequestName = Exclude<RequestName, OwnRequestName>;
+
+/**
+ * A policy that was written for Java Aeron does not know our own requests, so it is asked about the nearest requests
+ * that it does know. Then a deny-list can't miss ours, and an allow-list does not block them.
+ */
+const NEAREST_JAVA_REQUESTS: Record<OwnRequestName, readonly [JavaRequestName, ...JavaRequestName[]]> = {
+  ProtectRecordingsRequest: ['ArchiveIdRequest'], // It concerns only the session, and records nothing by itself.
+  RetentionRequest: ['PurgeRecordingRequest', 'PurgeSegmentsRequest'],
+  DurablePositionRequest: ['StopPositionRequest'],
+  AwaitPositionRequest: ['StopPositionRequest'],
+  PositionAtTimeRequest: ['ReplayRequest'],
+  ReadTimesRequest: ['ReplayRequest'],
+  VerifyRecordingRequest: ['ReplayRequest'],
+  ListDamageRequest: ['ListRecordingRequest'],
+  ShareFilesRequest: ['StartRecordingRequest2'],
+  ReadFileRequest: ['ReplayRequest'],
+};
+
+/** The ids of the actions that the authorisation service must allow for a request. */
+export function actionIdsOf(name: RequestName): number[] {
+  const names: readonly RequestName[] = NEAREST_JAVA_REQUESTS[name as OwnRequestName] ?? [name];
+  return names.map((each) => ARCHIVE_SCHEMA.messages[each].templateId);
+}
 
 /** The fields by which requests name recordings, streams and channels. */
 export interface NamingFields {

@@ -23,7 +23,7 @@ import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { PurgeClient } from '../recording/deletions.ts';
 import { ownedOf, subjectOf } from '../rules/rights.ts';
-import { RETENTION_ACTIONS } from './request-rights.ts';
+import { actionIdsOf } from './request-rights.ts';
 import type { ServerOperations } from './server-operations.ts';
 
 const result = new RetentionResultFlyweight();
@@ -240,7 +240,7 @@ export function startRetention(
   const streamIds = message.applyStreamId ? [message.streamId] : undefined;
   const mayDelete = (recording: RecordingDescriptor): boolean =>
     request.rights.mayChange(ownedOf(recording)) &&
-    RETENTION_ACTIONS.every((actionId) => request.session.isAuthorised(actionId, subjectOf(recording)));
+    actionIdsOf('RetentionRequest').every((actionId) => request.session.isAuthorised(actionId, subjectOf(recording)));
   const pass = retentionPass(archive, {
     maxAgeMs,
     maxBytes,

@@ -9,8 +9,9 @@
  * until the goal is reached. So a sender withdraws a request by no longer asking. That is not enough if a leader has
  * already begun the change, or has yet to answer.
  */
+
 import { ALLOW_ALL_AUTHENTICATOR } from '@aeron/client/low-level';
-import { CLUSTER_SCHEMA, type MemberJoinRequestFields } from '@aeron/codecs/cluster';
+import type { MemberJoinRequestFields } from '@aeron/codecs/cluster';
 import type { Identity } from '@aeron/codecs/internal';
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
 import { addressOf, type ClusterMember, memberWith } from '../../config/cluster-members.ts';
@@ -31,6 +32,7 @@ import {
   memberRequestFields,
   requestOf,
 } from '../../protocol/member-request.ts';
+import { mayRequest } from '../base/request-actions.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
 import type { MemberProgresses } from '../log/service-requests.ts';
 import type { ConfigurationExchange } from '../peers/configuration-exchange.ts';
@@ -62,7 +64,6 @@ const ELECTING = 'the cluster elects a leader';
 const NEEDS_LEADER =
   'A change needs a leader. Start the members that are down. The troubleshooting guide has further steps';
 const NO_LEADER = { leaderId: NULL_VALUE, idsInStep: [] };
-const JOIN_TEMPLATE_ID = CLUSTER_SCHEMA.messages.MemberJoinRequest.templateId;
 
 interface PendingRequest {
   readonly request: MemberRequest;
@@ -496,7 +497,7 @@ export class MemberChanges {
       identity.startsWith('member:') ||
       (!isSecure(aeron) &&
         authenticator === ALLOW_ALL_AUTHENTICATOR &&
-        authorisationService.isAuthorised(CLUSTER_SCHEMA.id, JOIN_TEMPLATE_ID, undefined, new Uint8Array(0)));
+        mayRequest(authorisationService, 'MemberJoinRequest', new Uint8Array(0)));
     const advice = `On a member, first run: cluster-tool CLUSTER_DIR add-member ${addressOf(joining)}${isStandby ? ' standby' : ''}`;
     return isAllowed ? undefined : `the new member is not authorised to add itself. ${advice}`;
   }

@@ -18,7 +18,7 @@ import {
   SessionMessageHeaderFlyweight,
 } from '@aeron/codecs/cluster';
 import { ChannelUri, keyRoleOf, PeerQuotas } from '@aeron/codecs/internal';
-import { SbeRouter } from '@aeron/codecs/sbe';
+import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import type { AtomicBuffer } from '@aeron/core';
 import { AeronError, type Job, NS_PER_MS, toError } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
@@ -29,6 +29,7 @@ import { isSessionMessage, QUERY_MARK, SESSION_HEADER_LENGTH } from '../../proto
 import { gatewayIdOf, isReaderId, isReaderInfo, mayContinue } from '../../state/session-owner.ts';
 import { isForeignMessage } from '../base/consensus-module-extension.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
+import { CHANGE_MEMBERS, type IngressRequestName, mayRequest } from '../base/request-actions.ts';
 import { type ClientDependencies, peerAllowance } from '../base/session-dependencies.ts';
 import type { MemberChanges } from '../operating/member-changes.ts';
 import type { Admission } from './admission.ts';
@@ -46,12 +47,8 @@ const LONGEST_BUFFER_LENGTH = 32 * 1024 * 1024;
 const RETRY_DELAY_NS = 1_000_000_000;
 const MULTICAST_ENDPOINT = /^(2(2[4-9]|3\d)(\.\d+){3}:|\[ff)/i;
 const NO_PRINCIPAL = new Uint8Array(0);
-const { templateId: ADMIN_REQUEST } = CLUSTER_SCHEMA.messages.AdminRequest;
-/**
- * The request type under which the authorisation service is asked about a change of the members. Java Aeron defines
- * only the request type 0.
- */
-const CHANGE_MEMBERS = 1000;
+
+type IngressHandlers = Pick<SbeHandlers<typeof CLUSTER_SCHEMA.messages, Header, void>, IngressRequestName>;
 
 interface IngressStream {
   readonly add: () => PendingResource<Subscription>;
@@ -281,7 +278,7 @@ export class ClientRequests {
       MemberRequest: (message, header) => this.#onMemberRequest(message.toObject(), header, changes),
       MemberJoinRequest: (message, header) =>
         changes.onJoinRequest(message.toObject(), (header.context as Image).identity),
-    });
+    } satisfies IngressHandlers);
   }
 
   /**
@@ -491,14 +488,19 @@ export class ClientRequests {
     if (role === 'replica' || (isClient && authorisationService === ALLOW_ALL)) {
       return `Execution of the CHANGE_MEMBERS request was not authorised for this sender: sender=${identity}`;
     }
-    return role === 'member' ? undefined : this.#denial(CHANGE_MEMBERS, 'CHANGE_MEMBERS', principal, header);
+    return role === 'member' ? undefined : this.#denial('MemberRequest', 'CHANGE_MEMBERS', principal, header);
   }
 
   /**
    * @param known the principal of the session, if this leader has it.
    * @returns why the request is not authorised; undefined if it is.
    */
-  #denial(requestType: number, name: string, known: Uint8Array | undefined, header: Header): string | undefined {
+  #denial(
+    request: IngressRequestName,
+    name: string,
+    known: Uint8Array | undefined,
+    header: Header,
+  ): string | undefined {
     const { authenticator, authorisationService } = this.#dependencies;
     const hasAuthenticator = authenticator !== ALLOW_ALL_AUTHENTICATOR;
     const principal = known ?? (hasAuthenticator ? undefined : defaultPrincipal((header.context as Image).identity));
@@ -507,7 +509,7 @@ export class ClientRequests {
     if (principal === undefined && authorisationService !== ALLOW_ALL) {
       return 'The leader knows this session only from a snapshot, which has no principal: connect again';
     }
-    return authorisationService.isAuthorised(CLUSTER_SCHEMA.id, ADMIN_REQUEST, requestType, principal ?? NO_PRINCIPAL)
+    return mayRequest(authorisationService, request, principal ?? NO_PRINCIPAL)
       ? undefined
       : `Execution of the ${name} request was not authorised`;
   }
@@ -520,7 +522,7 @@ export class ClientRequests {
     if (requestType !== AdminRequestType.SNAPSHOT) {
       return ['ERROR', `Unknown request type: ${requestType}`];
     }
-    const denial = this.#denial(requestType, 'SNAPSHOT', principal, header);
+    const denial = this.#denial('AdminRequest', 'SNAPSHOT', principal, header);
     if (denial !== undefined) {
       return ['UNAUTHORISED_ACCESS', denial];
     }
