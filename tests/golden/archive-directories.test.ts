@@ -104,7 +104,7 @@ it('a directory of a killed Java archive is recovered as Java Aeron recorded it'
   const platform = new SimulatedWorld(1).platform('archive');
   const archiveDirectoryName = restore(platform, 'killed');
   const catalog = openCatalog(platform, archiveDirectoryName);
-  const config = { archiveDirectoryName, recordChecksum: undefined };
+  const config = { archiveDirectoryName };
   expect(recoverRecordings(catalog, { ...platform, config })).toEqual([
     { recordingId: 5, oldStopPosition: -1, stopPosition: 146_240, loss: undefined },
   ]);

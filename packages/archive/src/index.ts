@@ -8,6 +8,7 @@
  * @packageDocumentation
  */
 
+export type { Checksum } from './checksum/checksum.ts';
 export * from './client.ts';
 export type { ArchiveConfig } from './config/archive-config.ts';
 export { ArchivingMediaDriver, type ArchivingMediaDriverOptions } from './launcher/archiving-media-driver.ts';

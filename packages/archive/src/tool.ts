@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** archive-tool as a library: `import { verify } from '@aeron/archive/tool'`. */
-export type { ChecksumName } from './checksum/checksum.ts';
+export type { Checksum } from './checksum/checksum.ts';
 export type { RetentionCut, RetentionLimits } from './storage/retention-plan.ts';
 export { type AddChecksumsOptions, addChecksums } from './tools/add-checksums.ts';
 export { changeState } from './tools/change-state.ts';

@@ -144,7 +144,6 @@ export class StorageSimulation implements SimulatedRun {
       fileSyncLevel,
       fileSyncIntervalNs: random.pick([0, 5, 50]) * NS_PER_MS,
       fileSyncBytes: random.pick([undefined, 30_000]),
-      recordChecksum: undefined,
     };
     platform.files.createDirectories(DIRECTORY);
     const catalog = new Catalog(config, { files: platform.files, bootId });

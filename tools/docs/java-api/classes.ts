@@ -208,7 +208,10 @@ export const PACKAGES: readonly PackageMap[] = [
         '{archive:FollowError}, {archive:FollowFailure}',
       ],
       ['PersistentSubscriptionListener', '{archive:FollowListener}'],
-      ['Checksum Checksums', 'Name the algorithm in {archive:ArchiveOptions.recordChecksum}.'],
+      [
+        'Checksum Checksums',
+        'A {archive:Checksum} is a function. Pass it in {archive:ArchiveOptions.checksum}, or name an algorithm or a module in {archive:ArchiveOptions.recordChecksum}.',
+      ],
       [
         `ArchiveTool.ActionConfirmation ArchiveTool.VerifyOption ArchiveTool CatalogTool CatalogView
         ArchiveMarkFile`,

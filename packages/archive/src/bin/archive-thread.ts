@@ -4,6 +4,7 @@
  * conductor.
  */
 import { ComponentLogger, nodePlatform, nodeThreadContext, serveServerThread } from '@aeron/core/internal';
+import { loadChecksums } from '../config/checksums.ts';
 import { loadSecurity } from '../server/archive-setup.ts';
 import { type ArchiveThreadData, startInCallingThread } from '../server/start-archive.ts';
 
@@ -11,8 +12,9 @@ void serveServerThread<ArchiveThreadData, never>(nodeThreadContext(), async (thr
   const { config } = thread.data;
   const hooks = { onError: thread.onError, logger: new ComponentLogger('archive', thread.log.logger) };
   const security = await loadSecurity(config);
+  const checksums = await loadChecksums(config);
   const platform = thread.platform(nodePlatform({ fileAccess: config.fileAccess }));
-  const setup = { platform, config, hooks, ...security, driverAgentInvoker: undefined, signal: undefined };
+  const setup = { platform, config, hooks, ...security, checksums, driverAgentInvoker: undefined, signal: undefined };
   const { server, archiveId } = await startInCallingThread(setup, 'owner');
   return { server, info: archiveId };
 });

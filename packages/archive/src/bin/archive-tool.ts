@@ -16,12 +16,12 @@ import {
   text,
 } from '@aeron/core/internal';
 import { runProgram } from '@aeron/core/program';
-import { COMMANDS, parseChecksumName } from '../tools/archive-tool.ts';
+import { COMMANDS } from '../tools/archive-tool.ts';
 import type { ArchiveToolCall } from '../tools/tool-call.ts';
 
 const settings = settingsTable({
   all: boolean({ default: false, doc: 'All segment files, not only the last one of each recording.' }),
-  checksum: text({ doc: 'Checksum that verify compares: CRC-32 or CRC-32C.' }),
+  checksum: text({ doc: 'Checksum that verify compares: CRC-32, CRC-32C, or your module.' }),
   yes: boolean({ default: false, doc: 'Answer yes to all questions.' }),
   force: boolean({ default: false, doc: 'Change files even if an archive is running. This may damage recordings.' }),
   dryRun: boolean({ default: false, doc: 'Only print what retain or migrate would do.' }),
@@ -87,7 +87,7 @@ void runProgram(
       const isFine = await Promise.resolve(
         command.run(toolCall, args, {
           isComplete: options.all,
-          checksum: options.checksum === undefined ? undefined : parseChecksumName(options.checksum),
+          checksum: options.checksum,
           isDryRun: options.dryRun,
           maxAgeMs: options.maxAgeNs === undefined ? undefined : options.maxAgeNs / NS_PER_MS,
           maxBytes: options.maxBytes,

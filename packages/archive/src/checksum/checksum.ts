@@ -5,23 +5,20 @@
  *
  * @source aeron-archive/Checksums
  */
-import { crc32 } from 'node:zlib';
-import { type AtomicBuffer, loadOptionalModule } from '@aeron/core/internal';
+import { crc32 as zlibCrc32 } from 'node:zlib';
+import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
+import { AtomicBuffer, ConfigurationError, createConfigured, loadOptionalModule } from '@aeron/core/internal';
 import { computeCrc, createCrcTable } from './crc-table.ts';
 
-/** Computes the checksum of a range of bytes as a signed 32-bit value. */
+/**
+ * Computes the checksum of a range of bytes, as a 32-bit integer. It must depend only on those bytes, and must not
+ * change them.
+ *
+ * @source aeron-archive/Checksum
+ */
 export type Checksum = (buffer: AtomicBuffer, offset: number, length: number) => number;
 
-/** The name of a checksum in settings and tools. */
-export type ChecksumName = 'CRC-32' | 'CRC-32C';
-
-/** The class names that Java Aeron's settings and tools use. */
-export const CHECKSUM_ALIASES = {
-  'io.aeron.archive.checksum.Crc32': 'CRC-32',
-  'org.agrona.checksum.Crc32': 'CRC-32',
-  'io.aeron.archive.checksum.Crc32c': 'CRC-32C',
-  'org.agrona.checksum.Crc32c': 'CRC-32C',
-} as const satisfies Readonly<Record<string, ChecksumName>>;
+type ChecksumName = 'CRC-32' | 'CRC-32C';
 
 type NativeCrc = (bytes: Uint8Array, start?: number) => number;
 
@@ -46,6 +43,48 @@ export function createChecksum(name: ChecksumName): Checksum {
 /** The checksum of our own formats. */
 export const crc32c: Checksum = createChecksum('CRC-32C');
 
+export const crc32: Checksum = createChecksum('CRC-32');
+
+/** The built-in checksums by their names in lower case. The class names of Java Aeron are accepted too. */
+const BUILT_IN: ReadonlyMap<string, Checksum> = new Map([
+  ['crc-32', crc32],
+  ['io.aeron.archive.checksum.crc32', crc32],
+  ['org.agrona.checksum.crc32', crc32],
+  ['crc-32c', crc32c],
+  ['io.aeron.archive.checksum.crc32c', crc32c],
+  ['org.agrona.checksum.crc32c', crc32c],
+]);
+
+/**
+ * Whether a checksum may take the place of the frame checksums in a protected recording. That of an application may
+ * not, because repairs, backups and tools could not verify such frames, and would take them for damaged.
+ */
+export function isBuiltIn(checksum: Checksum | undefined): boolean {
+  return checksum === crc32 || checksum === crc32c;
+}
+
+/**
+ * Finds the checksum that a setting or an option stands for.
+ *
+ * @param property the setting or option, for errors.
+ * @param given the name of a built-in checksum, a module that exports `createChecksum`, or the function itself.
+ * @throws ConfigurationError if the module can't be loaded, or does not give a checksum.
+ */
+export async function loadChecksum(property: string, given: string | Checksum): Promise<Checksum> {
+  const compute =
+    typeof given === 'string'
+      ? (BUILT_IN.get(given.toLowerCase()) ?? (await createConfigured<Checksum>(property, given, 'createChecksum')))
+      : given;
+  if (isBuiltIn(compute)) {
+    return compute;
+  }
+  const sample = AtomicBuffer.allocate(FRAME_ALIGNMENT);
+  if (typeof compute !== 'function' || !Number.isInteger(compute(sample, 0, sample.capacity))) {
+    throw new ConfigurationError(`a checksum must be a function that returns an integer: ${property}=${given}`);
+  }
+  return (buffer, offset, length) => compute(buffer, offset, length) | 0; // Files hold the signed value.
+}
+
 /** From this length on, the native module is faster than Node's zlib. For long ranges it is three times as fast. */
 const NATIVE_CRC32_MIN_LENGTH = 4096;
 let longCrc32: NativeCrc | undefined;
@@ -53,9 +92,9 @@ let longCrc32: NativeCrc | undefined;
 /** Continues an unsigned CRC-32 with these bytes. */
 export function continueCrc32(checksum: number, bytes: Uint8Array): number {
   if (bytes.length < NATIVE_CRC32_MIN_LENGTH) {
-    return bytes.length === 0 ? checksum : crc32(bytes, checksum); // for an empty array zlib may return 0
+    return bytes.length === 0 ? checksum : zlibCrc32(bytes, checksum); // for an empty array zlib may return 0
   }
-  longCrc32 ??= loadNative('CRC-32') ?? crc32;
+  longCrc32 ??= loadNative('CRC-32') ?? zlibCrc32;
   return longCrc32(bytes, checksum);
 }
 

@@ -16,11 +16,9 @@ import {
   PADDING_FRAME_TYPE,
 } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { crc32c, createChecksum } from './checksum.ts';
+import { crc32, crc32c } from './checksum.ts';
 import { type EpochSpan, epochOfFrame, NO_EPOCH, spanAt, spanOf } from './frame-checksums.ts';
 import { hasValidChecksum } from './payload-checksums.ts';
-
-const crc32 = createChecksum('CRC-32');
 
 /** Info about a stream that its frame headers must agree with. */
 export interface StreamInfo {

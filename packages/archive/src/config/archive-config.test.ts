@@ -52,7 +52,11 @@ describe('settings of the archive', () => {
         AERON_ARCHIVE_THREADING_MODE: 'shared',
       },
     );
-    expect(config).toMatchObject({ archiveDirectoryName: '/data', recordChecksum: 'CRC-32C', threadingMode: 'SHARED' });
+    expect(config).toMatchObject({
+      archiveDirectoryName: '/data',
+      recordChecksum: expect.stringMatching(/Crc32c$/),
+      threadingMode: 'SHARED',
+    });
   });
 
   it.each<[string, ArchiveSettingsOptions, string]>([

@@ -2,7 +2,6 @@
 /** Settings rows for what an archive stores: recording, replay, replication, retention and directories. */
 import {
   boolean,
-  choice,
   duration,
   durationInMs,
   fileAccessSetting,
@@ -16,7 +15,6 @@ import {
   size,
   text,
 } from '@aeron/core/internal';
-import { CHECKSUM_ALIASES } from '../checksum/checksum.ts';
 
 // Settings rows: recording, replay and replication.
 
@@ -114,14 +112,12 @@ export const recordingSettings = settingsTable(
         'How long the subscribers of a replay may take nothing of what it has to send. Then it ends, so that a stuck program does not ' +
         'keep old segments from being purged. Unset: for ever.',
     }),
-    recordChecksum: choice(['CRC-32', 'CRC-32C'], {
+    recordChecksum: text({
       property: 'aeron.archive.record.checksum',
-      aliases: CHECKSUM_ALIASES,
-      doc: 'Payload checksum that is stored with each recorded frame, in place of its session id. In a protected recording it replaces the frame checksum, which also covers the header. Unset: none.',
+      doc: 'Payload checksum that is stored with each recorded frame, in place of its session id: CRC-32, CRC-32C, or a module whose export `createChecksum` returns a Checksum. In a protected recording, only the first two replace the frame checksum, which also covers the header. Unset: none.',
     }),
-    replayChecksum: choice(['CRC-32', 'CRC-32C'], {
+    replayChecksum: text({
       property: 'aeron.archive.replay.checksum',
-      aliases: CHECKSUM_ALIASES,
       doc: 'Checksum that is verified when a recording is replayed. It must be the one that it was recorded with. Unset: none.',
     }),
     replicationChannel: text({

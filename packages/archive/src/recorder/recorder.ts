@@ -15,7 +15,6 @@ import {
   Schedule,
   toError,
 } from '@aeron/core/internal';
-import { createChecksum } from '../checksum/checksum.ts';
 import type { ArchiveConfig } from '../config/archive-config.ts';
 import { SegmentStore } from '../storage/segment-store.ts';
 import { isOutOfSpace } from './next-segment.ts';
@@ -51,10 +50,10 @@ const BUSY_CYCLE_NS = 500_000;
 const EMPTY_POLLS_MAX = 400;
 
 /** The dependencies that the recorder's thread provides. */
-export interface RecorderDependencies extends Omit<RecordingDependencies, 'store' | 'checksum' | 'copyBuffer'> {
+export interface RecorderDependencies extends Omit<RecordingDependencies, 'store' | 'copyBuffer'> {
   readonly config: RecordingDependencies['config'] &
     SyncDependencies['config'] &
-    Pick<ArchiveConfig, 'recordChecksum' | 'lowStorageSpaceThreshold'>;
+    Pick<ArchiveConfig, 'lowStorageSpaceThreshold'>;
   /** Whether nothing else in the thread is urgent, so that a duty cycle may wait for further frames. Default: never. */
   readonly hasThreadToItself?: () => boolean;
   /** An empty schedule for the recorder's jobs. By default the recorder creates a schedule that polls. */
@@ -101,19 +100,14 @@ export class Recorder implements Agent {
 
   /** @param onError takes errors that concern no client. */
   constructor(dependencies: RecorderDependencies, queues: RecorderQueues, onError: ErrorHandler) {
-    const { archiveDirectoryName, recordChecksum, fileIoMaxLength } = dependencies.config;
+    const { archiveDirectoryName, fileIoMaxLength } = dependencies.config;
     const store = new SegmentStore(dependencies.files, archiveDirectoryName);
     let buffer: AtomicBuffer | undefined;
     const copyBuffer = (): AtomicBuffer => {
       buffer ??= AtomicBuffer.allocate(fileIoMaxLength);
       return buffer;
     };
-    this.#dependencies = {
-      ...dependencies,
-      store,
-      copyBuffer,
-      checksum: recordChecksum && createChecksum(recordChecksum),
-    };
+    this.#dependencies = { ...dependencies, store, copyBuffer };
     this.#queues = queues;
     this.#onError = onError;
     this.schedule = dependencies.schedule ?? new Schedule(dependencies);

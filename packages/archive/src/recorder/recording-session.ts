@@ -36,7 +36,7 @@ import {
   type WakeFile,
   type Watch,
 } from '@aeron/core/internal';
-import type { Checksum } from '../checksum/checksum.ts';
+import { type Checksum, isBuiltIn } from '../checksum/checksum.ts';
 import { putFrameChecksums } from '../checksum/frame-checksums.ts';
 import { storePayloadChecksums } from '../checksum/payload-checksums.ts';
 import type { FileIoCounters } from '../common/archive-counters.ts';
@@ -246,7 +246,7 @@ export interface SegmentDependencies {
   readonly files: Files;
   readonly clock: Pick<Clock, 'nanoTime'>;
   readonly store: SegmentStore;
-  /** Java Aeron's payload checksum. It takes the place of the frame checksum in data frames. */
+  /** Java Aeron's payload checksum. A built-in one takes the place of the frame checksum in data frames. */
   readonly checksum: Checksum | undefined;
   /**
    * Returns a buffer that is large enough for the longest write. Checksums are stored in a copy of the frames, because
@@ -350,7 +350,7 @@ class SegmentWriter implements OpenSegment {
     }
     const buffer = this.#dependencies.copyBuffer();
     buffer.putBytes(0, termBuffer, offset, length);
-    if (checksum !== undefined) {
+    if (checksum !== undefined && (this.#epoch === undefined || isBuiltIn(checksum))) {
       storePayloadChecksums(checksum, buffer, length);
     } else if (this.#epoch !== undefined) {
       putFrameChecksums(buffer, length, this.#epoch);

@@ -14,8 +14,6 @@ import {
   Schedule,
   toError,
 } from '@aeron/core/internal';
-import { createChecksum } from '../checksum/checksum.ts';
-import type { ArchiveConfig } from '../config/archive-config.ts';
 import type { ArchiveFailure } from '../recorder/recorder-commands.ts';
 import type { ReplayDependencies } from './replay-dependencies.ts';
 import { ReplaySession } from './replay-session.ts';
@@ -29,8 +27,7 @@ const COMMANDS_PER_CYCLE = 10;
 const IDLE_VISIT_INTERVAL_NS = 100_000_000;
 
 /** The dependencies that the replayer's thread provides. */
-export interface ReplayerDependencies extends Omit<ReplayDependencies, 'header' | 'checksum'> {
-  readonly config: ReplayDependencies['config'] & Pick<ArchiveConfig, 'replayChecksum'>;
+export interface ReplayerDependencies extends Omit<ReplayDependencies, 'header'> {
   /** An empty schedule for the replayer's jobs. By default the replayer creates a schedule that polls. */
   readonly schedule?: Schedule;
 }
@@ -52,12 +49,7 @@ export class Replayer implements Agent {
 
   /** @param onError takes errors that concern no client. */
   constructor(dependencies: ReplayerDependencies, queues: ReplayerQueues, onError: ErrorHandler) {
-    const { replayChecksum } = dependencies.config;
-    this.#dependencies = {
-      ...dependencies,
-      header: AtomicBuffer.allocate(DATA_HEADER_BLOCK_LENGTH),
-      checksum: replayChecksum && createChecksum(replayChecksum),
-    };
+    this.#dependencies = { ...dependencies, header: AtomicBuffer.allocate(DATA_HEADER_BLOCK_LENGTH) };
     this.#queues = queues;
     this.#onError = onError;
     this.schedule = dependencies.schedule ?? new Schedule(dependencies);

@@ -12,6 +12,7 @@ import {
   WakeFile,
 } from '@aeron/core/internal';
 import type { ArchiveConfig } from '../config/archive-config.ts';
+import { loadChecksums } from '../config/checksums.ts';
 import { threadIdleStrategy } from '../config/idle-strategies.ts';
 import { agentThreadName } from '../config/thread-names.ts';
 import { agentThreadModule } from './archive-setup.ts';
@@ -43,8 +44,13 @@ export function agentThreadPlans(
 }
 
 /** Starts the agent of the calling thread. @throws AeronError if the files of the media driver can't be mapped. */
-export function startThreadAgent(data: AgentThreadData, ownPlatform: Platform, onError: ErrorHandler): RunningAgent {
+export async function startThreadAgent(
+  data: AgentThreadData,
+  ownPlatform: Platform,
+  onError: ErrorHandler,
+): Promise<RunningAgent> {
   const { thread, config, cycles, fileIoCounterIds } = data;
+  const checksums = await loadChecksums(config);
   const platform = threadPlatform(ownPlatform);
   const cnc = new CncFile(platform.mapper.map(cncFilePath(config.aeronDirectoryName), { access: 'read-write' }));
   const counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
@@ -52,6 +58,7 @@ export function startThreadAgent(data: AgentThreadData, ownPlatform: Platform, o
   const dependencies = {
     ...common,
     config,
+    checksums,
     fileIoCounterIds,
     queues: threadQueues(data.queues, cycles, common),
     tracker: cycleTracker(counters, cycles[thread] as CycleCounterIds, config[`${thread}CycleThresholdNs`]),

@@ -13,6 +13,7 @@ import {
   quietLogger,
   type ThreadUse,
 } from '@aeron/core/internal';
+import type { Checksum } from '../checksum/checksum.ts';
 import {
   type ArchiveConfig,
   type ArchiveSettingsOptions,
@@ -45,6 +46,11 @@ export interface ArchiveDependencies extends ServerDependencies {
    */
   readonly authorisationService?: AuthorisationService;
   /**
+   * The payload checksum of recordings and replays. Replaces the settings `recordChecksum` and `replayChecksum`. Needs
+   * INVOKER mode, or SHARED mode with `callingThread`. Protected recordings keep their frame checksums.
+   */
+  readonly checksum?: Checksum;
+  /**
    * The invoker of a media driver that runs in the same thread. Both the driver and the archive must be in INVOKER
    * mode.
    */
@@ -68,6 +74,7 @@ export interface ArchivePlan {
 const LOCAL_DEPENDENCIES = [
   'authenticator',
   'authorisationService',
+  'checksum',
   'platform',
 ] as const satisfies (keyof ArchiveDependencies)[];
 
@@ -79,6 +86,7 @@ export function planArchive(options: ArchiveOptions): ArchivePlan {
     callingThread,
     authenticator,
     authorisationService,
+    checksum,
     driverAgentInvoker,
     properties = {},
     signal,
@@ -130,6 +138,10 @@ function refuseUnusable({ threadingMode }: ArchiveConfig, dependencies: ArchiveD
   if (unusable !== undefined && threadingMode !== 'INVOKER' && dependencies.callingThread === undefined) {
     const advice = 'set callingThread, or threadingMode=INVOKER';
     throw new ConfigurationError(`${unusable} can't be passed to the archive's thread: ${advice}`);
+  }
+  if (dependencies.checksum !== undefined && threadingMode === 'DEDICATED') {
+    const advice = 'name its module in recordChecksum and replayChecksum, or set threadingMode=SHARED';
+    throw new ConfigurationError(`checksum can't be passed to the threads of recorder and replayer: ${advice}`);
   }
   if (dependencies.driverAgentInvoker !== undefined && threadingMode !== 'INVOKER') {
     throw new ConfigurationError(`driverAgentInvoker needs threadingMode=INVOKER: threadingMode=${threadingMode}`);

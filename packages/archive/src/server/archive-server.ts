@@ -96,7 +96,7 @@ export async function assembleArchiveServer(setup: ArchiveSetup): Promise<Archiv
       );
       const errors = new ServerErrors(markFile, platform.clock, hooks);
       const events = findEvents(archiveEvents, platform);
-      const storage = openStorage(platform, config, { logger: hooks.logger, events });
+      const storage = openStorage(platform, config, { logger: hooks.logger, events }, setup.checksums.recorder);
       try {
         const aeron = await connectToDriver(setup, errors.onError);
         const servedDirectory = new ServedDirectory(platform);
@@ -149,6 +149,7 @@ async function assemble(setup: ArchiveSetup, resources: Resources): Promise<Arch
     const agentDependencies = {
       ...thread,
       config,
+      checksums: setup.checksums,
       fileIoCounterIds: counters.fileIo,
       queues,
       onError,

@@ -17,6 +17,7 @@ import {
   threadModule,
 } from '@aeron/core/internal';
 import type { ArchiveConfig } from '../config/archive-config.ts';
+import type { ArchiveChecksums } from '../config/checksums.ts';
 
 /** Callbacks to the application that launched the archive. */
 export interface ArchiveHooks {
@@ -34,6 +35,7 @@ export interface ArchiveSecurity {
 export interface ArchiveSetup extends ArchiveSecurity {
   readonly platform: Platform;
   readonly config: ArchiveConfig;
+  readonly checksums: ArchiveChecksums;
   /** The way in which the conductor shares its thread. Left out in INVOKER mode. */
   readonly threadUse?: ThreadUse;
   readonly hooks: ArchiveHooks;

@@ -11,6 +11,7 @@
 import { ConfigurationError } from '@aeron/core';
 import { type AgentInvoker, describeSettings } from '@aeron/core/internal';
 import { type ArchiveConfig, archiveSettings } from '../config/archive-config.ts';
+import { loadChecksums } from '../config/checksums.ts';
 import { type ArchiveOptions, planArchive } from './archive-options.ts';
 import { loadSecurity } from './archive-setup.ts';
 import { type RunningArchive, startArchive } from './start-archive.ts';
@@ -58,6 +59,7 @@ export class Archive implements AsyncDisposable {
       hooks,
       authenticator: authenticator ?? security.authenticator,
       authorisationService: authorisationService ?? security.authorisationService,
+      checksums: await loadChecksums(config, dependencies.checksum),
       driverAgentInvoker,
       signal,
     };

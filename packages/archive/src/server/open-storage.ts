@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Opens the archive directory. If the last archive was killed, finishes its changes and repairs its recordings. */
 import { type ComponentLogger, type Files, type Platform, replaceIfUnreadable } from '@aeron/core/internal';
-import { createChecksum } from '../checksum/checksum.ts';
+import { type Checksum, isBuiltIn } from '../checksum/checksum.ts';
 import type { ArchiveEvents } from '../common/archive-events.ts';
 import type { ArchiveConfig } from '../config/archive-config.ts';
 import { Catalog } from '../storage/catalog.ts';
@@ -35,11 +35,11 @@ export function openStorage(
   platform: Platform,
   config: ArchiveConfig,
   { logger, events }: Pick<ArchiveHooks, 'logger'> & { readonly events: ArchiveEvents },
+  checksum?: Checksum,
 ): ArchiveStorage {
   const { files, clock, host } = platform;
-  const { archiveDirectoryName, recordChecksum } = config;
+  const { archiveDirectoryName } = config;
   const { bootId } = host;
-  const checksum = recordChecksum && createChecksum(recordChecksum);
   if (config.deleteArchiveOnStart) {
     deleteRecordings(files, archiveDirectoryName);
   }
@@ -70,6 +70,7 @@ export function openStorage(
       files,
       clock,
       config,
+      checksum,
       bootId,
       commitFiles,
       isStrict: config.strictRecovery,
@@ -80,7 +81,7 @@ export function openStorage(
       store,
       pendingChanges,
       repairCount: repairs.length,
-      nameWeakSettings: weakSettingsNotice(config, logger),
+      nameWeakSettings: weakSettingsNotice(config, checksum, logger),
     };
   } catch (error) {
     catalog.close();
@@ -138,11 +139,15 @@ function reportRecovery(catalog: Catalog, repairs: readonly RecordingRepair[], l
  *
  * @returns a function that issues the warnings, unless they have been issued before.
  */
-function weakSettingsNotice(config: ArchiveConfig, logger: ComponentLogger): () => void {
+function weakSettingsNotice(
+  config: ArchiveConfig,
+  checksum: Checksum | undefined,
+  logger: ComponentLogger,
+): () => void {
   const texts = [
     config.protectedSyncLevel === 0 &&
       'aeron.archive.file.sync.level=0: a power failure can lose data that was confirmed',
-    config.recordChecksum !== undefined &&
+    isBuiltIn(checksum) &&
       `aeron.archive.record.checksum=${config.recordChecksum} replaces the frame checksums, and does not cover frame headers`,
   ].filter((text) => text !== false);
   const name = (): void => {

@@ -69,7 +69,7 @@ function recordAndDie(length: number): SentFrame[] {
 }
 
 function recover(bootId?: string): readonly RecordingRepair[] {
-  const config = { archiveDirectoryName: DIRECTORY, recordChecksum: undefined };
+  const config = { archiveDirectoryName: DIRECTORY };
   return recoverRecordings(catalog, { ...platform, config, bootId });
 }
 

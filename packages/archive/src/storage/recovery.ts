@@ -15,7 +15,7 @@
  * @source aeron-archive/Catalog
  */
 import { type Clock, type Files, toError } from '@aeron/core/internal';
-import { type Checksum, createChecksum } from '../checksum/checksum.ts';
+import type { Checksum } from '../checksum/checksum.ts';
 import { ArchiveError } from '../common/archive-error.ts';
 import {
   DELETED_SEGMENT_SUFFIX,
@@ -52,7 +52,9 @@ export interface RecordingRepair {
 export interface RecoveryDependencies {
   readonly files: Files;
   readonly clock: Pick<Clock, 'epochMs'>;
-  readonly config: Pick<ArchiveConfig, 'archiveDirectoryName' | 'recordChecksum'>;
+  readonly config: Pick<ArchiveConfig, 'archiveDirectoryName'>;
+  /** The payload checksum with which the frames were recorded, if any. */
+  readonly checksum?: Checksum | undefined;
   readonly bootId?: string | undefined;
   /** Fail instead of cutting a damaged recording or hiding it. */
   readonly isStrict?: boolean;
@@ -88,15 +90,12 @@ class Recovery {
   readonly #dependencies: RecoveryDependencies;
   readonly #store: SegmentStore;
   readonly #boot: number;
-  readonly #checksum: Checksum | undefined;
 
   constructor(catalog: Catalog, dependencies: RecoveryDependencies) {
-    const { recordChecksum } = dependencies.config;
     this.#catalog = catalog;
     this.#dependencies = dependencies;
     this.#store = new SegmentStore(dependencies.files, dependencies.config.archiveDirectoryName);
     this.#boot = bootTag(dependencies.bootId);
-    this.#checksum = recordChecksum && createChecksum(recordChecksum);
   }
 
   /**
@@ -132,7 +131,7 @@ class Recovery {
     const { recordingId, stopPosition: oldStopPosition } = descriptor;
     const mark = this.#catalog.recoveryMark(recordingId);
     const known = { descriptor, mark, boot: this.#boot, lastSegmentPosition: segments.at(-1) ?? 0 };
-    const info = inspectPlain(this.#store, known, this.#checksum);
+    const info = inspectPlain(this.#store, known, this.#dependencies.checksum);
     const { stopPosition, rewritePosition, isDurable, mayHaveRemains } = planPlainRepair(info);
     this.#checkCut(descriptor, { position: info.intactPosition, damage: info.flaw });
     if (rewritePosition !== undefined) {

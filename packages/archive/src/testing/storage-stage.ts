@@ -8,6 +8,7 @@ import {
   type Platform,
   ThreadLocalQueue,
 } from '@aeron/core/internal';
+import { crc32c } from '../checksum/checksum.ts';
 import { Recorder, type RecorderDependencies } from '../recorder/recorder.ts';
 import type { RecorderCommand, RecorderReply } from '../recorder/recorder-commands.ts';
 import { Replayer, type ReplayerDependencies } from '../replayer/replayer.ts';
@@ -20,7 +21,11 @@ const FILE_IO_MAX_LENGTH = 64 * 1024;
 const CONNECT_TIMEOUT_NS = 5_000_000_000;
 
 export type StageOptions = Partial<
-  RecorderDependencies['config'] & ReplayerDependencies['config'] & { fileSyncLevel: number }
+  RecorderDependencies['config'] &
+    ReplayerDependencies['config'] & { fileSyncLevel: number } & Record<
+      'recordChecksum' | 'replayChecksum',
+      'CRC-32C' | undefined
+    >
 >;
 
 /** The catalog's details about a recording. */
@@ -74,8 +79,6 @@ export class StorageStage {
       fileSyncBytes: undefined,
       lowStorageSpaceThreshold: 0,
       replayStallTimeoutNs: undefined,
-      recordChecksum: undefined,
-      replayChecksum: undefined,
       ...options,
     };
     this.#syncLevel = config.fileSyncLevel;
@@ -84,12 +87,20 @@ export class StorageStage {
       this.errors.push(error);
     };
     this.#recorder = new Recorder(
-      { files, mapper, clock, counters, config, hasThreadToItself: () => this.isRecorderAlone },
+      {
+        files,
+        mapper,
+        clock,
+        counters,
+        config,
+        checksum: options.recordChecksum && crc32c,
+        hasThreadToItself: () => this.isRecorderAlone,
+      },
       { commands: this.#toRecorder, replies: new AgentOutbox(this.#fromRecorder) },
       onError,
     );
     this.#replayer = new Replayer(
-      { files, mapper, clock, counters, config },
+      { files, mapper, clock, counters, config, checksum: options.replayChecksum && crc32c },
       { commands: this.#toReplayer, replies: new AgentOutbox(this.#fromReplayer) },
       onError,
     );

@@ -2,7 +2,8 @@
 /** `checksum`: computes the checksums of frames and descriptions, and stores them. */
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_SESSION_ID_OFFSET } from '@aeron/codecs/internal';
 import type { OpenFile } from '@aeron/core/internal';
-import { type Checksum, type ChecksumName, createChecksum } from '../checksum/checksum.ts';
+import { type Checksum, isBuiltIn, loadChecksum } from '../checksum/checksum.ts';
+import { listCommitFiles } from '../storage/commit-file.ts';
 import { FrameCursor } from '../storage/frame-cursor.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
@@ -10,7 +11,8 @@ import { type ArchiveToolCall, segmentsOf, whileStopped } from './tool-call.ts';
 
 /** Options of `addChecksums`. */
 export interface AddChecksumsOptions {
-  readonly checksum: ChecksumName;
+  /** A text is read as in the setting `recordChecksum`. */
+  readonly checksum: string | Checksum;
   /** The recording to process. If this is left out, all recordings are processed. */
   readonly recordingId?: number | undefined;
   /** Whether to process all segments of each recording, and not only its last segment. */
@@ -19,15 +21,18 @@ export interface AddChecksumsOptions {
 
 /** Computes the checksums of frames and descriptions, and stores them. The archive must be stopped. */
 export function addChecksums(call: ArchiveToolCall, options: AddChecksumsOptions): Promise<void> {
-  return whileStopped(call, () => {
-    const checksum = createChecksum(options.checksum);
+  return whileStopped(call, async () => {
+    const checksum = await loadChecksum('checksum', options.checksum);
     const { recordings } = readCatalog(call);
     const { recordingId } = options;
     const chosen = recordingId === undefined ? recordings : [findRecording(recordings, recordingId)];
     const segments = segmentsOf(call).list();
+    const keptIds = isBuiltIn(checksum) ? [] : listCommitFiles(call.platform.files, call.directory);
     for (const recording of chosen) {
       const lastBase = segments.get(recording.recordingId)?.at(-1);
-      if (lastBase !== undefined) {
+      if (keptIds.includes(recording.recordingId)) {
+        call.print(`(recordingId=${recording.recordingId}) skipping: a protected recording keeps its frame checksums`);
+      } else if (lastBase !== undefined) {
         const { startPosition } = recording;
         const from = options.isComplete ? startPosition : Math.max(startPosition, lastBase);
         protectFrames(call, recording, from, checksum);

@@ -6,7 +6,6 @@
  */
 import { RecordingState } from '@aeron/codecs/archive';
 import { AeronError, bytesOf, type CommandInfo } from '@aeron/core/internal';
-import { CHECKSUM_ALIASES, type ChecksumName } from '../checksum/checksum.ts';
 import type { RetentionLimits } from '../storage/retention-plan.ts';
 import { addChecksums } from './add-checksums.ts';
 import { changeCatalog, readCatalog } from './catalog-view.ts';
@@ -23,7 +22,7 @@ import { verify } from './verify.ts';
 /** Values of the command-line options. */
 export interface ArchiveToolOptions extends RetentionLimits {
   readonly isComplete: boolean;
-  readonly checksum: ChecksumName | undefined;
+  readonly checksum: string | undefined;
   readonly isDryRun: boolean;
 }
 
@@ -31,12 +30,6 @@ interface CommandRow extends CommandInfo {
   /** Runs the command. @returns false, or a promise that resolves to false, if errors were found. */
   readonly run: (call: ArchiveToolCall, args: readonly string[], options: ArchiveToolOptions) => unknown;
 }
-
-const CHECKSUM_NAMES: Readonly<Record<string, ChecksumName>> = {
-  'CRC-32': 'CRC-32',
-  'CRC-32C': 'CRC-32C',
-  ...CHECKSUM_ALIASES,
-};
 
 const MAX_ENTRIES_NOTICE = 'max-entries is deprecated please use capacity.';
 
@@ -91,10 +84,10 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   checksum: {
     group: 'Check and repair',
     usage: '<name> [recordingId]',
-    doc: 'Stores checksums in the last segment of each recording, with -a in all segments; CRC-32 or CRC-32C.',
+    doc: 'Stores checksums in the last segment of each recording, with -a in all segments; CRC-32, CRC-32C, or your module.',
     options: ['all', 'force'],
     run: (call, [name = '', id], { isComplete }) =>
-      addChecksums(call, { checksum: parseChecksumName(name), recordingId: parseOptionalId(id), isComplete }),
+      addChecksums(call, { checksum: name, recordingId: parseOptionalId(id), isComplete }),
   },
   'mark-invalid': {
     group: 'Check and repair',
@@ -149,18 +142,6 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     run: (call) => call.print(MAX_ENTRIES_NOTICE),
   },
 };
-
-/**
- * Parses the name of a checksum. The names of Java Aeron's checksum classes are accepted too.
- * @throws AeronError INVALID_ARGUMENT
- */
-export function parseChecksumName(name: string): ChecksumName {
-  const known = Object.hasOwn(CHECKSUM_NAMES, name) ? CHECKSUM_NAMES[name] : undefined;
-  if (known === undefined) {
-    throw new AeronError('INVALID_ARGUMENT', `unknown checksum: ${name}: expected CRC-32 or CRC-32C`);
-  }
-  return known;
-}
 
 function parseOptionalId(text: string | undefined): number | undefined {
   return text === undefined ? undefined : parseId(text);

@@ -6,7 +6,7 @@
 import { RecordingState } from '@aeron/codecs/archive';
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
-import { type Checksum, type ChecksumName, createChecksum } from '../checksum/checksum.ts';
+import { type Checksum, loadChecksum } from '../checksum/checksum.ts';
 import { hasValidChecksum } from '../checksum/payload-checksums.ts';
 import { segmentBasePosition } from '../common/segment-files.ts';
 import { CATALOG_FILE_NAME, ENTRY_HEADER_LENGTH, scanCatalog } from '../storage/catalog-layout.ts';
@@ -25,8 +25,8 @@ export interface VerifyOptions {
   readonly recordingId?: number | undefined;
   /** Look at all segments, not only at the last one of each recording. */
   readonly isComplete?: boolean;
-  /** Compare the checksums of frames and descriptions. */
-  readonly checksum?: ChecksumName | undefined;
+  /** Compare the checksums of frames and descriptions. A text is read as in the setting `recordChecksum`. */
+  readonly checksum?: string | Checksum | undefined;
 }
 
 /** @returns whether there were no errors. */
@@ -35,7 +35,8 @@ export function verify(call: ArchiveToolCall, options: VerifyOptions = {}): Prom
     const { recordings } = readCatalog(call);
     const { recordingId } = options;
     const chosen = recordingId === undefined ? recordings : [findRecording(recordings, recordingId)];
-    const verifier = new Verifier(call, options);
+    const checksum = options.checksum === undefined ? undefined : await loadChecksum('checksum', options.checksum);
+    const verifier = new Verifier(call, options, checksum);
     let errorCount = 0;
     for (const recording of chosen) {
       errorCount += (await verifier.verify(recording)) ? 0 : 1;
@@ -52,10 +53,10 @@ class Verifier {
   readonly #corruptDescriptions: ReadonlySet<number>;
   readonly #buffer = createFrameBuffer();
 
-  constructor(call: ArchiveToolCall, { isComplete = false, checksum }: VerifyOptions) {
+  constructor(call: ArchiveToolCall, { isComplete = false }: VerifyOptions, checksum: Checksum | undefined) {
     this.#call = call;
     this.#isComplete = isComplete;
-    this.#checksum = checksum && createChecksum(checksum);
+    this.#checksum = checksum;
     this.#segments = segmentsOf(call).list();
     this.#corruptDescriptions = new Set(this.#checksum === undefined ? [] : findCorrupt(call, this.#checksum));
   }

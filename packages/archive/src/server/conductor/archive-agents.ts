@@ -21,6 +21,7 @@ import {
 } from '@aeron/core/internal';
 import { FileIoCounters } from '../../common/archive-counters.ts';
 import type { ArchiveConfig } from '../../config/archive-config.ts';
+import type { ArchiveChecksums } from '../../config/checksums.ts';
 import { Recorder } from '../../recorder/recorder.ts';
 import type { RecorderCommand, RecorderReply } from '../../recorder/recorder-commands.ts';
 import { Replayer } from '../../replayer/replayer.ts';
@@ -46,6 +47,7 @@ export const ARCHIVE_QUEUE_NAMES = [
 export interface AgentDependencies {
   readonly platform: Platform;
   readonly config: ArchiveConfig;
+  readonly checksums: ArchiveChecksums;
   readonly counters: CountersReader;
   readonly fileIoCounterIds: ServerCounters['fileIo'];
   readonly queues: AgentQueues<ArchiveQueueContents>;
@@ -71,13 +73,13 @@ export function createReplayer(dependencies: AgentDependencies): Replayer {
 
 /** What the recorder and the replayer both need. */
 function storageDependencies(
-  { platform, config, counters, fileIoCounterIds, wakeFile, tracker }: AgentDependencies,
+  { platform, config, checksums, counters, fileIoCounterIds, wakeFile, tracker }: AgentDependencies,
   agent: 'recorder' | 'replayer',
 ) {
   const { files, mapper, clock } = platform;
   const fileIo = new FileIoCounters(counters, fileIoCounterIds[agent]);
   const schedule = new Schedule(platform, { ...(tracker && { tracker }) });
-  return { files, mapper, clock, counters, fileIo, config, wakeFile, schedule };
+  return { files, mapper, clock, counters, fileIo, config, checksum: checksums[agent], wakeFile, schedule };
 }
 
 /** All agents as one, for the modes with a single thread. */

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Finds the payload checksums that the settings name. Each thread loads modules for itself. */
+import { type Checksum, loadChecksum } from '../checksum/checksum.ts';
+import type { ArchiveConfig } from './archive-config.ts';
+
+/** The checksum that the recorder stores, and the one that the replayer verifies. */
+export type ArchiveChecksums = Readonly<Record<'recorder' | 'replayer', Checksum | undefined>>;
+
+/**
+ * @param given the option `checksum`, which replaces both settings.
+ * @throws ConfigurationError.
+ */
+export async function loadChecksums(config: ArchiveConfig, given?: Checksum): Promise<ArchiveChecksums> {
+  if (given !== undefined) {
+    const checksum = await loadChecksum('checksum', given);
+    return { recorder: checksum, replayer: checksum };
+  }
+  const load = (property: string, name: string | undefined) => (name ? loadChecksum(property, name) : undefined);
+  return {
+    recorder: await load('aeron.archive.record.checksum', config.recordChecksum),
+    replayer: await load('aeron.archive.replay.checksum', config.replayChecksum),
+  };
+}

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+import { DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_SESSION_ID_OFFSET } from '@aeron/codecs/internal';
+import { AtomicBuffer } from '@aeron/core';
+import type { Checksum } from '../checksum/checksum.ts';
+import { ArchiveClient } from '../client/archive-client.ts';
+import { ARCHIVE_DIRECTORY, ArchiveStage } from '../testing/archive-stage.ts';
+import { RawArchiveClient } from '../testing/raw-archive-client.ts';
+import { messagesFrom, recordStream, replayMessages } from '../testing/recorded-streams.ts';
+import { addChecksums } from '../tools/add-checksums.ts';
+import { verify } from '../tools/verify.ts';
+
+const MESSAGE_COUNT = 5;
+const SEGMENT = `${ARCHIVE_DIRECTORY}/0-0.rec`;
+/** Its results are unsigned, like those of most libraries. */
+const checksum: Checksum = (buffer, offset, length) =>
+  buffer.subarray(offset, length).reduce((sum, byte) => sum + byte, 2 ** 31);
+
+async function recorded(protectRecordings: boolean): Promise<ArchiveStage> {
+  const stage = await ArchiveStage.open({ checksum, protectRecordings });
+  await recordStream(stage, await RawArchiveClient.connect(stage), { messageCount: MESSAGE_COUNT });
+  await stage.stopArchive();
+  return stage;
+}
+
+describe("an application's own checksum", () => {
+  it('is stored with each frame, and a replay finds a changed byte by it', async () => {
+    const stage = await recorded(false);
+    const { files } = stage.platform();
+    const segment = new AtomicBuffer(Uint8Array.from(files.read(SEGMENT)));
+    expect(segment.getInt32(DATA_HEADER_SESSION_ID_OFFSET) >>> 0).toBe(checksum(segment, DATA_HEADER_BLOCK_LENGTH, 32));
+    segment.putUint8(DATA_HEADER_BLOCK_LENGTH, 0);
+    files.write(SEGMENT, segment.bytes);
+    await stage.startArchive();
+    const client = await stage.settle(ArchiveClient.connect({ aeron: stage.connect() }));
+    await expect(stage.settle(client.replay(0)[Symbol.asyncIterator]().next())).rejects.toThrow('checksum mismatch');
+  });
+
+  it.each([false, true])('leaves a recording readable after the tools: isProtected=%s', async (isProtected) => {
+    const stage = await recorded(isProtected);
+    const yes = async () => true;
+    const call = {
+      platform: stage.platform(),
+      directory: ARCHIVE_DIRECTORY,
+      print: () => undefined,
+      confirm: yes,
+      askForMore: yes,
+    };
+    await stage.settle(addChecksums(call, { checksum }));
+    expect(await stage.settle(verify(call, { checksum }))).toBe(true);
+    await stage.startArchive();
+    const messages = await replayMessages(stage, await RawArchiveClient.connect(stage), 0);
+    expect(messages).toEqual(messagesFrom(0, MESSAGE_COUNT));
+  });
+
+  it.each([
+    [{ checksum: (async () => 1) as never }, 'must be a function that returns an integer'],
+    [{ checksum, threadingMode: 'DEDICATED', callingThread: 'guest' }, 'name its module'],
+    [{ recordChecksum: 'CRC-33' }, 'aeron.archive.record.checksum=CRC-33'],
+  ] as const)('is refused at the start if it could not work: %j', async (options, problem) => {
+    await expect(ArchiveStage.open(options)).rejects.toThrow(problem);
+  });
+});
