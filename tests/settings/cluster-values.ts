@@ -109,6 +109,7 @@ export const CLUSTER_VALUES: Rows = {
   'aeron.cluster.authenticator.supplier': PLUGIN,
   'aeron.cluster.authorisation.service.supplier': oursOnly(scripted(['ALLOW_ALL'])),
   'aeron.cluster.clock': anywhere(['io.aeron.cluster.NanosecondClusterClock', 'MICROS']),
+  'aeron.cluster.clock.supplier': PLUGIN,
   'aeron.cluster.timer.service.supplier': anywhere([
     'io.aeron.cluster.WheelTimerServiceSupplier',
     'io.aeron.cluster.PriorityHeapTimerServiceSupplier',

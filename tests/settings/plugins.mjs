@@ -24,3 +24,4 @@ export function createAuthenticator() {
 export const createAuthorisationService = () => ({ isAuthorised: () => true });
 export const createAppVersionValidator = () => (own, found) => own === found;
 export const createErrorHandler = () => (error, next) => next(error);
+export const createClusterClock = () => ({ time: Date.now });

@@ -249,7 +249,11 @@ export const PACKAGES: readonly PackageMap[] = [
         'Run `aeron-cluster --version`.',
       ],
       ['Cluster.Role', '{cluster:ClusterRole} is a string.'],
-      ['MillisecondClusterClock NanosecondClusterClock ClusterClock', 'Set {cluster:ConsensusModuleOptions.timeUnit}.'],
+      ['MillisecondClusterClock NanosecondClusterClock', 'Set {cluster:ConsensusModuleOptions.timeUnit}.'],
+      [
+        'ClusterClock',
+        'Pass a {cluster:ClusterClock} in {cluster:ConsensusModuleOptions.clusterClock}, or name its module in {cluster:ConsensusModuleOptions.clusterClockSupplier}. Timeouts do not use it.',
+      ],
       ['ClusteredServiceContainer.Configuration ClusteredServiceContainer.Context', '{cluster:ContainerOptions}'],
       ['ConsensusModule.Configuration ConsensusModule.Context', '{cluster:ConsensusModuleOptions}'],
       [

@@ -392,7 +392,7 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
       standbySnapshotNotificationProcessingDelayNs maxConcurrentSessions sessionTimeoutNs
       leaderHeartbeatTimeoutNs leaderHeartbeatIntervalNs startupCanvassTimeoutNs electionTimeoutNs
       electionStatusIntervalNs terminationTimeoutNs cycleThresholdNs totalSnapshotDurationThresholdNs
-      agentRoleName idleStrategy errorHandler aeronDirectoryName authenticatorSupplier
+      agentRoleName idleStrategy errorHandler aeronDirectoryName authenticatorSupplier clusterClock
       authorisationServiceSupplier errorBufferLength timerServiceSupplier acceptStandbySnapshots
       enableControlOnConsensusChannel enableControlOnLogControl`,
     other: [
@@ -401,7 +401,7 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
         '{clusterDirectoryName}, {markFileDirectoryName}, {servicesDirectoryName}, {idleStrategy}',
       ],
       ['deleteDirOnStart deleteDirectory', '{deleteClusterOnStart}'],
-      ['clusterClock consensusModuleExtension useAgentInvoker', '{timeUnit}, {extension}, {callingThread}'],
+      ['consensusModuleExtension useAgentInvoker', '{extension}, {callingThread}'],
       ['archiveContext', '{archiveControlChannel}, {archiveControlStreamId}'],
       ['fileSyncLevel', '{archive:ArchiveOptions.fileSyncLevel}'],
       ['nameResolver', '{driver:DriverSuppliers.nameResolver}'],

@@ -89,6 +89,10 @@ export const sessionSettings = settingsTable(
       default: 'MILLIS',
       doc: 'Unit of timestamps and timer deadlines, the same on all members. In nanoseconds, the clock advances in steps of 256, and `cluster.timeExact` has all digits of the time of a Java leader.',
     }),
+    clusterClockSupplier: text({
+      property: 'aeron.cluster.clock.supplier',
+      doc: 'A module whose export `createClusterClock` returns a ClusterClock. The clock of the leader then gives cluster time alone. Unset: the wall clocks of a quorum.',
+    }),
     timerServiceSupplier: ignored(
       choice(['wheel', 'heap'], {
         property: 'aeron.cluster.timer.service.supplier',

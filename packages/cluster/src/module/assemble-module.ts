@@ -36,8 +36,9 @@ import {
 import { MemberFiles } from '../files/member-files.ts';
 import { hasRecord } from '../files/member-record.ts';
 import { isRemoved } from '../files/removal-marker.ts';
-import { ClusterClock } from '../state/cluster-clock.ts';
+import { SlewedClock } from '../state/cluster-clock.ts';
 import { ReplicatedState } from '../state/replicated-state.ts';
+import { SuppliedClock } from '../state/supplied-clock.ts';
 import { addModuleCounters, awaitFreeClusterId } from '../status/component-counters.ts';
 import { Pauses } from '../status/pauses.ts';
 import { Readiness } from '../status/readiness.ts';
@@ -182,7 +183,9 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
   membership.onChange(() => digests.setVoters(membership.voters));
   const counters = await addModuleCounters(aeron, config);
   errors.counter = counters.errors;
-  const clusterClock = new ClusterClock(platform.clock, config.timeUnit);
+  const clusterClock = plan.suppliedClock
+    ? new SuppliedClock(plan.suppliedClock, config.timeUnit, onError)
+    : new SlewedClock(platform.clock, config.timeUnit);
   const events = findEvents(clusterEvents, platform);
   const extension = plan.extension && new ExtensionHost(plan.extension, { aeron, config, onError, platform });
   const shared = {

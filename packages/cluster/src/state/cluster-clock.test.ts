@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { votersOf } from '../consensus/configuration.ts';
-import { ClusterClock, UNITS_PER_MS, WallClocks } from './cluster-clock.ts';
+import { SlewedClock, UNITS_PER_MS, WallClocks } from './cluster-clock.ts';
 
 const voters = (...ids: number[]) => votersOf({ members: ids.map((id) => ({ id, role: 'voter' })) }, 0);
 
@@ -10,7 +10,7 @@ it.each(['MILLIS', 'NANOS'] as const)(
   'cluster time in %s slowly returns to wall clocks that have gone back',
   (unit) => {
     let nowMs = 0;
-    const clock = new ClusterClock({ nanoTime: () => nowMs * 1e6 }, unit);
+    const clock = new SlewedClock({ nanoTime: () => nowMs * 1e6 }, unit);
     clock.advanceTo((WALL_MS + 3000) * UNITS_PER_MS[unit]);
     for (let last = clock.timeMs(); nowMs < 2 * 3_600_000; last = clock.timeMs()) {
       nowMs += 10_000;
@@ -24,7 +24,7 @@ it.each(['MILLIS', 'NANOS'] as const)(
 it('a follower whose monotonic clock is fast is not ahead of its leader after an idle month', () => {
   const MONTH_MS = 30 * 86_400_000;
   let nowMs = 0;
-  const clock = new ClusterClock({ nanoTime: () => nowMs * 1.0002 * 1e6 });
+  const clock = new SlewedClock({ nanoTime: () => nowMs * 1.0002 * 1e6 });
   clock.advanceTo(WALL_MS);
   clock.follow(undefined);
   nowMs = MONTH_MS;
@@ -70,7 +70,7 @@ describe('the agreed time of three members', () => {
 
 it('cluster time runs on during a pause that timeouts leave out', () => {
   let pausedMs = 0;
-  const clock = new ClusterClock({ nanoTime: () => 0, elapsedNs: () => pausedMs * 1e6 });
+  const clock = new SlewedClock({ nanoTime: () => 0, elapsedNs: () => pausedMs * 1e6 });
   pausedMs = 5000;
   expect(clock.timeMs()).toBe(5000);
 });

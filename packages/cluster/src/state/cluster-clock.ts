@@ -33,6 +33,9 @@ const WRONG_OFFSET_MS = 2000;
  */
 const WRONG_FOR_MS = 1000;
 
+/** Cluster time as the module uses it, from our own clock or from that of the application. */
+export type ClusterTime = Pick<SlewedClock, 'time' | 'timeMs' | 'nsUntil' | 'advanceTo'>;
+
 /**
  * The clock for the timestamps of log entries. It counts from 1970, never goes back, and never stands still. It
  * advances from the latest time that it was given, at the speed of the monotonic clock, even while the process is
@@ -40,7 +43,7 @@ const WRONG_FOR_MS = 1000;
  *
  * @source aeron-cluster/MillisecondClusterClock, aeron-cluster/NanosecondClusterClock
  */
-export class ClusterClock {
+export class SlewedClock {
   readonly #clock: Pick<Clock, 'elapsedNs' | 'nanoTime'>;
   readonly #unitsPerMs: number;
   /**

@@ -27,6 +27,7 @@ import {
 } from '../../config/consensus-module-config.ts';
 import { type MemberPolicy, policyOf } from '../../config/member-policy.ts';
 import { type AppVersionValidator, withAppVersionValidator } from '../../config/versions.ts';
+import { type ClusterClock, checkClusterClock } from '../../state/supplied-clock.ts';
 import type { ConsensusModuleExtension } from './consensus-module-extension.ts';
 
 /** The options that are code, not data. */
@@ -41,6 +42,8 @@ export interface ConsensusModuleDependencies extends ServerDependencies {
   readonly authenticator?: Authenticator;
   /** Decides what clients may do. Replaces the setting `authorisationServiceSupplier`. */
   readonly authorisationService?: AuthorisationService;
+  /** Gives the timestamps of entries, and lets timers expire. Replaces the setting `clusterClockSupplier`. */
+  readonly clusterClock?: ClusterClock;
   /** Runs inside the module in place of services. Replaces the setting `extensionModule`. */
   readonly extension?: ConsensusModuleExtension;
   /** Decides which other versions of the application are accepted. Replaces the setting `appVersionValidatorModule`. */
@@ -60,6 +63,7 @@ export interface ConsensusModulePlan {
   readonly authenticator: Authenticator;
   readonly authorisationService: AuthorisationService;
   readonly policy: MemberPolicy;
+  readonly suppliedClock: ClusterClock | undefined;
   readonly extension: ConsensusModuleExtension | undefined;
   readonly signal: AbortSignal | undefined;
 }
@@ -90,6 +94,7 @@ export async function planConsensusModule(options: ConsensusModuleOptions): Prom
     callingThread = 'guest',
     authenticator,
     authorisationService,
+    clusterClock,
     extension,
     appVersionValidator,
     properties = {},
@@ -107,9 +112,12 @@ export async function planConsensusModule(options: ConsensusModuleOptions): Prom
     logger.log('SETTING_NOT_APPLIED', text);
   }
   const access = await resolveAccess(config, { authenticator, authorisationService });
+  const suppliedClock = await resolveClock(config, clusterClock);
+  const timeUnit = suppliedClock?.timeUnit ?? config.timeUnit;
   return {
     ...access,
-    config: await withAppVersionValidator(config, appVersionValidator),
+    suppliedClock,
+    config: await withAppVersionValidator({ ...config, timeUnit }, appVersionValidator),
     platform: options.platform ?? nodePlatform({ fileAccess: config.fileAccess }),
     logger,
     callingThread,
@@ -140,6 +148,20 @@ async function resolveAccess(
     [...AUTHORISATION_SERVICES].find(([, each]) => each === authorisationService) ?? [];
   const hasAuthenticator = authenticator !== ALLOW_ALL_AUTHENTICATOR;
   return { authenticator, authorisationService, policy: policyOf({ ...config, hasAuthenticator, authorisationName }) };
+}
+
+async function resolveClock(
+  { clusterClockSupplier }: ConsensusModuleConfig,
+  given: ClusterClock | undefined,
+): Promise<ClusterClock | undefined> {
+  if (given === undefined && clusterClockSupplier === undefined) {
+    return undefined;
+  }
+  const clock: ClusterClock =
+    given ??
+    (await createConfigured('aeron.cluster.clock.supplier', String(clusterClockSupplier), 'createClusterClock'));
+  checkClusterClock(clock);
+  return clock;
 }
 
 async function resolveExtension(

@@ -9,7 +9,7 @@ import type { MemberPolicy } from '../../config/member-policy.ts';
 import type { MemberFiles } from '../../files/member-files.ts';
 import type { RecordingLog } from '../../files/recording-log.ts';
 import { serviceFilesRoot } from '../../files/service-file-list.ts';
-import type { ClusterClock } from '../../state/cluster-clock.ts';
+import type { ClusterTime } from '../../state/cluster-clock.ts';
 import type { ModuleCounters } from '../../status/component-counters.ts';
 import type { Pauses } from '../../status/pauses.ts';
 import type { Readiness } from '../../status/readiness.ts';
@@ -23,7 +23,7 @@ export interface ModuleDependencies {
   readonly platform: Platform;
   /** The Aeron client. The module's agent runs its conductor through an invoker. */
   readonly aeron: Aeron;
-  readonly clusterClock: ClusterClock;
+  readonly clusterClock: ClusterTime;
   readonly recordingLog: RecordingLog;
   readonly memberFiles: MemberFiles;
   readonly membership: CurrentMembership;

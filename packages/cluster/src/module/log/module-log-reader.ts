@@ -19,7 +19,7 @@ import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { ClusterActionName, Input } from '../../consensus/inputs.ts';
 import { newSessionRun } from '../../protocol/session-batch.ts';
 import { isSessionMessage, SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
-import type { ClusterClock } from '../../state/cluster-clock.ts';
+import type { ClusterTime } from '../../state/cluster-clock.ts';
 import { serviceIdOf } from '../../state/pending-service-messages.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
 import { checkCompatible } from '../base/compatibility.ts';
@@ -112,7 +112,7 @@ const ACTION_NAMES = new Map<number, ClusterActionName>(
 
 export interface LogEntryTargets extends EventOrigin {
   readonly state: ReplicatedState;
-  readonly clusterClock: ClusterClock;
+  readonly clusterClock: ClusterTime;
   readonly config: ConsensusModuleConfig;
   readonly view: ConsensusView;
   /** The time of the monotonic clock. */

@@ -161,7 +161,7 @@ function decode<Name extends MessageName, Fields extends object>(
 
 /**
  * Decodes the message, and converts its timestamp to a number. The decoder may return a time in ns as a bigint, but the
- * module keeps each time as a number, as `ClusterClock` does.
+ * module keeps each time as a number, as `SlewedClock` does.
  */
 function decodeNewLeadershipTerm(flyweight: NewLeadershipTermFlyweight): NewLeadershipTerm {
   const message = decode('NewLeadershipTerm', flyweight);

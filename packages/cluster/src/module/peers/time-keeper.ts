@@ -5,7 +5,7 @@ import { AeronError, elapsedNs, NS_PER_MS } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Effect } from '../../consensus/effects.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
-import { type ClockFinding, WallClocks } from '../../state/cluster-clock.ts';
+import { type ClockFinding, SlewedClock, WallClocks } from '../../state/cluster-clock.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { Origin } from './member-inbox.ts';
 
@@ -48,6 +48,9 @@ export class TimeKeeper {
   /** Call it every few milliseconds. */
   poll(): void {
     const { clusterClock, config, counters, platform } = this.#dependencies;
+    if (!(clusterClock instanceof SlewedClock)) {
+      return; // The application's own clock need not agree with any wall clock.
+    }
     const wallMs = platform.clock.epochMs();
     const nowMs = elapsedNs(platform.clock) / NS_PER_MS;
     this.#clocks.onReading(config.clusterMemberId, wallMs, nowMs);

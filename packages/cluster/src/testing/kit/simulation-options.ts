@@ -7,7 +7,10 @@ import type { ClusteredService } from '../../service/clustered-service.ts';
 /** Returns the dependencies of the consensus module of a member. */
 export type ModuleFactory = (
   memberId: number,
-) => Pick<ConsensusModuleDependencies, 'authenticator' | 'authorisationService' | 'extension' | 'appVersionValidator'>;
+) => Pick<
+  ConsensusModuleDependencies,
+  'authenticator' | 'authorisationService' | 'clusterClock' | 'extension' | 'appVersionValidator'
+>;
 
 /** Creates a service with its initial state. It is called for each start of each node. */
 export type ServiceFactory<Service extends ClusteredService = ClusteredService> = () => Service;

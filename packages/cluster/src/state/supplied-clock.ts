@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Cluster time from a clock that the application supplies. */
+import { AeronError, ConfigurationError, type ErrorHandler, toError } from '@aeron/core/internal';
+import { type ClusterTime, UNITS_PER_MS } from './cluster-clock.ts';
+
+/**
+ * Your own source of cluster time, such as a precise hardware clock, or a clock that a test advances. The leader's
+ * clock alone gives the timestamps of entries, and lets timers expire. Cluster time never goes back: it stands still
+ * while the clock is behind. Timeouts of sessions and elections do not use it.
+ *
+ * @source aeron-cluster/ClusterClock
+ */
+export interface ClusterClock {
+  /** The unit of `time`, which must be the same on all members. It replaces the setting `timeUnit`. */
+  readonly timeUnit?: 'MILLIS' | 'MICROS' | 'NANOS';
+  /** The time since 1970. It is read for each entry, so it must be fast. A `bigint` is rounded to a number. */
+  time(): number | bigint;
+}
+
+const MAX_TIME = 2 ** 63;
+
+/** @throws ConfigurationError if the clock has an unknown unit, or can't be read. */
+export function checkClusterClock(clock: ClusterClock): void {
+  try {
+    readTime(clock);
+  } catch (cause) {
+    throw new ConfigurationError(`the supplied cluster clock can't be read: ${toError(cause).message}`, { cause });
+  }
+  if (clock.timeUnit !== undefined && !Object.hasOwn(UNITS_PER_MS, clock.timeUnit)) {
+    throw new ConfigurationError(`a cluster clock counts in MILLIS, MICROS or NANOS: timeUnit=${clock.timeUnit}`);
+  }
+}
+
+export class SuppliedClock implements ClusterTime {
+  readonly #clock: ClusterClock;
+  readonly #unitsPerMs: number;
+  readonly #onError: ErrorHandler;
+  #latestTime = 0;
+  #isFailing = false;
+
+  constructor(clock: ClusterClock, timeUnit: keyof typeof UNITS_PER_MS, onError: ErrorHandler) {
+    this.#clock = clock;
+    this.#unitsPerMs = UNITS_PER_MS[timeUnit];
+    this.#onError = onError;
+  }
+
+  /** Never throws, because its callers are in the middle of appending an entry or storing a term. */
+  time(): number {
+    try {
+      this.advanceTo(readTime(this.#clock));
+      this.#isFailing = false;
+    } catch (cause) {
+      if (!this.#isFailing) {
+        this.#isFailing = true;
+        const text = `cluster time stands still while the supplied clock can't be read: ${toError(cause).message}`;
+        this.#onError(new AeronError('CLUSTER_CLOCK', text, { cause }));
+      }
+    }
+    return this.#latestTime;
+  }
+
+  timeMs(): number {
+    return this.time() / this.#unitsPerMs;
+  }
+
+  /** The clock may jump at any moment, so each deadline may be near. */
+  nsUntil(): number {
+    return 0;
+  }
+
+  advanceTo(timestamp: number): void {
+    this.#latestTime = Math.max(this.#latestTime, timestamp);
+  }
+}
+
+function readTime(clock: ClusterClock): number {
+  const given = clock.time();
+  const time = Math.floor(Number(given));
+  if (!(time >= 0 && time < MAX_TIME)) {
+    throw new RangeError(`a time must be a number from 0 to 2^63: time=${given}`);
+  }
+  return time;
+}
