@@ -9,6 +9,7 @@
  */
 
 export {
+  type BackupSnapshot,
   CLUSTER_BACKUP_STATES,
   type ClusterBackupEvents,
   type ClusterBackupState,

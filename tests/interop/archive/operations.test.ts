@@ -162,9 +162,7 @@ describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveK
     expect(await user.archive.tryStopRecordingByIdentity(recordingId)).toBe(true);
     await eventually('stopped', async () => (await user.archive.getStopPosition(recordingId)) === 0);
     expect(await user.archive.tryStopRecordingByIdentity(recordingId)).toBe(false);
-    // The Java client throws for a recording that has never existed.
-    const isStopped = await user.archive.tryStopRecordingByIdentity(NO_RECORDING).catch(() => false);
-    expect(isStopped).toBe(false);
+    expect(await refusalOf(user.archive.tryStopRecordingByIdentity(NO_RECORDING))).toBe('UNKNOWN_RECORDING');
     await user.client.closePublication('p');
   });
 

@@ -262,7 +262,10 @@ export const PACKAGES: readonly PackageMap[] = [
         '{cluster:ClusterBackupOptions}',
       ],
       ['ClusterBackup.State', '{cluster:ClusterBackupState}'],
-      ['ClusterBackupEventsListener', '{cluster:ClusterBackupEvents}'],
+      [
+        'ClusterBackupEventsListener',
+        '{cluster:ClusterBackupEvents}. `onBackupQuery` is the state BACKUP_QUERY. Members come as text, and progress has no counter id.',
+      ],
       [
         'ClusterBackupAgent ClusterBackupMediaDriver',
         'Launch an {archive:ArchivingMediaDriver} and a {cluster:ClusterBackup}.',

@@ -142,6 +142,14 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
     other: [
       ['context', '{settings}'],
       [
+        'state',
+        'It becomes DISCONNECTED without a call. A request then fails with `ARCHIVE_DISCONNECTED`, and later ones with `CLOSED`; neither is an {archive:ArchiveError}. A listener may make requests.',
+      ],
+      [
+        'addRecordedPublication addRecordedExclusivePublication',
+        'As in Java, offers can succeed after the recording has ended. {archive:ArchiveClient} prevents that.',
+      ],
+      [
         'asyncConnect',
         'Poll an {archive/low-level:AsyncConnect}. It gives an {archive/low-level:ArchiveSession}, which needs no promises.',
       ],
@@ -182,11 +190,8 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
   {
     java: 'io.aeron.archive.client.ReplayParams',
     ours: 'archive:ReplayParams',
-    same: 'position length boundingLimitCounterId fileIoMaxLength replayToken',
-    other: [
-      ['subscriptionRegistrationId', '{archive/low-level:AeronArchive.replay} sets up a response channel by itself.'],
-      ['reset isBounded', 'This is a plain object.'],
-    ],
+    same: 'position length boundingLimitCounterId fileIoMaxLength replayToken subscriptionRegistrationId',
+    other: [['reset isBounded', 'This is a plain object.']],
   },
   {
     java: 'io.aeron.archive.client.ReplicationParams',
@@ -267,7 +272,19 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
         'egressListenerExtension controlledEgressListenerExtension',
         '{cluster/low-level:EgressListener.onForeignMessage}',
       ],
-      ['onNewLeader', '{pollEgress} calls it, with the event and its image.'],
+      [
+        'onNewLeader',
+        '{pollEgress} calls it, with the event and its image. It does not wait for the new {ingressPublication}, which is undefined until then.',
+      ],
+      [
+        'offer tryClaim',
+        'Between two leaders they return `NOT_CONNECTED`, so `CLOSED` is final. An array of parts needs no free slot for the header.',
+      ],
+      [
+        'sendKeepAlive sendAdminRequestToTakeASnapshot',
+        'They return false between two leaders and at the maximum position, where Java may throw.',
+      ],
+      ['isClosed', 'It is true as soon as the session ends, and not only after the next poll. {closeReason} says why.'],
     ],
   },
   {
@@ -431,6 +448,10 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
         READ_COUNTERS,
       ],
       ['context conductorAgentInvoker', 'The backup runs on the event loop. Read {state} and {logPosition}.'],
+      [
+        'launch',
+        'A later query skips LIVE_LOG_RECORD and LIVE_LOG_REPLAY. A member that refuses or is unreachable is reported only if no other one serves. A stalled copy of the log is reported too.',
+      ],
     ],
   },
   {

@@ -8,8 +8,8 @@
 import { Aeron, type ConcurrentPublication, type ExclusivePublication } from '@aeron/client';
 import { ownAeronOptions, pollUntil, SessionRunner, untilConnected } from '@aeron/client/internal';
 import { ChannelUri, NULL_VALUE } from '@aeron/codecs/internal';
-import { AeronError, type Task } from '@aeron/core/internal';
-import type { ArchiveError } from '../common/archive-error.ts';
+import { millisecondsOf, NS_PER_MS, type Task, within } from '@aeron/core/internal';
+import { ArchiveError } from '../common/archive-error.ts';
 import { segmentBasePosition } from '../common/segment-files.ts';
 import type { StorageSpace } from '../common/storage-space.ts';
 import { type ArchiveClientOptions, resolveArchiveClientOptions } from './control/archive-client-options.ts';
@@ -31,7 +31,7 @@ import {
 import { requestOf } from './control/request-of.ts';
 import { checkReplayChannel } from './following/replay-channel.ts';
 import { type RecordOptions, recordFields, type SourceLocationName } from './recording/start-recording.ts';
-import { openReplay } from './replay/open-replay.ts';
+import { openReplay, type ReplayTarget, startResponseReplay } from './replay/open-replay.ts';
 import type { Replay } from './replay/replay.ts';
 
 /** Where the publisher of a recorded stream is. */
@@ -126,7 +126,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     return segmentBasePosition({ startPosition, termBufferLength, segmentFileLength }, position);
   }
 
-  /** CONNECTED; DISCONNECTED when the archive has gone; CLOSED after `close`. */
+  /** CONNECTED; DISCONNECTED when the archive has gone; CLOSED after `close`, or a request while disconnected. */
   get state(): ArchiveSession['state'] {
     return this.#session.state;
   }
@@ -163,6 +163,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   ): Promise<ArchiveRequest<DescriptorOf<Name>>> {
     const request = requestOf(this.#session, name, fields, options);
     this.#runner.wake();
+    this.#closeIfDisconnected();
     return this.aeron.waits.turns.pass(request);
   }
 
@@ -204,7 +205,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   /**
    * Adds a publication and makes the archive record it.
    *
-   * @throws AeronError AERON if this client publishes to the stream already.
+   * @throws ArchiveError if this client publishes to the stream already.
    */
   async addRecordedPublication(
     channel: string,
@@ -214,7 +215,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     const publication = await this.aeron.addPublication(channel, streamId);
     if (!publication.isOriginal) {
       publication.close();
-      throw new AeronError('AERON', `publication exists already: channel=${channel} streamId=${streamId}`);
+      throw new ArchiveError('GENERIC', `publication already added for channel=${channel} streamId=${streamId}`);
     }
     return this.#recorded(publication, options);
   }
@@ -250,6 +251,9 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   ): Promise<bigint>;
   async startReplay(recordingId: number, ...given: ReplayByParams | ReplayByRange): Promise<bigint> {
     const [replayChannel, replayStreamId, params = {}, options] = byParams(given);
+    if (ChannelUri.parse(replayChannel).hasControlModeResponse) {
+      return await this.#startResponseReplay({ recordingId, replayChannel, replayStreamId, params }, options);
+    }
     const fields = replayFields(recordingId, replayChannel, replayStreamId, params);
     return (await this.request(replayRequestName(fields), fields, options)).relevantIdExact;
   }
@@ -293,7 +297,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     const [replayChannel, replayStreamId, params = {}, { signal } = {}] = byParams(given);
     checkReplayChannel(replayChannel, this.#session.config.channels);
     const target = { recordingId, replayChannel, replayStreamId, params };
-    return await runTask(this.#session, openReplay(this.#session, target), signal);
+    return await this.#run(openReplay(this.#session, target), signal);
   }
 
   /** Ends the session. Also closes the Aeron client, unless the application has supplied it. Idempotent. */
@@ -308,6 +312,24 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   /** Like `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  #closeIfDisconnected(): void {
+    if (this.state === 'DISCONNECTED') {
+      this.close().catch(this.#session.config.errorHandler);
+    }
+  }
+
+  #run<T>(task: Task<T>, signal: AbortSignal | undefined): Promise<T> {
+    return runTask(this.#session, task, signal).finally(() => this.#closeIfDisconnected());
+  }
+
+  #startResponseReplay(target: ReplayTarget, { signal, timeoutMs }: ArchiveWaitOptions = {}): Promise<bigint> {
+    const { platform, settings } = this.#session.config;
+    const timeoutNs =
+      timeoutMs === undefined ? settings.messageTimeoutNs : millisecondsOf('timeoutMs', timeoutMs) * NS_PER_MS;
+    const problem = `the replay did not start in time: replayChannel=${target.replayChannel}`;
+    return this.#run(within(platform.clock, timeoutNs, problem, startResponseReplay(this.#session, target)), signal);
   }
 
   async #recorded<P extends ConcurrentPublication | ExclusivePublication>(

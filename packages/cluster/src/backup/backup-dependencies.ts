@@ -22,6 +22,12 @@ export const CLUSTER_BACKUP_STATES = {
 /** The current step of a backup. */
 export type ClusterBackupState = keyof typeof CLUSTER_BACKUP_STATES;
 
+/** A snapshot that the source of a backup offers. The recording is in the archive of that member. */
+export type BackupSnapshot = Pick<
+  RecordingLogEntry,
+  'recordingId' | 'leadershipTermId' | 'termBaseLogPosition' | 'logPosition' | 'serviceId'
+>;
+
 /**
  * The events of a {@link ClusterBackup}, with the arguments of their listeners.
  *
@@ -34,11 +40,16 @@ export interface ClusterBackupEvents {
    * A member has answered, and is now the source of the backup. `clusterMembers` has the same format as the setting of
    * that name.
    */
-  response: [memberId: number, leaderMemberId: number, clusterMembers: string];
+  response: [
+    memberId: number,
+    leaderMemberId: number,
+    clusterMembers: string,
+    snapshotsToRetrieve: readonly BackupSnapshot[],
+  ];
   /** The recording log has new terms or snapshots, and is on the disk. */
-  recordingLogUpdated: [entries: readonly RecordingLogEntry[]];
-  /** The copy of the log has grown. */
-  liveLogProgress: [logPosition: number];
+  recordingLogUpdated: [entries: readonly RecordingLogEntry[], snapshotsRetrieved: readonly RecordingLogEntry[]];
+  /** The copy of the log has grown. The recording is in the archive of the backup. */
+  liveLogProgress: [logPosition: number, recordingId: number];
   /** The backup has copied everything that its source had at the last query. */
   caughtUp: [logPosition: number];
   /**
@@ -56,5 +67,7 @@ export interface BackupDependencies extends BackupPlan {
   readonly recordingLog: RecordingLog;
   readonly counters: Readonly<Record<'state' | 'logPosition' | 'queryDeadline' | 'snapshots', Counter>>;
   readonly emit: EventEmitter<ClusterBackupEvents>['emit'];
+  /** Emits `recordingLogUpdated` if there are new entries, including those that a failed round has left. */
+  readonly announceEntries: () => void;
   readonly enter: (state: ClusterBackupState) => void;
 }

@@ -81,7 +81,6 @@ export class BackupRound {
     let recordingId: number | undefined;
     let { configuration, response } = found;
     while (response.memberId === first.memberId && response.logRecordingId === first.logRecordingId) {
-      const entryCount = dependencies.recordingLog.entries.length;
       this.#storeMembers(configuration);
       yield* this.#retrieveSnapshots(source.archive, response);
       yield* sweepCopies(this.#archive, dependencies.memberFiles);
@@ -93,9 +92,7 @@ export class BackupRound {
         this.#log.start(source, position, response.commitPositionCounterId),
       );
       this.#storeTerms(recordingId, response);
-      if (dependencies.recordingLog.entries.length !== entryCount) {
-        dependencies.emit('recordingLogUpdated', dependencies.recordingLog.entries);
-      }
+      dependencies.announceEntries();
       yield* this.#follow(source);
       ({ configuration, response } = yield* this.#query([endpoint]));
     }
@@ -109,9 +106,14 @@ export class BackupRound {
     counters.queryDeadline.set(Math.floor(platform.clock.epochMs() + config.intervalNs / NS_PER_MS));
     enter('BACKUP_QUERY');
     const source = yield* findSource(this.#dependencies, endpoints);
-    const { memberId, leaderMemberId, clusterMembers } = source.response;
-    emit('response', memberId, leaderMemberId, clusterMembers);
+    const { memberId, leaderMemberId, clusterMembers, snapshots } = source.response;
+    emit('response', memberId, leaderMemberId, clusterMembers, this.#storedCopyOf(snapshots) ? [] : snapshots);
     return source;
+  }
+
+  #storedCopyOf(snapshots: BackupResponseFields['snapshots']): readonly RecordingLogEntry[] | undefined {
+    const sets = snapshotSets(this.#dependencies.recordingLog.entries, snapshots.length - 1);
+    return sets.find(([{ logPosition }]) => logPosition === snapshots[0]?.logPosition);
   }
 
   *#startPosition(source: RecordedLog, { snapshots }: BackupResponseFields): Task<number | undefined> {
@@ -124,11 +126,8 @@ export class BackupRound {
 
   *#retrieveSnapshots({ config: source }: ArchiveSession, { snapshots }: BackupResponseFields): Task<void> {
     const { config, counters, enter, recordingLog } = this.#dependencies;
-    const position = snapshots[0]?.logPosition;
-    const stored = snapshotSets(recordingLog.entries, snapshots.length - 1).find(
-      ([{ logPosition }]) => logPosition === position,
-    );
-    if (position === undefined || (stored !== undefined && this.#hasCheckedFiles)) {
+    const stored = this.#storedCopyOf(snapshots);
+    if (snapshots.length === 0 || (stored !== undefined && this.#hasCheckedFiles)) {
       return;
     }
     const from = {
@@ -320,9 +319,9 @@ class LiveLog {
       const text = 'the member has stopped sending the log: it may be in an election, down or out of reach';
       throw isAeronError(cause, 'RECORDING_STOPPED') ? new AeronError('BACKUP_NO_SOURCE', text) : cause;
     }
-    if (position > counters.logPosition.get()) {
+    if (this.recordingId !== undefined && position > counters.logPosition.get()) {
       counters.logPosition.set(position);
-      emit('liveLogProgress', position);
+      emit('liveLogProgress', position, this.recordingId);
     }
   }
 

@@ -159,7 +159,7 @@ function assembleBackup(plan: BackupPlan, emit: BackupDependencies['emit']): Pro
 }
 
 async function createAgent(
-  dependencies: Omit<BackupDependencies, 'counters' | 'enter' | 'subscription'>,
+  dependencies: Omit<BackupDependencies, 'announceEntries' | 'counters' | 'enter' | 'subscription'>,
   markFile: MarkFile,
 ): Promise<BackupAgent> {
   const { aeron, config, emit, platform } = dependencies;
@@ -194,9 +194,22 @@ async function createAgent(
   };
   writeHeader(dependencies, markFile, archiveConfig.settings.controlRequestStreamId);
   markFile.signalReady(CLUSTER_PROTOCOL_VERSION, platform.clock.epochMs());
-  return new BackupAgent({ ...dependencies, counters, enter, subscription }, archive, () =>
+  const announceEntries = entryAnnouncer(dependencies);
+  return new BackupAgent({ ...dependencies, announceEntries, counters, enter, subscription }, archive, () =>
     markFile.updateActivity(platform.clock.epochMs()),
   );
+}
+
+function entryAnnouncer({ emit, recordingLog }: Pick<BackupDependencies, 'emit' | 'recordingLog'>): () => void {
+  let announced = [...recordingLog.entries];
+  return () => {
+    if (recordingLog.entries.length !== announced.length) {
+      const knownIds = new Set(announced.map(({ recordingId }) => recordingId));
+      announced = [...recordingLog.entries];
+      const retrieved = announced.filter(({ type, recordingId }) => type === 'SNAPSHOT' && !knownIds.has(recordingId));
+      emit('recordingLogUpdated', announced, retrieved);
+    }
+  };
 }
 
 function addCounter(aeron: Aeron, { config }: BackupPlan, name: ClusterCounterName) {
@@ -269,9 +282,12 @@ class BackupAgent implements Agent {
   }
 
   onClose(): void {
-    this.#dependencies.enter('CLOSED');
-    this.#round?.close();
-    this.#archive.close();
+    try {
+      this.#round?.close();
+      this.#archive.close();
+    } finally {
+      this.#dependencies.enter('CLOSED');
+    }
   }
 
   /**
@@ -294,8 +310,8 @@ class BackupAgent implements Agent {
     this.#roundAtNs = nowNs + config.coolDownIntervalNs;
     onError(error);
     round?.close();
-    enter('RESET_BACKUP');
     emit('possibleFailure', error);
+    enter('RESET_BACKUP');
   }
 }
 

@@ -5,7 +5,7 @@ import { type ArchiveSession, AsyncConnect, resolveArchiveClientOptions } from '
 import { type Aeron, FragmentAssembler, type Publication, type Subscription } from '@aeron/client';
 import { addPublication } from '@aeron/client/internal';
 import { type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client/low-level';
-import { type BackupOriginFields, type BackupResponseFields, CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { type BackupOriginFields, type BackupResponseFields, CLUSTER_SCHEMA, EventCode } from '@aeron/codecs/cluster';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, type Task, toError, until, within } from '@aeron/core/internal';
@@ -13,6 +13,7 @@ import { type ClusterMember, parseClusterMembers } from '../config/cluster-membe
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 import { initialMembersOf, type MemberConfiguration } from '../consensus/addresses.ts';
 import { configurationOf } from '../protocol/configuration-message.ts';
+import { enumNames } from '../protocol/enum-names.ts';
 import { MessageWriter } from '../protocol/message-writer.ts';
 import type { BackupDependencies } from './backup-dependencies.ts';
 import { withEndpoint } from './backup-options.ts';
@@ -127,6 +128,7 @@ export function* connectToSource(
 // Asks one member for its log, its last leadership term and a set of snapshots.
 
 const FRAGMENT_LIMIT = 10;
+const eventCodeName = enumNames(EventCode);
 
 export interface BackupQuery {
   readonly aeron: Aeron;
@@ -210,7 +212,8 @@ function* nextAnswer(
     Challenge: take,
     SessionEvent: (event) => {
       if (event.correlationId === correlationId) {
-        answer = new AeronError('CLUSTER', `the member refused the backup query: channel=${channel}: ${event.detail}`);
+        const reason = `${eventCodeName(event.code)}: ${event.detail}`;
+        answer = new AeronError('CLUSTER', `the member refused the backup query: channel=${channel}: ${reason}`);
       }
     },
   });

@@ -134,6 +134,8 @@ export class AeronCluster {
   #leaderMemberId: number;
   #deadlineNs = Number.POSITIVE_INFINITY;
   #closeReason: AeronError | undefined;
+  /** Whether `connect` has made the Aeron client, which then ends with this session. */
+  #ownsAeron = false;
 
   /**
    * @param session the session that `AsyncConnect` has opened. An application that can await a promise calls
@@ -182,11 +184,14 @@ export class AeronCluster {
   ): Promise<AeronCluster> {
     const { signal, ...others } = options;
     const config = resolveClusterClientOptions(others);
-    const aeron = config.aeron ?? (await Aeron.connect(ownAeronOptions(config, signal)));
+    const aeron =
+      config.aeron ?? (await Aeron.connect({ ...ownAeronOptions(config, signal), subscriberErrorHandler: rethrow }));
     const connecting = new AsyncConnect(aeron, config);
     try {
       const session = await untilConnected(aeron, config, connecting, signal);
-      return new AeronCluster(aeron, config, listener, session);
+      const cluster = new AeronCluster(aeron, config, listener, session);
+      cluster.#ownsAeron = config.aeron === undefined;
+      return cluster;
     } catch (error) {
       connecting.close();
       if (config.aeron === undefined) {
@@ -300,8 +305,12 @@ export class AeronCluster {
    * cluster will take a snapshot, not that the snapshot is complete.
    *
    * @returns whether the request was sent.
+   * @throws AeronError CLOSED after the session has ended.
    */
   sendAdminRequestToTakeASnapshot(correlationId: number | bigint): boolean {
+    if (this.isClosed) {
+      throw new AeronError('CLOSED', `the session is closed: clusterSessionId=${this.clusterSessionId}`);
+    }
     if (this.config.settings.readsStandby) {
       throw onlyQueries();
     }
@@ -348,19 +357,25 @@ export class AeronCluster {
     return this.#offer((publication) => offerWithHeader(otherHeader, publication, message));
   }
 
-  /** Passes messages from the cluster to the listener, and follows the leader. @returns the work count. */
+  /**
+   * Passes messages from the cluster to the listener, and follows the leader.
+   *
+   * @returns the work count.
+   * @throws what the listener throws. If you have supplied the Aeron client, its subscriber error handler decides.
+   */
   pollEgress(): number {
     if (this.isClosed) {
       return 0;
     }
-    const fragments = this.#egress.poll();
+    let workCount = this.#egress.poll();
     if (this.#earlyClose !== undefined && !this.isClosed) {
       this.#pollEarlyClose(this.#earlyClose);
     }
     if (this.#egressImage.isClosed && (this.state === 'CONNECTED' || this.state === 'AWAIT_NEW_LEADER_CONNECTION')) {
       this.#awaitNewLeader();
+      workCount++;
     }
-    return fragments + this.pollStateChanges();
+    return workCount + this.pollStateChanges();
   }
 
   /**
@@ -369,10 +384,11 @@ export class AeronCluster {
    */
   pollStateChanges(): number {
     const from = this.state;
-    if (from === 'CONNECTED') {
+    if (this.aeron.isClosed) {
+      this.#end(this.aeron.closeReason?.message ?? 'its Aeron client is closed');
+    } else if (from === 'CONNECTED') {
       return 0;
-    }
-    if (from === 'AWAIT_NEW_LEADER_CONNECTION') {
+    } else if (from === 'AWAIT_NEW_LEADER_CONNECTION') {
       this.#ingress.poll();
       if (this.#ingress.isQueued) {
         this.#deadlineNs = this.config.platform.clock.nanoTime() + this.config.settings.messageTimeoutNs;
@@ -574,6 +590,10 @@ export class AeronCluster {
       const details = `clusterSessionId=${this.clusterSessionId} leaderMemberId=${this.#leaderMemberId}`;
       this.#closeReason = new AeronError('CLUSTER_SESSION_LOST', `the session has ended: ${reason}: ${details}`);
       this.#release();
+      if (this.#ownsAeron) {
+        // This may run inside a poll, whose buffers must stay mapped until it returns.
+        queueMicrotask(() => this.aeron.close().catch(this.config.errorHandler));
+      }
     }
   }
 
@@ -592,6 +612,10 @@ const writer = new MessageWriter();
 /** The header of a query, or of a relayed message. */
 const otherHeader = newSessionHeader();
 const NO_PAYLOAD = new Uint8Array(0);
+
+function rethrow(error: Error): never {
+  throw error;
+}
 
 function onlyQueries(): AeronError {
   return new AeronError('INVALID_ARGUMENT', 'a session with a standby takes only queries: readsStandby=true');

@@ -101,6 +101,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     this.#turn = turn;
     this.#config = config;
     this.#listener = {
+      onForeignMessage: () => undefined, // It may be meant for another client on the same egress channel.
       ...listener,
       onSessionEvent: (event) => {
         if (event.code === 'CLOSED' && event.detail === 'SERVICE_ACTION') {

@@ -17,7 +17,7 @@ import {
   SessionMessageHeaderFlyweight,
 } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import type { AtomicBuffer } from '@aeron/core/internal';
+import { AeronError, type AtomicBuffer } from '@aeron/core/internal';
 import { enumNames } from '../protocol/enum-names.ts';
 import { isSessionMessage, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 
@@ -144,7 +144,11 @@ export class EgressStream {
       ) as ControlledAction;
     }
     if (length >= sbe.length && sbe.schemaId(buffer, offset) !== id) {
-      return this.#listener.onForeignMessage?.(buffer, offset, length, header) as ControlledAction;
+      if (this.#listener.onForeignMessage === undefined) {
+        const details = `schemaId=${sbe.schemaId(buffer, offset)} expected=${id}`;
+        throw new AeronError('CLUSTER', `a message of another schema needs the listener onForeignMessage: ${details}`);
+      }
+      return this.#listener.onForeignMessage(buffer, offset, length, header) as ControlledAction;
     }
     this.#router.route(buffer, offset, length, header.context as Image);
     return ControlledAction.CONTINUE;
@@ -261,7 +265,7 @@ export interface EgressListener {
   onAdminResponse?(response: ClusterAdminResponse): void;
   /**
    * Receives a message of another SBE schema, which an extension of the consensus module has sent. The bytes start with
-   * the SBE message header.
+   * the SBE message header. Without this method, such a message is an error.
    */
   onForeignMessage?(buffer: AtomicBuffer, offset: number, length: number, header: Header): unknown;
 }

@@ -339,7 +339,11 @@ export class ScriptedMember {
     const message = new CLUSTER_SCHEMA.messages[name].Flyweight().wrapAndApplyHeader(buffer, 0);
     message.set(fields as never);
     const encoded = buffer.bytes.slice(0, message.encodedLength);
-    await this.#stage.until(() => (this.#egress?.offer([encoded, payload]) ?? -1) > 0);
+    await this.sendBytes([encoded, payload]);
+  }
+
+  async sendBytes(parts: (string | Uint8Array)[]): Promise<void> {
+    await this.#stage.until(() => (this.#egress?.offer(parts) ?? -1) > 0);
   }
 
   /** Ends as if the process had died, but without the wait for a timeout. */

@@ -61,13 +61,9 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return await succeedsUnless('UNKNOWN_SUBSCRIPTION', this.#stopRecording(given));
   }
 
-  /** Stops an active recording. @returns false if it was not active, or there is none. */
+  /** Stops an active recording. @returns false if it was not active. @throws ArchiveError UNKNOWN_RECORDING. */
   async tryStopRecordingByIdentity(recordingId: number, options?: ArchiveWaitOptions): Promise<boolean> {
-    try {
-      return (await this.request('StopRecordingByIdentityRequest', { recordingId }, options)).relevantId !== 0;
-    } catch (error) {
-      return isArchiveError(error, 'UNKNOWN_RECORDING') ? false : raise(error);
-    }
+    return (await this.request('StopRecordingByIdentityRequest', { recordingId }, options)).relevantId !== 0;
   }
 
   /** Stops a replay. No error if it has ended. */
@@ -327,14 +323,9 @@ async function succeedsUnless(errorCode: ArchiveErrorCode, operation: Promise<un
     await operation;
     return true;
   } catch (error) {
-    return isArchiveError(error, errorCode) ? false : raise(error);
+    if (error instanceof ArchiveError && error.errorCode === errorCode) {
+      return false;
+    }
+    throw error;
   }
-}
-
-function isArchiveError(error: unknown, errorCode: ArchiveErrorCode): boolean {
-  return error instanceof ArchiveError && error.errorCode === errorCode;
-}
-
-function raise(error: unknown): never {
-  throw error;
 }

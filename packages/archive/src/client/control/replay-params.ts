@@ -27,6 +27,8 @@ export interface ReplayParams {
   readonly fileIoMaxLength?: Size | undefined;
   /** The token for a replay over a response channel, as returned for a `ReplayTokenRequest`. By default none. */
   readonly replayToken?: bigint | undefined;
+  /** Identifies the subscription that receives the replay. `startReplay` needs it on a response channel. */
+  readonly subscriptionRegistrationId?: number | undefined;
 }
 
 /**

@@ -13,7 +13,7 @@ import type { Image, Subscription } from '@aeron/client';
 import { addPublication, addSubscription } from '@aeron/client/internal';
 import { ChannelUri, connectionAdvice } from '@aeron/codecs/internal';
 import { AeronError, NS_PER_MS, type Task, until } from '@aeron/core/internal';
-import type { ArchiveError } from '../../common/archive-error.ts';
+import { ArchiveError } from '../../common/archive-error.ts';
 import { losslessChannel } from '../../common/lossless-channel.ts';
 import { ArchiveProxy } from '../control/archive-proxy.ts';
 import type { ArchiveRequest } from '../control/archive-request.ts';
@@ -191,7 +191,7 @@ function sessionIdOf({ relevantIdExact }: ArchiveRequest): number {
  */
 export function* openRequestStream<Step extends string>(
   { aeron, config, controlSessionId }: ArchiveSession,
-  subscription: Subscription,
+  subscription: Pick<Subscription, 'registrationId'>,
   step: Step,
 ): Task<ArchiveProxy, Step> {
   const uri = ChannelUri.parse(config.channels.request);
@@ -211,5 +211,29 @@ export function* openRequestStream<Step extends string>(
     if (proxy === undefined) {
       pending.cancel();
     }
+  }
+}
+
+/**
+ * Starts a replay over a response channel, to a subscription that the application has added.
+ *
+ * @returns the replay session id.
+ */
+export function* startResponseReplay(session: ArchiveSession, target: ReplayTarget): Task<bigint, OpenReplayStep> {
+  const { recordingId, replayChannel, replayStreamId, params } = target;
+  const { subscriptionRegistrationId: registrationId } = params;
+  if (registrationId === undefined) {
+    const problem = 'a replay over a response channel needs the parameter subscriptionRegistrationId';
+    throw new ArchiveError('GENERIC', `${problem}: replayChannel=${replayChannel}`);
+  }
+  const token = yield* settled('AWAIT_REPLAY_TOKEN', session.request('ReplayTokenRequest', { recordingId }));
+  const proxy = yield* openRequestStream(session, { registrationId }, 'AWAIT_REQUEST_PUBLICATION');
+  try {
+    const replayToken = token.relevantIdExact;
+    const fields = replayFields(recordingId, replayChannel, replayStreamId, { ...params, replayToken });
+    const request = session.request(replayRequestName(fields), fields, { proxy });
+    return (yield* settled('AWAIT_REPLAY_RESPONSE', request)).relevantIdExact;
+  } finally {
+    proxy.publication.close();
   }
 }
