@@ -7,26 +7,29 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import {
-  AddCounterFlyweight,
-  AddPublicationFlyweight,
-  AddStaticCounterFlyweight,
-  AddSubscriptionFlyweight,
+  ClientTimeoutFlyweight,
   CNC_BLOCK_LENGTH,
   COMMANDS,
-  CorrelatedCommandFlyweight,
+  CorrelatedMessageFlyweight,
   type CounterIdentity,
+  CounterMessageFlyweight,
+  CounterUpdateFlyweight,
   channelCounter,
   cncVersionVolatile,
   DataHeaderFlyweight,
-  DestinationCommandFlyweight,
+  DestinationByIdMessageFlyweight,
+  DestinationMessageFlyweight,
   DRIVER_COUNTERS,
   ErrorCode,
-  ErrorFrameFlyweight,
+  ErrorFlyweight,
+  ErrorResponseFlyweight,
   EVENTS,
   type Flyweight,
   FrameType,
-  GetNextAvailableSessionIdFlyweight,
+  GetNextAvailableSessionIdMessageFlyweight,
   heartbeatCounter,
+  ImageBuffersReadyFlyweight,
+  ImageMessageFlyweight,
   isErrorFrameValid,
   isFrameValid,
   isNakValid,
@@ -43,23 +46,16 @@ import {
   LOG_METADATA_TERM_LENGTH_OFFSET,
   localSocketAddressCounter,
   NakFlyweight,
-  OnAvailableImageFlyweight,
-  OnClientTimeoutFlyweight,
-  OnCounterFlyweight,
-  OnErrorFlyweight,
-  OnNextAvailableSessionIdFlyweight,
-  OnOperationSuccessFlyweight,
-  OnPublicationErrorFlyweight,
-  OnPublicationReadyFlyweight,
-  OnStaticCounterFlyweight,
-  OnSubscriptionReadyFlyweight,
-  OnUnavailableImageFlyweight,
+  NextAvailableSessionIdFlyweight,
+  OperationSucceededFlyweight,
+  PublicationBuffersReadyFlyweight,
+  PublicationErrorFrameFlyweight,
+  PublicationMessageFlyweight,
   parseIpAddress,
   publicationErrorFrame,
   putSourceAddress,
   RejectImageFlyweight,
   RemoveCounterFlyweight,
-  RemoveDestinationByIdFlyweight,
   RemovePublicationFlyweight,
   RemoveSubscriptionFlyweight,
   ResponseSetupFlyweight,
@@ -67,7 +63,11 @@ import {
   readCncMetadata,
   readResolutionEntry,
   SetupFlyweight,
+  StaticCounterFlyweight,
+  StaticCounterMessageFlyweight,
   StatusMessageFlyweight,
+  SubscriptionMessageFlyweight,
+  SubscriptionReadyFlyweight,
   SYSTEM_COUNTERS,
   signalCncReady,
   streamCounter,
@@ -114,26 +114,26 @@ type Fields = Readonly<Record<string, number | bigint | string | boolean | Uint8
 
 /** Name in the golden file, our flyweight, and the fields that LayoutBytes.java sets. */
 const MESSAGES: readonly (readonly [string, new () => Flyweight, Fields])[] = [
-  ['CorrelatedCommand', CorrelatedCommandFlyweight, correlated],
-  ['AddPublication', AddPublicationFlyweight, { ...correlated, streamId: -1001, channel: CHANNEL }],
+  ['CorrelatedCommand', CorrelatedMessageFlyweight, correlated],
+  ['AddPublication', PublicationMessageFlyweight, { ...correlated, streamId: -1001, channel: CHANNEL }],
   ['RemovePublication', RemovePublicationFlyweight, { ...correlated, registrationId: 77, flags: 0, revokeFlag: true }],
   [
     'AddSubscription',
-    AddSubscriptionFlyweight,
+    SubscriptionMessageFlyweight,
     { ...correlated, registrationCorrelationId: -1, streamId: 1002, channel: CHANNEL },
   ],
   ['RemoveSubscription', RemoveSubscriptionFlyweight, { ...correlated, registrationId: 78 }],
-  ['DestinationCommand', DestinationCommandFlyweight, { ...correlated, resourceRegistrationId: 79, channel: CHANNEL }],
+  ['DestinationCommand', DestinationMessageFlyweight, { ...correlated, resourceRegistrationId: 79, channel: CHANNEL }],
   [
     'RemoveDestinationById',
-    RemoveDestinationByIdFlyweight,
+    DestinationByIdMessageFlyweight,
     { ...correlated, resourceRegistrationId: 80, destinationRegistrationId: 81 },
   ],
-  ['AddCounter', AddCounterFlyweight, { ...correlated, typeId: 1101, key: KEY, label: 'golden counter' }],
+  ['AddCounter', CounterMessageFlyweight, { ...correlated, typeId: 1101, key: KEY, label: 'golden counter' }],
   ['RemoveCounter', RemoveCounterFlyweight, { ...correlated, registrationId: 82 }],
   [
     'AddStaticCounter',
-    AddStaticCounterFlyweight,
+    StaticCounterMessageFlyweight,
     { ...correlated, registrationId: 83n, typeId: 1102, key: KEY, label: 'static' },
   ],
   ['TerminateDriver', TerminateDriverFlyweight, { ...correlated, token: KEY.subarray(1, 4) }],
@@ -142,15 +142,15 @@ const MESSAGES: readonly (readonly [string, new () => Flyweight, Fields])[] = [
     RejectImageFlyweight,
     { ...correlated, imageCorrelationId: 84, position: 2 ** 40, reason: 'no reason' },
   ],
-  ['GetNextAvailableSessionId', GetNextAvailableSessionIdFlyweight, { ...correlated, streamId: 1003 }],
+  ['GetNextAvailableSessionId', GetNextAvailableSessionIdMessageFlyweight, { ...correlated, streamId: 1003 }],
   [
     'OnError',
-    OnErrorFlyweight,
+    ErrorResponseFlyweight,
     { offendingCommandCorrelationId: correlationId, errorCode: ErrorCode.STORAGE_SPACE, message: 'disk full' },
   ],
   [
     'OnAvailableImage',
-    OnAvailableImageFlyweight,
+    ImageBuffersReadyFlyweight,
     {
       correlationId,
       sessionId: -7,
@@ -163,7 +163,7 @@ const MESSAGES: readonly (readonly [string, new () => Flyweight, Fields])[] = [
   ],
   [
     'OnPublicationReady',
-    OnPublicationReadyFlyweight,
+    PublicationBuffersReadyFlyweight,
     {
       correlationId,
       registrationId: 86,
@@ -174,27 +174,27 @@ const MESSAGES: readonly (readonly [string, new () => Flyweight, Fields])[] = [
       logFileName: '/dev/shm/aeron/publications/8.logbuffer',
     },
   ],
-  ['OnSubscriptionReady', OnSubscriptionReadyFlyweight, { correlationId, channelStatusCounterId: 14 }],
-  ['OnOperationSuccess', OnOperationSuccessFlyweight, { correlationId }],
+  ['OnSubscriptionReady', SubscriptionReadyFlyweight, { correlationId, channelStatusCounterId: 14 }],
+  ['OnOperationSuccess', OperationSucceededFlyweight, { correlationId }],
   [
     'OnUnavailableImage',
-    OnUnavailableImageFlyweight,
+    ImageMessageFlyweight,
     { correlationId, subscriptionRegistrationId: 87, streamId: 1006, channel: CHANNEL },
   ],
-  ['OnCounter', OnCounterFlyweight, { correlationId, counterId: 15 }],
-  ['OnStaticCounter', OnStaticCounterFlyweight, { correlationId, counterId: 16 }],
-  ['OnClientTimeout', OnClientTimeoutFlyweight, { clientId: correlated.clientId }],
+  ['OnCounter', CounterUpdateFlyweight, { correlationId, counterId: 15 }],
+  ['OnStaticCounter', StaticCounterFlyweight, { correlationId, counterId: 16 }],
+  ['OnClientTimeout', ClientTimeoutFlyweight, { clientId: correlated.clientId }],
   [
     'OnPublicationError',
-    OnPublicationErrorFlyweight,
+    PublicationErrorFrameFlyweight,
     { ...error, addressType: 1, sourceAddress: Uint8Array.of(192, 168, 1, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0) },
   ],
   [
     'OnPublicationErrorIpv6',
-    OnPublicationErrorFlyweight,
+    PublicationErrorFrameFlyweight,
     { ...error, addressType: 2, sourceAddress: parseIpAddress('2001:db8::7') ?? KEY },
   ],
-  ['OnNextAvailableSessionId', OnNextAvailableSessionIdFlyweight, { correlationId, nextSessionId: -9 }],
+  ['OnNextAvailableSessionId', NextAvailableSessionIdFlyweight, { correlationId, nextSessionId: -9 }],
   [
     'DataHeader',
     DataHeaderFlyweight,
@@ -229,7 +229,7 @@ const MESSAGES: readonly (readonly [string, new () => Flyweight, Fields])[] = [
   ['StatusMessageWithGroupTag', StatusMessageFlyweight, { ...statusMessage, frameLength: 44, groupTag: -5n }],
   [
     'ErrorFrame',
-    ErrorFrameFlyweight,
+    ErrorFlyweight,
     {
       frameLength: 50,
       version: 0,
@@ -246,7 +246,7 @@ const MESSAGES: readonly (readonly [string, new () => Flyweight, Fields])[] = [
   ],
   [
     'ErrorFrameWithoutGroupTag',
-    ErrorFrameFlyweight,
+    ErrorFlyweight,
     {
       frameLength: 50,
       version: 0,
@@ -346,7 +346,7 @@ describe('messages of Java Aeron', () => {
     expect(isNakValid(new NakFlyweight().wrap(javaBytes('Nak'), 0), 65536)).toBe(true);
     expect(isStatusMessageValid(new StatusMessageFlyweight().wrap(javaBytes('StatusMessage'), 0), 262144)).toBe(true);
     expect(isSetupValid(new SetupFlyweight().wrap(javaBytes('Setup'), 0))).toBe(true);
-    expect(isErrorFrameValid(new ErrorFrameFlyweight().wrap(javaBytes('ErrorFrame'), 0))).toBe(true);
+    expect(isErrorFrameValid(new ErrorFlyweight().wrap(javaBytes('ErrorFrame'), 0))).toBe(true);
   });
 });
 
@@ -355,7 +355,7 @@ describe('a publication error of Java Aeron', () => {
     ['OnPublicationError', '192.168.1.2'],
     ['OnPublicationErrorIpv6', '2001:db8::7'],
   ])('%s names its source', (name, address) => {
-    const message = new OnPublicationErrorFlyweight().wrap(javaBytes(name), 0);
+    const message = new PublicationErrorFrameFlyweight().wrap(javaBytes(name), 0);
     expect(publicationErrorFrame(message)).toEqual({
       registrationId: 88,
       destinationRegistrationId: -1,
@@ -368,7 +368,7 @@ describe('a publication error of Java Aeron', () => {
       errorMessage: 'rejected',
       sourceAddress: { address, port: 54321 },
     });
-    const copy = new OnPublicationErrorFlyweight().wrap(AtomicBuffer.allocate(64), 0);
+    const copy = new PublicationErrorFrameFlyweight().wrap(AtomicBuffer.allocate(64), 0);
     putSourceAddress(copy, parseIpAddress(address) ?? KEY, 54321);
     expect(hex(copy.buffer.slice(40, 20))).toBe(hex(message.buffer.slice(40, 20)));
   });

@@ -25,3 +25,5 @@ export const createAuthorisationService = () => ({ isAuthorised: () => true });
 export const createAppVersionValidator = () => (own, found) => own === found;
 export const createErrorHandler = () => (error, next) => next(error);
 export const createClusterClock = () => ({ time: Date.now });
+export const createChecksum = () => (buffer, offset, length) =>
+  buffer.subarray(offset, length).reduce((sum, byte) => sum + byte, 0);

@@ -6,7 +6,7 @@
 
 import { capitalized } from '../../packages/sbe/src/model/names.ts';
 import type { FixedField, MessageLayout, Primitive, TailField } from './model.ts';
-import { minimumLength, PRIMITIVE_LENGTH, requiredBlockLength } from './model.ts';
+import { className, minimumLength, PRIMITIVE_LENGTH, requiredBlockLength } from './model.ts';
 
 /** Collects which helpers of `flyweight.ts` the emitted code calls. */
 export type Helpers = Set<string>;
@@ -35,7 +35,7 @@ export function emitClass(layout: MessageLayout, helpers: Helpers): string[] {
     toStringMethod(layout, helpers),
   ];
   const body = blocks.map((block) => block.map((line) => `  ${line}`).join('\n')).join('\n\n');
-  return [`export class ${layout.name}Flyweight implements Flyweight {`, body, '}'];
+  return [`export class ${className(layout)} implements Flyweight {`, body, '}'];
 }
 
 function wrapMethod(): string[] {
@@ -66,7 +66,8 @@ function at(offset: number): string {
 }
 
 function fixedAccessors(field: FixedField, helpers: Helpers): string[][] {
-  const { name, type, offset, doc } = field;
+  const { name, type, offset } = field;
+  const doc = field.doc || `The field at offset ${offset}.`;
   if (type === 'reserved') {
     return [];
   }
@@ -136,10 +137,10 @@ function tailAccessors(layout: MessageLayout, field: TailField, index: number, h
     helpers.add('padTo4');
     statements.push(`padTo4(this.buffer, lengthOffset + ${prefixLength}, value.length);`);
   }
-  const doc = `${field.doc}${order}`.trim();
+  const doc = `${field.doc || 'A field of variable length.'}${order}`;
   return [
     getter(`${name}Offset`, 'number', dataAt, `Where the bytes of \`${name}\` start in the buffer.`),
-    getter(`${name}Length`, 'number', `this.buffer.get${ACCESSORS[prefix]}(${prefixAt})`),
+    getter(`${name}Length`, 'number', `this.buffer.get${ACCESSORS[prefix]}(${prefixAt})`, `Bytes of \`${name}\`.`),
     getter(name, type, `this.buffer.${method}(this.${name}Offset, this.${name}Length)`, doc),
     setter(name, type, statements),
   ];

@@ -8,7 +8,7 @@ import { capitalized, upperSnake } from '../../packages/sbe/src/model/names.ts';
 import { diagram } from './diagram.ts';
 import { emitClass, type Helpers, hex } from './emit-class.ts';
 import type { MessageLayout } from './model.ts';
-import { minimumLength, PRIMITIVE_LENGTH } from './model.ts';
+import { className, minimumLength, PRIMITIVE_LENGTH } from './model.ts';
 
 /** Line width of the formatter. The emitted code is already formatted. */
 const LINE_WIDTH = 120;
@@ -115,7 +115,7 @@ function dissector(layout: MessageLayout): string {
   const lines = [
     `/** The fields of the ${layout.name} in \`length\` bytes, or the problem that keeps them from being read. */`,
     ...dissectorSignature(layout),
-    `  const message = new ${layout.name}Flyweight().wrap(buffer, offset);`,
+    `  const message = new ${className(layout)}().wrap(buffer, offset);`,
     '  const problem = message.validate(length);',
     '  if (problem !== undefined) {',
     '    return { problem };',
@@ -148,10 +148,10 @@ function dissectorSignature(layout: MessageLayout): string[] {
 
 function row(layout: MessageLayout): string {
   return [
-    `export const ${layout.prefix}_LAYOUT: MessageLayout<${layout.name}Flyweight> = {`,
+    `export const ${layout.prefix}_LAYOUT: MessageLayout<${className(layout)}> = {`,
     `  name: '${layout.name}',`,
     `  minLength: ${layout.prefix}_MIN_LENGTH,`,
-    `  Flyweight: ${layout.name}Flyweight,`,
+    `  Flyweight: ${className(layout)},`,
     `  dissect: dissect${layout.name},`,
     '};',
   ].join('\n');

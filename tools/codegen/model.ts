@@ -78,3 +78,9 @@ export function requiredBlockLength(layout: MessageLayout): number {
 export function minimumLength(layout: MessageLayout): number {
   return layout.tail.reduce((length, field) => length + PRIMITIVE_LENGTH[field.prefix], requiredBlockLength(layout));
 }
+
+/** A flyweight has the name of Java's class, unless we have one layout for each version of IP. */
+export function className({ name, source }: MessageLayout): string {
+  const javaName = /(\w+)Flyweight$/.exec(source)?.[1];
+  return `${javaName === undefined || /Ipv[46]$/.test(name) ? name : javaName}Flyweight`;
+}

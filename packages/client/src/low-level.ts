@@ -21,7 +21,10 @@ export {
   findLocalSocketAddress,
   findLocalSocketAddresses,
   isHeartbeatActive,
+  type LogBuffers,
   NULL_VALUE,
+  TermGapScanner,
+  TermScanner,
 } from '@aeron/codecs/internal';
 export {
   type AeronErrorOptions,
@@ -65,6 +68,13 @@ export {
   YieldingIdleStrategy,
 } from './api/agents.ts';
 export type { DriverActivityOptions, DriverDirectoryOptions, DriverInfo } from './api/driver-directory.ts';
+export {
+  FrameDescriptor,
+  LogBufferDescriptor,
+  mapLogBuffers,
+  TermBlockScanner,
+  TermReader,
+} from './api/log-buffer-access.ts';
 export type { WritablePublication } from './api/node-streams.ts';
 export { appendToCounterLabel, setCounterReferenceId, validateCounterTypeId } from './conductor/aeron-counters.ts';
 export {

@@ -40,7 +40,7 @@ it("an application's own clock gives the timestamps and expires the timers, but 
 });
 
 it.each([
-  [{ time: () => -1 }, 'time=-1'],
+  [{ time: (): number => -1 }, 'time=-1'],
   [{ time: Date.now, timeUnit: 'SECONDS' }, 'timeUnit=SECONDS'],
 ])('a member does not start with the clock %j', async (clock, problem) => {
   const module = () => ({ clusterClock: clock as ClusterClock });

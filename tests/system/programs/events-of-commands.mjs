@@ -4,7 +4,7 @@
 // none is named.
 import { Aeron } from '@aeron/client';
 import { CommandId } from '@aeron/codecs';
-import { CorrelatedCommandFlyweight, cncFilePath, mapCncFile } from '@aeron/codecs/internal';
+import { CorrelatedMessageFlyweight, cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import { AtomicBuffer, ManyToOneRingBuffer, nodePlatform } from '@aeron/core/internal';
 
 const [directory, port, otherPort, ...names] = process.argv.slice(2);
@@ -40,7 +40,7 @@ async function useDestinationById() {
 function keepAlive() {
   const cnc = mapCncFile(nodePlatform(), cncFilePath(directory), { access: 'read-write' });
   const buffer = AtomicBuffer.allocate(64);
-  const command = new CorrelatedCommandFlyweight().wrap(buffer, 0);
+  const command = new CorrelatedMessageFlyweight().wrap(buffer, 0);
   Object.assign(command, { clientId: aeron.clientId, correlationId: 0 });
   new ManyToOneRingBuffer(cnc.toDriver).write(CommandId.CLIENT_KEEPALIVE, buffer, 0, command.encodedLength);
   cnc.close();

@@ -13,7 +13,16 @@ export const PACKAGES: readonly PackageMap[] = [
         ChannelUriStringBuilder ControlledFragmentAssembler ControlledFragmentHandler DirectBufferVector
         ImageControlledFragmentAssembler ImageFragmentAssembler PublicationErrorFrame
         PublicationErrorFrameHandler RawBlockHandler ReadableCounter ReservedValueSupplier
-        UnavailableCounterHandler UnavailableImageHandler`,
+        UnavailableCounterHandler UnavailableImageHandler TermBlockScanner`,
+      codecs: `ClientTimeoutFlyweight CorrelatedMessageFlyweight CounterMessageFlyweight CounterUpdateFlyweight
+        DataHeaderFlyweight DestinationByIdMessageFlyweight DestinationMessageFlyweight ErrorFlyweight
+        ErrorResponseFlyweight GetNextAvailableSessionIdMessageFlyweight HeaderFlyweight
+        ImageBuffersReadyFlyweight ImageMessageFlyweight NakFlyweight NextAvailableSessionIdFlyweight
+        OperationSucceededFlyweight PublicationBuffersReadyFlyweight PublicationErrorFrameFlyweight
+        PublicationMessageFlyweight RejectImageFlyweight RemoveCounterFlyweight RemovePublicationFlyweight
+        RemoveSubscriptionFlyweight ResponseSetupFlyweight RttMeasurementFlyweight SetupFlyweight
+        StaticCounterFlyweight StaticCounterMessageFlyweight StatusMessageFlyweight
+        SubscriptionMessageFlyweight SubscriptionReadyFlyweight TerminateDriverFlyweight`,
     },
     other: [
       ['Aeron.Context Aeron.Configuration', '{client:AeronOptions}'],
@@ -40,29 +49,22 @@ export const PACKAGES: readonly PackageMap[] = [
       ['LocalSocketAddressStatus', '{client/low-level:findLocalSocketAddresses}'],
       ['ResponseClient', '{client:Aeron.addRequester}'],
       ['ResponseServer.ResponseHandler ResponseServer', '{client:Aeron.addResponder}'],
+      ['DriverProxy', '{client:Aeron} sends the commands.'],
+      ['ControlProtocolEvents', '{codecs:CommandId}, {codecs:EventId}'],
+      ['RemoveMessageFlyweight', 'Use the flyweight of the command, such as {codecs:RemoveCounterFlyweight}.'],
+      ['ResolutionEntryFlyweight', '{codecs:ResolutionEntryIpv4Flyweight}, {codecs:ResolutionEntryIpv6Flyweight}'],
+      ['LogBuffers', '{client/low-level:mapLogBuffers}'],
       [
-        `DriverProxy ClientTimeoutFlyweight ControlProtocolEvents CorrelatedMessageFlyweight
-        CounterMessageFlyweight CounterUpdateFlyweight DestinationByIdMessageFlyweight
-        DestinationMessageFlyweight ErrorResponseFlyweight GetNextAvailableSessionIdMessageFlyweight
-        ImageBuffersReadyFlyweight ImageMessageFlyweight NextAvailableSessionIdFlyweight
-        OperationSucceededFlyweight PublicationBuffersReadyFlyweight PublicationErrorFrameFlyweight
-        PublicationMessageFlyweight RejectImageFlyweight RemoveCounterFlyweight RemoveMessageFlyweight
-        RemovePublicationFlyweight RemoveSubscriptionFlyweight StaticCounterFlyweight
-        StaticCounterMessageFlyweight SubscriptionMessageFlyweight SubscriptionReadyFlyweight
-        TerminateDriverFlyweight`,
-        '{client:Aeron} sends the commands. {codecs:COMMANDS} and {codecs:EVENTS} describe them.',
+        'FrameDescriptor LogBufferDescriptor',
+        '{client/low-level:FrameDescriptor} and {client/low-level:LogBufferDescriptor} only read and compute. Write a frame with {codecs:DataHeaderFlyweight}.',
       ],
       [
-        `DataHeaderFlyweight ErrorFlyweight HeaderFlyweight NakFlyweight ResolutionEntryFlyweight
-        ResponseSetupFlyweight RttMeasurementFlyweight SetupFlyweight StatusMessageFlyweight
-        FrameDescriptor`,
-        "Read a fragment's {client:Header}. {codecs:FRAMES} describes all frames.",
+        'TermReader TermScanner TermGapScanner TermGapScanner.GapHandler',
+        'Create one with `new`. Its second result is in {client/low-level:TermReader.offset}, {client/low-level:TermScanner.padding} or {client/low-level:TermGapScanner.gapLength}.',
       ],
       [
-        `LogBuffers HeaderWriter LogBufferDescriptor LogBufferUnblocker TermBlockScanner TermGapFiller
-        TermGapScanner.GapHandler TermGapScanner TermReader TermRebuilder TermScanner TermUnblocker.Status
-        TermUnblocker`,
-        'These are internal. Read raw terms with {client:Image.blockPoll} or `log-inspector`.',
+        'HeaderWriter LogBufferUnblocker TermGapFiller TermRebuilder TermUnblocker.Status TermUnblocker',
+        'These are internal, because only publications and the driver may write to a log.',
       ],
       [
         `InternalApi Config.IsTimeValue Config.Type Config ConfigInfo ConfigProcessor DefaultType
@@ -144,7 +146,7 @@ export const PACKAGES: readonly PackageMap[] = [
       ],
       [
         'LossReport.ReportEntry LossReport LossReportReader.EntryConsumer LossReportReader LossReportUtil',
-        'Run `loss-stat`.',
+        'Call {codecs:readLossReport}, or run `loss-stat`.',
       ],
       [
         'SystemCounterDescriptor SystemCounters',

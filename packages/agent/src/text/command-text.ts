@@ -6,7 +6,7 @@
  * @source aeron-driver/DriverAdminCommandBinaryRenderer
  */
 import {
-  AddCounterFlyweight,
+  CounterMessageFlyweight,
   type DissectedFields,
   errorCodeName,
   LOGGED_MESSAGES,
@@ -102,7 +102,7 @@ export function commandFields(event: string, bytes: Uint8Array): DissectedFields
 }
 
 function counterPlaces(buffer: AtomicBuffer) {
-  const counter = new AddCounterFlyweight().wrap(buffer, 0);
+  const counter = new CounterMessageFlyweight().wrap(buffer, 0);
   return {
     keyBufferOffset: counter.keyOffset,
     keyBufferLength: counter.keyLength,

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ReplayRequestFlyweight } from '@aeron/codecs/archive';
 import {
-  AddCounterFlyweight,
   archiveEvents,
+  CounterMessageFlyweight,
   clusterEvents,
   driverEvents,
   ErrorCode,
-  ErrorFrameFlyweight,
+  ErrorFlyweight,
+  ErrorResponseFlyweight,
   EventCatalogue,
   EventFlag,
   EventMemory,
@@ -17,7 +18,6 @@ import {
   FrameType,
   maskOf,
   NakFlyweight,
-  OnErrorFlyweight,
   TerminateDriverFlyweight,
   writeResolutionEntry,
 } from '@aeron/codecs/internal';
@@ -192,7 +192,7 @@ describe('text of a command', () => {
     [4711, 'UNKNOWN_CODE_VALUE'],
   ])('shows an error by its name: %s', (errorCode, name) => {
     const buffer = AtomicBuffer.allocate(64);
-    const error = new OnErrorFlyweight().wrap(buffer, 0);
+    const error = new ErrorResponseFlyweight().wrap(buffer, 0);
     Object.assign(error, { offendingCommandCorrelationId: 9, errorCode, message: 'no way' });
     const event = logged(driverEvents, (source) =>
       source.logMessage('CMD_OUT_ERROR' as never, buffer, 0, error.encodedLength),
@@ -213,7 +213,7 @@ describe('text of a frame', () => {
       'type=NAK flags=00000000 frameLength=28 sessionId=1 streamId=2 termId=3 termOffset=64 length=128',
     );
     const errorBuffer = AtomicBuffer.allocate(64);
-    const error = new ErrorFrameFlyweight().wrap(errorBuffer, 0);
+    const error = new ErrorFlyweight().wrap(errorBuffer, 0);
     Object.assign(error, {
       type: FrameType.ERR,
       flags: 0x08,
@@ -224,7 +224,7 @@ describe('text of a frame', () => {
     });
     error.errorCode = 12;
     error.message = 'say "no"';
-    error.frameLength = ErrorFrameFlyweight.computeLength(8);
+    error.frameLength = ErrorFlyweight.computeLength(8);
     expect(frameText(errorBuffer.bytes, false)).toBe(
       'type=ERR flags=00001000 frameLength=48 sessionId=1 streamId=2 receiverId=-5 groupTag=6 errorCode=12 errorMessage="say \\"no\\""',
     );
@@ -343,7 +343,7 @@ describe('a secret', () => {
 describe('a hex dump', () => {
   it('shows content if enabled', () => {
     const buffer = AtomicBuffer.allocate(128);
-    const counter = new AddCounterFlyweight().wrap(buffer, 0);
+    const counter = new CounterMessageFlyweight().wrap(buffer, 0);
     Object.assign(counter, {
       clientId: 1,
       correlationId: 2,

@@ -44,6 +44,7 @@ describe("an application's own checksum", () => {
       print: () => undefined,
       confirm: yes,
       askForMore: yes,
+      isForced: false,
     };
     await stage.settle(addChecksums(call, { checksum }));
     expect(await stage.settle(verify(call, { checksum }))).toBe(true);

@@ -5,33 +5,33 @@
  */
 
 import {
+  ClientTimeoutFlyweight,
   CncFile,
   type CncMetadata,
   CONTROL_PROTOCOL_VERSION,
   type CommandName,
+  CounterUpdateFlyweight,
   cncFilePath,
   commandById,
   computeCncFileLength,
   type DissectedFields,
   DRIVER_COUNTERS,
+  ErrorResponseFlyweight,
   EventId,
   type Flyweight,
   heartbeatCounter,
+  ImageBuffersReadyFlyweight,
+  ImageMessageFlyweight,
   type LogBuffers,
   LogBufferType,
-  OnAvailableImageFlyweight,
-  OnClientTimeoutFlyweight,
-  OnCounterFlyweight,
-  OnErrorFlyweight,
-  OnNextAvailableSessionIdFlyweight,
-  OnOperationSuccessFlyweight,
-  OnPublicationErrorFlyweight,
-  OnPublicationReadyFlyweight,
-  OnStaticCounterFlyweight,
-  OnSubscriptionReadyFlyweight,
-  OnUnavailableImageFlyweight,
+  NextAvailableSessionIdFlyweight,
+  OperationSucceededFlyweight,
+  PublicationBuffersReadyFlyweight,
+  PublicationErrorFrameFlyweight,
   putIsConnected,
   putSourceAddress,
+  StaticCounterFlyweight,
+  SubscriptionReadyFlyweight,
   SYSTEM_COUNTER_TYPE_ID,
   SYSTEM_COUNTERS,
   SystemCounterId,
@@ -200,8 +200,8 @@ export class FakeDriver {
   }
 
   publicationReady(correlationId: number, stream: FakeStream, isExclusive = false): void {
-    const event = new OnPublicationReadyFlyweight();
-    const length = OnPublicationReadyFlyweight.computeLength(stream.log.path.length);
+    const event = new PublicationBuffersReadyFlyweight();
+    const length = PublicationBuffersReadyFlyweight.computeLength(stream.log.path.length);
     this.#send(
       isExclusive ? EventId.ON_EXCLUSIVE_PUBLICATION_READY : EventId.ON_PUBLICATION_READY,
       event,
@@ -219,7 +219,7 @@ export class FakeDriver {
   }
 
   subscriptionReady(correlationId: number, channelStatusId = IPC_CHANNEL_STATUS_ID): void {
-    const event = new OnSubscriptionReadyFlyweight();
+    const event = new SubscriptionReadyFlyweight();
     this.#send(EventId.ON_SUBSCRIPTION_READY, event, 12, () => {
       event.correlationId = correlationId;
       event.channelStatusCounterId = channelStatusId;
@@ -228,9 +228,9 @@ export class FakeDriver {
 
   /** @returns the counter of the subscriber's position. */
   availableImage(correlationId: number, subscriptionRegistrationId: number, stream: FakeStream): number {
-    const event = new OnAvailableImageFlyweight();
+    const event = new ImageBuffersReadyFlyweight();
     const source = 'aeron:ipc';
-    const length = OnAvailableImageFlyweight.computeLength(stream.log.path.length, source.length);
+    const length = ImageBuffersReadyFlyweight.computeLength(stream.log.path.length, source.length);
     const positionId = this.counters.allocate('sub-pos', 4);
     this.#send(EventId.ON_AVAILABLE_IMAGE, event, length, () => {
       event.correlationId = correlationId;
@@ -245,8 +245,8 @@ export class FakeDriver {
   }
 
   unavailableImage(correlationId: number, subscriptionRegistrationId: number): void {
-    const event = new OnUnavailableImageFlyweight();
-    this.#send(EventId.ON_UNAVAILABLE_IMAGE, event, OnUnavailableImageFlyweight.computeLength(9), () => {
+    const event = new ImageMessageFlyweight();
+    this.#send(EventId.ON_UNAVAILABLE_IMAGE, event, ImageMessageFlyweight.computeLength(9), () => {
       event.correlationId = correlationId;
       event.subscriptionRegistrationId = subscriptionRegistrationId;
       event.streamId = 1001;
@@ -255,15 +255,15 @@ export class FakeDriver {
   }
 
   operationSuccess(correlationId: number): void {
-    const event = new OnOperationSuccessFlyweight();
+    const event = new OperationSucceededFlyweight();
     this.#send(EventId.ON_OPERATION_SUCCESS, event, 8, () => {
       event.correlationId = correlationId;
     });
   }
 
   error(correlationId: number, errorCode: number, message: string): void {
-    const event = new OnErrorFlyweight();
-    this.#send(EventId.ON_ERROR, event, OnErrorFlyweight.computeLength(message.length), () => {
+    const event = new ErrorResponseFlyweight();
+    this.#send(EventId.ON_ERROR, event, ErrorResponseFlyweight.computeLength(message.length), () => {
       event.offendingCommandCorrelationId = correlationId;
       event.errorCode = errorCode;
       event.message = message;
@@ -279,21 +279,26 @@ export class FakeDriver {
   }
 
   clientTimeout(clientId: number): void {
-    const event = new OnClientTimeoutFlyweight();
+    const event = new ClientTimeoutFlyweight();
     this.#send(EventId.ON_CLIENT_TIMEOUT, event, 8, () => {
       event.clientId = clientId;
     });
   }
 
   publicationError(registrationId: number, errorCode: number, message: string): void {
-    const event = new OnPublicationErrorFlyweight();
-    this.#send(EventId.ON_PUBLICATION_ERROR, event, OnPublicationErrorFlyweight.computeLength(message.length), () => {
-      event.registrationId = registrationId;
-      event.destinationRegistrationId = -1;
-      putSourceAddress(event, Uint8Array.of(127, 0, 0, 1), 4000);
-      event.errorCode = errorCode;
-      event.message = message;
-    });
+    const event = new PublicationErrorFrameFlyweight();
+    this.#send(
+      EventId.ON_PUBLICATION_ERROR,
+      event,
+      PublicationErrorFrameFlyweight.computeLength(message.length),
+      () => {
+        event.registrationId = registrationId;
+        event.destinationRegistrationId = -1;
+        putSourceAddress(event, Uint8Array.of(127, 0, 0, 1), 4000);
+        event.errorCode = errorCode;
+        event.message = message;
+      },
+    );
   }
 
   /** Sends raw bytes. */
@@ -343,7 +348,7 @@ export class FakeDriver {
       return;
     }
     this.counters.setCounterRegistrationId(counterId, fields['registrationId'] as bigint);
-    const event = new OnStaticCounterFlyweight();
+    const event = new StaticCounterFlyweight();
     this.#send(EventId.ON_STATIC_COUNTER, event, 12, () => {
       event.correlationId = correlationId;
       event.counterId = counterId;
@@ -351,7 +356,7 @@ export class FakeDriver {
   }
 
   #sendSessionId(correlationId: number): void {
-    const event = new OnNextAvailableSessionIdFlyweight();
+    const event = new NextAvailableSessionIdFlyweight();
     this.#send(EventId.ON_NEXT_AVAILABLE_SESSION_ID, event, 12, () => {
       event.correlationId = correlationId;
       event.nextSessionId = this.#nextSessionId++;
@@ -359,7 +364,7 @@ export class FakeDriver {
   }
 
   #sendCounter(typeId: number, registrationId: number, counterId: number): void {
-    const event = new OnCounterFlyweight();
+    const event = new CounterUpdateFlyweight();
     this.#send(typeId, event, 12, () => {
       event.correlationId = registrationId;
       event.counterId = counterId;

@@ -27,7 +27,7 @@ export interface StreamLoss {
   readonly source: string;
 }
 
-/** Returns the losses of all streams, in the order of each stream's first loss. */
+/** Returns the losses of all streams, in the order of each stream's first loss. @param report the whole file. */
 export function readLossReport(report: AtomicBuffer): StreamLoss[] {
   const losses: StreamLoss[] = [];
   const entry = new LossReportEntryFlyweight();

@@ -13,7 +13,7 @@ import {
   MAX_UDP_PAYLOAD_LENGTH,
 } from '../protocol/frame-type.ts';
 import { DATA_HEADER_BLOCK_LENGTH } from '../protocol/generated/data-header.ts';
-import { ERROR_FRAME_MIN_LENGTH, type ErrorFrameFlyweight } from '../protocol/generated/error-frame.ts';
+import { ERROR_FRAME_MIN_LENGTH, type ErrorFlyweight } from '../protocol/generated/error-frame.ts';
 import {
   FRAME_HEADER_BLOCK_LENGTH,
   FRAME_HEADER_FRAME_LENGTH_OFFSET,
@@ -84,7 +84,7 @@ export function isSetupValid(setup: SetupFlyweight): boolean {
  *
  * @source aeron-client/ErrorFlyweight
  */
-export function isErrorFrameValid(error: ErrorFrameFlyweight): boolean {
+export function isErrorFrameValid(error: ErrorFlyweight): boolean {
   const messageLength = error.messageLength;
   return (
     messageLength >= 0 &&

@@ -36,9 +36,9 @@ export class LogBuffers {
   readonly pageSize: number;
   readonly mtuLength: number;
   readonly initialTermId: number;
-  /** The number of objects that use this log. The owner of this object maintains it. */
+  /** The number of objects that use this log. The owner of this object maintains it. @internal */
   referenceCount = 0;
-  /** The time at which the log may be unmapped, in ns of the monotonic clock. The owner of this object maintains it. */
+  /** The time at which the log may be unmapped, in ns of the monotonic clock. Its owner maintains it. @internal */
   lingerDeadlineNs: number = Number.MAX_SAFE_INTEGER;
 
   readonly #file: MappedFile;
@@ -51,6 +51,7 @@ export class LogBuffers {
    * Takes ownership of a mapped file with initialised metadata.
    *
    * @throws AeronError LOG_BUFFER_CORRUPT with the path and the invalid value. The caller then still owns the file.
+   * @internal
    */
   constructor(file: MappedFile, isReadOnly = false) {
     const { path, length } = file;
@@ -75,6 +76,7 @@ export class LogBuffers {
    * Maps a log file that the driver has created.
    *
    * @throws AeronError LOG_BUFFER_CORRUPT, or what the mapper throws.
+   * @internal
    */
   static map(mapper: FileMapper, path: string, access: 'read-write' | 'read-only' = 'read-write'): LogBuffers {
     const file = mapper.map(path, { access });
@@ -96,6 +98,7 @@ export class LogBuffers {
     return this.#metadata;
   }
 
+  /** Whether the file is unmapped. */
   get isClosed(): boolean {
     return this.#isClosed;
   }

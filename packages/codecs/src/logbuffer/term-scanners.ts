@@ -14,11 +14,12 @@ import { alignFrame, FRAME_ALIGNMENT, PADDING_FRAME_TYPE } from './frame-descrip
  */
 const TYPE_SHIFT = 16;
 
-// Finds the whole committed frames that can be sent in one datagram. For the sender. The result never exceeds the term,
-// even for invalid frame lengths.
-//
-// @source aeron-client/TermScanner
-
+/**
+ * Finds the whole committed frames that can be sent in one datagram. The result never exceeds the term, even for
+ * invalid frame lengths.
+ *
+ * @source aeron-client/TermScanner
+ */
 export class TermScanner {
   /**
    * Bytes of padding after the available bytes, from the last `scan`. They are not sent, but the stream position
@@ -105,11 +106,12 @@ export function scanTermBlock(termBuffer: AtomicBuffer, termOffset: number, limi
   return offset;
 }
 
-// Finds the first gap in a received term, between the contiguous part and the highest received byte. For loss
-// detection. The result never exceeds the term, even for invalid frame lengths.
-//
-// @source aeron-client/TermGapScanner
-
+/**
+ * Finds the first gap in a received term, between the contiguous part and the highest received byte. The result never
+ * exceeds the term, even for invalid frame lengths.
+ *
+ * @source aeron-client/TermGapScanner
+ */
 export class TermGapScanner {
   /** Length of the gap that the last `scan` has found, in bytes, a multiple of 32. 0 if there is none. */
   gapLength = 0;

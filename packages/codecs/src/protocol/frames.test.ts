@@ -10,8 +10,8 @@ import {
   isStatusMessageValid,
 } from '../logbuffer/frame-rules.ts';
 import { FRAMES, FrameType, frameByType } from './frame-type.ts';
-import { ErrorFrameFlyweight } from './generated/error-frame.ts';
-import { FrameHeaderFlyweight } from './generated/frame-header.ts';
+import { ErrorFlyweight } from './generated/error-frame.ts';
+import { HeaderFlyweight } from './generated/frame-header.ts';
 import { NakFlyweight } from './generated/nak.ts';
 import { SetupFlyweight } from './generated/setup.ts';
 import { StatusMessageFlyweight } from './generated/status-message.ts';
@@ -33,7 +33,7 @@ const MINIMUM_LENGTHS = [
 
 function datagram(type: number, frameLength: number, capacity = 2048): AtomicBuffer {
   const buffer = AtomicBuffer.allocate(capacity);
-  const header = new FrameHeaderFlyweight().wrap(buffer, 0);
+  const header = new HeaderFlyweight().wrap(buffer, 0);
   header.frameLength = frameLength;
   header.type = type;
   return buffer;
@@ -170,7 +170,7 @@ describe('a setup', () => {
 });
 
 describe('an error frame', () => {
-  const error = new ErrorFrameFlyweight().wrap(AtomicBuffer.allocate(2048), 0);
+  const error = new ErrorFlyweight().wrap(AtomicBuffer.allocate(2048), 0);
   const isValid = (messageLength: number, frameLength: number): boolean => {
     error.frameLength = frameLength;
     error.buffer.putInt32(36, messageLength);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The error that a receiver has sent to a publication. */
 import { type ErrorCodeName, errorCodeName } from '../command/error-code.ts';
-import type { OnPublicationErrorFlyweight } from '../command/generated/on-publication-error.ts';
+import type { PublicationErrorFrameFlyweight } from '../command/generated/on-publication-error.ts';
 import { formatIpAddress, IPV4_ADDRESS_LENGTH, IPV6_ADDRESS_LENGTH } from '../protocol/ip-address.ts';
 import { AddressType } from '../protocol/resolution-entry.ts';
 
@@ -35,7 +35,7 @@ export interface PublicationErrorFrame {
 }
 
 /** Converts a received message. @param message validated by the caller. */
-export function publicationErrorFrame(message: OnPublicationErrorFlyweight): PublicationErrorFrame {
+export function publicationErrorFrame(message: PublicationErrorFrameFlyweight): PublicationErrorFrame {
   return Object.freeze({
     registrationId: message.registrationId,
     destinationRegistrationId: message.destinationRegistrationId,
@@ -51,7 +51,7 @@ export function publicationErrorFrame(message: OnPublicationErrorFlyweight): Pub
 }
 
 /** Writes the source address of an error frame. @param address 4 or 16 bytes. */
-export function putSourceAddress(message: OnPublicationErrorFlyweight, address: Uint8Array, port: number): void {
+export function putSourceAddress(message: PublicationErrorFrameFlyweight, address: Uint8Array, port: number): void {
   if (address.length !== IPV4_ADDRESS_LENGTH && address.length !== IPV6_ADDRESS_LENGTH) {
     throw new RangeError(`invalid address length: length=${address.length} expected=4 or 16`);
   }
@@ -60,7 +60,7 @@ export function putSourceAddress(message: OnPublicationErrorFlyweight, address: 
   message.sourceAddress = address;
 }
 
-function sourceAddress(message: OnPublicationErrorFlyweight): SourceAddress | undefined {
+function sourceAddress(message: PublicationErrorFrameFlyweight): SourceAddress | undefined {
   const { addressType, sourcePort: port, sourceAddress: bytes } = message;
   switch (addressType) {
     case AddressType.IPV4:

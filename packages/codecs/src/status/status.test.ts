@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AtomicBuffer, CountersManager, NULL_COUNTER_ID } from '@aeron/core/internal';
 import fc from 'fast-check';
-import { OnPublicationErrorFlyweight } from '../command/generated/on-publication-error.ts';
+import { PublicationErrorFrameFlyweight } from '../command/generated/on-publication-error.ts';
 import {
   type CounterIdentity,
   channelCounter,
@@ -215,7 +215,7 @@ describe('the status of a channel endpoint', () => {
 });
 
 describe('a publication error frame', () => {
-  const message = new OnPublicationErrorFlyweight().wrap(AtomicBuffer.allocate(128), 0);
+  const message = new PublicationErrorFrameFlyweight().wrap(AtomicBuffer.allocate(128), 0);
 
   it('keeps an error code that this version does not know', () => {
     message.errorCode = 99;

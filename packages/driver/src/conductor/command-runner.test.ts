@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { AddPublicationFlyweight, CommandId, ErrorCode, OnErrorFlyweight } from '@aeron/codecs/internal';
+import { CommandId, ErrorCode, ErrorResponseFlyweight, PublicationMessageFlyweight } from '@aeron/codecs/internal';
 import {
   AtomicBuffer,
   BROADCAST_TRAILER_LENGTH,
@@ -39,11 +39,11 @@ function fixture() {
   } as Partial<ConductorDependencies> as ConductorDependencies;
   const handlers = {
     ...commandHandlers(),
-    ADD_PUBLICATION: { flyweight: new AddPublicationFlyweight(), run: () => commands.shift() },
+    ADD_PUBLICATION: { flyweight: new PublicationMessageFlyweight(), run: () => commands.shift() },
   };
   const runner = new CommandRunner(dependencies, handlers);
   const send = (correlationId: number) => {
-    const message = new AddPublicationFlyweight().wrap(AtomicBuffer.allocate(64), 0);
+    const message = new PublicationMessageFlyweight().wrap(AtomicBuffer.allocate(64), 0);
     message.channel = 'aeron:ipc';
     message.correlationId = correlationId;
     ring.write(CommandId.ADD_PUBLICATION, message.buffer, 0, message.encodedLength);
@@ -51,7 +51,7 @@ function fixture() {
   const answers = () => {
     const found: { correlationId: number; errorCode: number; message: string }[] = [];
     const take = (_typeId: number, buffer: AtomicBuffer, offset: number) => {
-      const answer = new OnErrorFlyweight().wrap(buffer, offset);
+      const answer = new ErrorResponseFlyweight().wrap(buffer, offset);
       const { offendingCommandCorrelationId: correlationId, errorCode, message } = answer;
       found.push({ correlationId, errorCode, message });
     };

@@ -4,21 +4,21 @@
  * between IPC, spies and the network.
  */
 import {
-  AddCounterFlyweight,
-  AddPublicationFlyweight,
-  AddStaticCounterFlyweight,
-  AddSubscriptionFlyweight,
   type CommandName,
-  CorrelatedCommandFlyweight,
-  DestinationCommandFlyweight,
+  CorrelatedMessageFlyweight,
+  CounterMessageFlyweight,
+  DestinationByIdMessageFlyweight,
+  DestinationMessageFlyweight,
   ErrorCode,
   type Flyweight,
-  GetNextAvailableSessionIdFlyweight,
+  GetNextAvailableSessionIdMessageFlyweight,
+  PublicationMessageFlyweight,
   RejectImageFlyweight,
   RemoveCounterFlyweight,
-  RemoveDestinationByIdFlyweight,
   RemovePublicationFlyweight,
   RemoveSubscriptionFlyweight,
+  StaticCounterMessageFlyweight,
+  SubscriptionMessageFlyweight,
   TerminateDriverFlyweight,
 } from '@aeron/codecs/internal';
 import { isApproved, MAX_COUNTER_KEY_LENGTH, NULL_COUNTER_ID, STATIC_COUNTER_OWNER_ID } from '@aeron/core/internal';
@@ -92,20 +92,20 @@ function forMedium<Request>(channel: string, { ipc, spy, network }: Media<Reques
 function addPublication(isExclusive: boolean): CommandHandler {
   // A publication on a spy channel takes the network path, which refuses it when the channel is resolved.
   const media = { ipc: addIpcPublication, spy: addNetworkPublication, network: addNetworkPublication };
-  return handler(new AddPublicationFlyweight(), ({ clientId, correlationId, streamId, channel }, dependencies) =>
+  return handler(new PublicationMessageFlyweight(), ({ clientId, correlationId, streamId, channel }, dependencies) =>
     forMedium(channel, media)({ clientId, correlationId, streamId, channel, isExclusive }, dependencies),
   );
 }
 
 function addSubscription(): CommandHandler {
   const media = { ipc: addIpcLink, spy: addSpyLink, network: addNetworkSubscription };
-  return handler(new AddSubscriptionFlyweight(), ({ clientId, correlationId, streamId, channel }, dependencies) =>
+  return handler(new SubscriptionMessageFlyweight(), ({ clientId, correlationId, streamId, channel }, dependencies) =>
     forMedium(channel, media)({ clientId, correlationId, streamId, channel }, dependencies),
   );
 }
 
 function destination(media: Media<DestinationRequest>): CommandHandler {
-  return handler(new DestinationCommandFlyweight(), (message, dependencies) => {
+  return handler(new DestinationMessageFlyweight(), (message, dependencies) => {
     const { correlationId, resourceRegistrationId: registrationId, channel } = message;
     return forMedium(channel, media)({ correlationId, registrationId, channel }, dependencies);
   });
@@ -123,23 +123,23 @@ export function commandHandlers(): Readonly<Record<CommandName, CommandHandler>>
     REMOVE_PUBLICATION: immediate(new RemovePublicationFlyweight(), removePublication),
     ADD_SUBSCRIPTION: addSubscription(),
     REMOVE_SUBSCRIPTION: immediate(new RemoveSubscriptionFlyweight(), removeSubscription),
-    CLIENT_KEEPALIVE: immediate(new CorrelatedCommandFlyweight(), clientKeepalive),
-    CLIENT_CLOSE: immediate(new CorrelatedCommandFlyweight(), clientClose),
+    CLIENT_KEEPALIVE: immediate(new CorrelatedMessageFlyweight(), clientKeepalive),
+    CLIENT_CLOSE: immediate(new CorrelatedMessageFlyweight(), clientClose),
     ADD_DESTINATION: sendDestination(addSendDestination),
     REMOVE_DESTINATION: sendDestination(removeSendDestination),
-    REMOVE_DESTINATION_BY_ID: handler(new RemoveDestinationByIdFlyweight(), removeSendDestinationById),
+    REMOVE_DESTINATION_BY_ID: handler(new DestinationByIdMessageFlyweight(), removeSendDestinationById),
     ADD_RCV_DESTINATION: destination({ ipc: addIpcLink, spy: addSpyLink, network: addReceiveDestination }),
     REMOVE_RCV_DESTINATION: destination({
       ipc: removeLocalDestination,
       spy: removeLocalDestination,
       network: removeReceiveDestination,
     }),
-    ADD_COUNTER: immediate(new AddCounterFlyweight(), addCounter),
-    ADD_STATIC_COUNTER: immediate(new AddStaticCounterFlyweight(), addStaticCounter),
+    ADD_COUNTER: immediate(new CounterMessageFlyweight(), addCounter),
+    ADD_STATIC_COUNTER: immediate(new StaticCounterMessageFlyweight(), addStaticCounter),
     REMOVE_COUNTER: immediate(new RemoveCounterFlyweight(), removeCounter),
     TERMINATE_DRIVER: immediate(new TerminateDriverFlyweight(), terminateDriver),
     REJECT_IMAGE: immediate(new RejectImageFlyweight(), rejectImage),
-    GET_NEXT_AVAILABLE_SESSION_ID: immediate(new GetNextAvailableSessionIdFlyweight(), nextAvailableSessionId),
+    GET_NEXT_AVAILABLE_SESSION_ID: immediate(new GetNextAvailableSessionIdMessageFlyweight(), nextAvailableSessionId),
   };
 }
 
@@ -149,7 +149,7 @@ export function commandHandlers(): Readonly<Record<CommandName, CommandHandler>>
  * Refreshes the client's heartbeat. An unknown client is ignored.
  * @source aeron-driver/DriverConductor (onClientKeepalive)
  */
-function clientKeepalive({ clientId }: CorrelatedCommandFlyweight, { clients, clock }: ConductorDependencies): void {
+function clientKeepalive({ clientId }: CorrelatedMessageFlyweight, { clients, clock }: ConductorDependencies): void {
   clients.byId(clientId)?.onKeepalive(clock.epochMs());
 }
 
@@ -157,13 +157,13 @@ function clientKeepalive({ clientId }: CorrelatedCommandFlyweight, { clients, cl
  * Marks the client as closed. Its resources are released at the next timer tick.
  * @source aeron-driver/DriverConductor (onClientClose)
  */
-function clientClose({ clientId }: CorrelatedCommandFlyweight, { clients }: ConductorDependencies): void {
+function clientClose({ clientId }: CorrelatedMessageFlyweight, { clients }: ConductorDependencies): void {
   clients.byId(clientId)?.onClosedByCommand();
 }
 
 /** Returns a session id that is free on all channels of the stream. It is not reserved. */
 function nextAvailableSessionId(
-  { correlationId, streamId }: GetNextAvailableSessionIdFlyweight,
+  { correlationId, streamId }: GetNextAvailableSessionIdMessageFlyweight,
   { clientProxy, sessionIds }: ConductorDependencies,
 ): void {
   clientProxy.send('ON_NEXT_AVAILABLE_SESSION_ID', {
@@ -187,7 +187,7 @@ function terminateDriver({ token }: TerminateDriverFlyweight, { config, resource
 
 /** The counter is freed when the client removes it or is gone. @source aeron-driver/DriverConductor (onAddCounter) */
 function addCounter(
-  { clientId, correlationId, typeId, key, label }: AddCounterFlyweight,
+  { clientId, correlationId, typeId, key, label }: CounterMessageFlyweight,
   { clients, clientProxy, counters, counterLinks }: ConductorDependencies,
 ): void {
   checkKey(key);
@@ -205,7 +205,7 @@ function addCounter(
  *
  * @source aeron-driver/DriverConductor (onAddStaticCounter)
  */
-function addStaticCounter(message: AddStaticCounterFlyweight, dependencies: ConductorDependencies): void {
+function addStaticCounter(message: StaticCounterMessageFlyweight, dependencies: ConductorDependencies): void {
   checkKey(message.key);
   dependencies.clients.getOrAdd(message.clientId);
   const counterId = findStaticCounter(message, dependencies) ?? newStaticCounter(message, dependencies);
@@ -236,7 +236,7 @@ function checkKey(key: Uint8Array): void {
 }
 
 function findStaticCounter(
-  { typeId, registrationId }: AddStaticCounterFlyweight,
+  { typeId, registrationId }: StaticCounterMessageFlyweight,
   { counters }: ConductorDependencies,
 ): number | undefined {
   const counterId = counters.findByTypeIdAndRegistrationId(typeId, registrationId);
@@ -254,7 +254,7 @@ function findStaticCounter(
 }
 
 function newStaticCounter(
-  { typeId, registrationId, key, label }: AddStaticCounterFlyweight,
+  { typeId, registrationId, key, label }: StaticCounterMessageFlyweight,
   { counters }: ConductorDependencies,
 ): number {
   const counterId = counters.allocate(label, typeId, (target) => target.putUint8Array(0, key));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands that add and remove the destinations of publications and of subscriptions. Conductor only. */
-import { ErrorCode, type RemoveDestinationByIdFlyweight } from '@aeron/codecs/internal';
+import { type DestinationByIdMessageFlyweight, ErrorCode } from '@aeron/codecs/internal';
 import { parseHostAndPort } from '../channels/address-resolution.ts';
 import { ControlProtocolError, refuseChannel } from '../channels/control-protocol-error.ts';
 import { parseChannel } from '../channels/parse-channel.ts';
@@ -50,7 +50,7 @@ export function* removeSendDestination(request: DestinationRequest, dependencies
 
 /** @source aeron-driver/DriverConductor (onRemoveSendDestination) */
 export function* removeSendDestinationById(
-  { correlationId, resourceRegistrationId, destinationRegistrationId }: RemoveDestinationByIdFlyweight,
+  { correlationId, resourceRegistrationId, destinationRegistrationId }: DestinationByIdMessageFlyweight,
   dependencies: ConductorDependencies,
 ): Steps {
   const { endpointId } = findSendEndpoint(resourceRegistrationId, dependencies);

@@ -3,8 +3,8 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
-  AddCounterFlyweight,
   CommandId,
+  CounterMessageFlyweight,
   cncFilePath,
   formatVersion,
   mapCncFile,
@@ -279,7 +279,7 @@ describe('a driver in INVOKER mode', () => {
     const scratch = AtomicBuffer.allocate(256);
     const addCounter = (): number => {
       const correlationId = ring.nextCorrelationId();
-      const command = new AddCounterFlyweight().wrap(scratch, 0);
+      const command = new CounterMessageFlyweight().wrap(scratch, 0);
       Object.assign(command, { clientId: 9, correlationId, typeId: 1000, key: new Uint8Array(0), label: 'c' });
       ring.write(CommandId.ADD_COUNTER, scratch, 0, command.encodedLength);
       driver.invoker.invoke();

@@ -4,8 +4,8 @@
 import {
   FRAME_HEADER_BLOCK_LENGTH,
   FRAME_PROTOCOL_VERSION,
-  FrameHeaderFlyweight,
   FrameType,
+  HeaderFlyweight,
   isFrameValid,
   type ResolutionEntry,
   readResolutionEntry,
@@ -162,7 +162,7 @@ export function writeResolutionFrames(
   let length = FRAME_HEADER_BLOCK_LENGTH;
   const flush = (): void => {
     if (length > FRAME_HEADER_BLOCK_LENGTH) {
-      const header = new FrameHeaderFlyweight().wrap(buffer, 0);
+      const header = new HeaderFlyweight().wrap(buffer, 0);
       header.frameLength = length;
       header.version = FRAME_PROTOCOL_VERSION;
       header.flags = 0;
@@ -190,7 +190,7 @@ export function readResolutionFrame(
   length: number,
   onEntry: (entry: ResolutionEntry) => void,
 ): number {
-  if (!isFrameValid(buffer, 0, length) || new FrameHeaderFlyweight().wrap(buffer, 0).type !== FrameType.RES) {
+  if (!isFrameValid(buffer, 0, length) || new HeaderFlyweight().wrap(buffer, 0).type !== FrameType.RES) {
     return -1;
   }
   let count = 0;

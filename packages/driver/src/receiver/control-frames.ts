@@ -7,7 +7,7 @@
 import {
   ERROR_FRAME_MAX_MESSAGE_LENGTH,
   ErrorCode,
-  ErrorFrameFlyweight,
+  ErrorFlyweight,
   FRAME_PROTOCOL_VERSION,
   FrameType,
   NAK_BLOCK_LENGTH,
@@ -27,7 +27,7 @@ const NAK_START = 64;
 const RTT_START = 128;
 const RESPONSE_SETUP_START = 192;
 const ERROR_START = 256;
-const FRAMES_LENGTH = ERROR_START + ErrorFrameFlyweight.computeLength(ERROR_FRAME_MAX_MESSAGE_LENGTH);
+const FRAMES_LENGTH = ERROR_START + ErrorFlyweight.computeLength(ERROR_FRAME_MAX_MESSAGE_LENGTH);
 
 /** @source aeron-driver/ReceiveChannelEndpointThreadLocals */
 export class ControlFrames {
@@ -36,7 +36,7 @@ export class ControlFrames {
   readonly nak = new NakFlyweight().wrap(this.buffer, NAK_START);
   readonly rtt = new RttMeasurementFlyweight().wrap(this.buffer, RTT_START);
   readonly responseSetup = new ResponseSetupFlyweight().wrap(this.buffer, RESPONSE_SETUP_START);
-  readonly error = new ErrorFrameFlyweight().wrap(this.buffer, ERROR_START);
+  readonly error = new ErrorFlyweight().wrap(this.buffer, ERROR_START);
 
   /** @param groupTag undefined to send status messages without a group tag, which are shorter. */
   constructor(receiverId: bigint, groupTag: bigint | undefined) {
@@ -59,9 +59,9 @@ export class ControlFrames {
   }
 
   /** The error frame that tells a sender why its stream is not received. */
-  rejection(sessionId: number, streamId: number, reason: string): ErrorFrameFlyweight {
+  rejection(sessionId: number, streamId: number, reason: string): ErrorFlyweight {
     const message = reason.slice(0, ERROR_FRAME_MAX_MESSAGE_LENGTH);
-    const frameLength = ErrorFrameFlyweight.computeLength(message.length);
+    const frameLength = ErrorFlyweight.computeLength(message.length);
     return Object.assign(this.error, {
       sessionId,
       streamId,

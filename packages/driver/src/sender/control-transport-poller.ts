@@ -9,7 +9,7 @@
  */
 import {
   ERROR_FRAME_RECEIVER_ID_OFFSET,
-  ErrorFrameFlyweight,
+  ErrorFlyweight,
   FRAME_HEADER_TYPE_OFFSET,
   FrameType,
   isErrorFrameValid,
@@ -47,7 +47,7 @@ export class ControlTransportPoller {
   readonly #events: DriverEvents;
   readonly #statusMessage = new StatusMessageFlyweight();
   readonly #nak = new NakFlyweight();
-  readonly #error = new ErrorFrameFlyweight();
+  readonly #error = new ErrorFlyweight();
   readonly #rtt = new RttMeasurementFlyweight();
   readonly #responseSetup = new ResponseSetupFlyweight();
   readonly #report: ReceiverReport = {
@@ -221,7 +221,7 @@ export class ControlTransportPoller {
     }
   }
 
-  #onError(endpoint: SendChannelEndpoint, error: ErrorFrameFlyweight): void {
+  #onError(endpoint: SendChannelEndpoint, error: ErrorFlyweight): void {
     if (!isErrorFrameValid(error)) {
       this.#counters.onInvalidPacket();
       return;
@@ -247,7 +247,7 @@ export class ControlTransportPoller {
 
   #publicationError(
     { spec }: SenderPublication,
-    error: ErrorFrameFlyweight,
+    error: ErrorFlyweight,
     destinationId: number,
   ): Extract<ConductorCommand, { kind: 'publication-error' }> {
     return {

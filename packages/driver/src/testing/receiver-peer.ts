@@ -5,7 +5,7 @@ import {
   DATA_HEADER_BLOCK_LENGTH,
   DataHeaderFlyweight,
   ERROR_FRAME_MIN_LENGTH,
-  ErrorFrameFlyweight,
+  ErrorFlyweight,
   FrameType,
   NAK_BLOCK_LENGTH,
   NakFlyweight,
@@ -159,7 +159,7 @@ export class ReceiverPeer {
   }
 
   sendError(message: string, rest: { receiverId?: bigint; groupTag?: bigint; messageLength?: number } = {}): void {
-    const error = new ErrorFrameFlyweight().wrap(this.#buffer, 0);
+    const error = new ErrorFlyweight().wrap(this.#buffer, 0);
     const length = ERROR_FRAME_MIN_LENGTH + message.length;
     this.#begin(length, FrameType.ERR, rest.groupTag === undefined ? 0 : 0x08);
     Object.assign(error, { sessionId: SESSION_ID, streamId: STREAM_ID, receiverId: rest.receiverId ?? 1n });

@@ -3,7 +3,7 @@
  * Restoring and pruning use one clock and one cluster, and a point reaches as far back as its member. See
  * docs/internals/recovery.md#backups.
  */
-import { ClusterClock } from '@aeron/cluster/state/cluster-clock';
+import { SlewedClock } from '@aeron/cluster/state/cluster-clock';
 import { variants } from '../../../support/variants.ts';
 import { type FileSite, PURGING, writeAndPurge } from '../file-site.ts';
 import { inVault } from './vault.ts';
@@ -166,7 +166,7 @@ it('a restore refuses a time that the log passes twice, as under a Java leader w
   inVault({}, async (vault, site) => {
     const { to } = await momentOf(site);
     await site.append('a', 100);
-    jest.spyOn(ClusterClock.prototype, 'time').mockReturnValue(Date.parse(to) - 10);
+    jest.spyOn(SlewedClock.prototype, 'time').mockReturnValue(Date.parse(to) - 10);
     await site.append('a', 100);
     jest.restoreAllMocks();
     await site.append('a', 100);

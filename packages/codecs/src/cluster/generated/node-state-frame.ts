@@ -50,6 +50,7 @@ export class NodeStateFrameFlyweight implements Flyweight {
     return this;
   }
 
+  /** The field at offset 0. */
   get blockLength(): number {
     return this.buffer.getUint16(this.offset);
   }
@@ -58,6 +59,7 @@ export class NodeStateFrameFlyweight implements Flyweight {
     this.buffer.putUint16(this.offset, value);
   }
 
+  /** The field at offset 2. */
   get templateId(): number {
     return this.buffer.getUint16(this.offset + 2);
   }
@@ -66,6 +68,7 @@ export class NodeStateFrameFlyweight implements Flyweight {
     this.buffer.putUint16(this.offset + 2, value);
   }
 
+  /** The field at offset 4. */
   get schemaId(): number {
     return this.buffer.getUint16(this.offset + 4);
   }
@@ -92,6 +95,7 @@ export class NodeStateFrameFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 8, value);
   }
 
+  /** The field at offset 12. */
   get padding(): number {
     return this.buffer.getInt32(this.offset + 12);
   }

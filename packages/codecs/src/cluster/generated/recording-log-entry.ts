@@ -72,6 +72,7 @@ export class RecordingLogEntryFlyweight implements Flyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
+  /** The field at offset 8. */
   get leadershipTermId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }

@@ -82,6 +82,7 @@ export class LossReportEntryFlyweight implements Flyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
+  /** The field at offset 8. */
   get totalBytesLost(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }
@@ -108,6 +109,7 @@ export class LossReportEntryFlyweight implements Flyweight {
     this.buffer.putInt64Unaligned(this.offset + 24, value);
   }
 
+  /** The field at offset 32. */
   get sessionId(): number {
     return this.buffer.getInt32(this.offset + 32);
   }
@@ -116,6 +118,7 @@ export class LossReportEntryFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 32, value);
   }
 
+  /** The field at offset 36. */
   get streamId(): number {
     return this.buffer.getInt32(this.offset + 36);
   }
@@ -129,6 +132,7 @@ export class LossReportEntryFlyweight implements Flyweight {
     return this.offset + 44;
   }
 
+  /** Bytes of `channel`. */
   get channelLength(): number {
     return this.buffer.getInt32(this.offset + 40);
   }
@@ -150,6 +154,7 @@ export class LossReportEntryFlyweight implements Flyweight {
     return this.channelOffset + align4(this.channelLength) + 4;
   }
 
+  /** Bytes of `source`. */
   get sourceLength(): number {
     return this.buffer.getInt32(this.channelOffset + align4(this.channelLength));
   }

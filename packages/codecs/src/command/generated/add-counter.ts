@@ -48,7 +48,7 @@ export const ADD_COUNTER_MIN_LENGTH = 28;
  * ```
  * @source aeron-client/CounterMessageFlyweight
  */
-export class AddCounterFlyweight implements Flyweight {
+export class CounterMessageFlyweight implements Flyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   offset = 0;
 
@@ -76,6 +76,7 @@ export class AddCounterFlyweight implements Flyweight {
     this.buffer.putInt64Unaligned(this.offset + 8, value);
   }
 
+  /** The field at offset 16. */
   get typeId(): number {
     return this.buffer.getInt32(this.offset + 16);
   }
@@ -89,6 +90,7 @@ export class AddCounterFlyweight implements Flyweight {
     return this.offset + 24;
   }
 
+  /** Bytes of `key`. */
   get keyLength(): number {
     return this.buffer.getInt32(this.offset + 20);
   }
@@ -110,6 +112,7 @@ export class AddCounterFlyweight implements Flyweight {
     return this.keyOffset + align4(this.keyLength) + 4;
   }
 
+  /** Bytes of `label`. */
   get labelLength(): number {
     return this.buffer.getInt32(this.keyOffset + align4(this.keyLength));
   }
@@ -156,7 +159,7 @@ export class AddCounterFlyweight implements Flyweight {
 
 /** The fields of the AddCounter in `length` bytes, or the problem that keeps them from being read. */
 export function dissectAddCounter(buffer: AtomicBuffer, offset: number, length: number): DissectedFields {
-  const message = new AddCounterFlyweight().wrap(buffer, offset);
+  const message = new CounterMessageFlyweight().wrap(buffer, offset);
   const problem = message.validate(length);
   if (problem !== undefined) {
     return { problem };
@@ -170,9 +173,9 @@ export function dissectAddCounter(buffer: AtomicBuffer, offset: number, length: 
   };
 }
 
-export const ADD_COUNTER_LAYOUT: MessageLayout<AddCounterFlyweight> = {
+export const ADD_COUNTER_LAYOUT: MessageLayout<CounterMessageFlyweight> = {
   name: 'AddCounter',
   minLength: ADD_COUNTER_MIN_LENGTH,
-  Flyweight: AddCounterFlyweight,
+  Flyweight: CounterMessageFlyweight,
   dissect: dissectAddCounter,
 };

@@ -44,7 +44,7 @@ export const ADD_PUBLICATION_MIN_LENGTH = 24;
  * ```
  * @source aeron-client/PublicationMessageFlyweight
  */
-export class AddPublicationFlyweight implements Flyweight {
+export class PublicationMessageFlyweight implements Flyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   offset = 0;
 
@@ -72,6 +72,7 @@ export class AddPublicationFlyweight implements Flyweight {
     this.buffer.putInt64Unaligned(this.offset + 8, value);
   }
 
+  /** The field at offset 16. */
   get streamId(): number {
     return this.buffer.getInt32(this.offset + 16);
   }
@@ -85,6 +86,7 @@ export class AddPublicationFlyweight implements Flyweight {
     return this.offset + 24;
   }
 
+  /** Bytes of `channel`. */
   get channelLength(): number {
     return this.buffer.getInt32(this.offset + 20);
   }
@@ -127,7 +129,7 @@ export class AddPublicationFlyweight implements Flyweight {
 
 /** The fields of the AddPublication in `length` bytes, or the problem that keeps them from being read. */
 export function dissectAddPublication(buffer: AtomicBuffer, offset: number, length: number): DissectedFields {
-  const message = new AddPublicationFlyweight().wrap(buffer, offset);
+  const message = new PublicationMessageFlyweight().wrap(buffer, offset);
   const problem = message.validate(length);
   if (problem !== undefined) {
     return { problem };
@@ -140,9 +142,9 @@ export function dissectAddPublication(buffer: AtomicBuffer, offset: number, leng
   };
 }
 
-export const ADD_PUBLICATION_LAYOUT: MessageLayout<AddPublicationFlyweight> = {
+export const ADD_PUBLICATION_LAYOUT: MessageLayout<PublicationMessageFlyweight> = {
   name: 'AddPublication',
   minLength: ADD_PUBLICATION_MIN_LENGTH,
-  Flyweight: AddPublicationFlyweight,
+  Flyweight: PublicationMessageFlyweight,
   dissect: dissectAddPublication,
 };

@@ -54,7 +54,7 @@ export const ADD_STATIC_COUNTER_MIN_LENGTH = 36;
  * ```
  * @source aeron-client/StaticCounterMessageFlyweight
  */
-export class AddStaticCounterFlyweight implements Flyweight {
+export class StaticCounterMessageFlyweight implements Flyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   offset = 0;
 
@@ -91,6 +91,7 @@ export class AddStaticCounterFlyweight implements Flyweight {
     this.buffer.putBigInt64(this.offset + 16, value);
   }
 
+  /** The field at offset 24. */
   get typeId(): number {
     return this.buffer.getInt32(this.offset + 24);
   }
@@ -104,6 +105,7 @@ export class AddStaticCounterFlyweight implements Flyweight {
     return this.offset + 32;
   }
 
+  /** Bytes of `key`. */
   get keyLength(): number {
     return this.buffer.getInt32(this.offset + 28);
   }
@@ -125,6 +127,7 @@ export class AddStaticCounterFlyweight implements Flyweight {
     return this.keyOffset + align4(this.keyLength) + 4;
   }
 
+  /** Bytes of `label`. */
   get labelLength(): number {
     return this.buffer.getInt32(this.keyOffset + align4(this.keyLength));
   }
@@ -171,7 +174,7 @@ export class AddStaticCounterFlyweight implements Flyweight {
 
 /** The fields of the AddStaticCounter in `length` bytes, or the problem that keeps them from being read. */
 export function dissectAddStaticCounter(buffer: AtomicBuffer, offset: number, length: number): DissectedFields {
-  const message = new AddStaticCounterFlyweight().wrap(buffer, offset);
+  const message = new StaticCounterMessageFlyweight().wrap(buffer, offset);
   const problem = message.validate(length);
   if (problem !== undefined) {
     return { problem };
@@ -186,9 +189,9 @@ export function dissectAddStaticCounter(buffer: AtomicBuffer, offset: number, le
   };
 }
 
-export const ADD_STATIC_COUNTER_LAYOUT: MessageLayout<AddStaticCounterFlyweight> = {
+export const ADD_STATIC_COUNTER_LAYOUT: MessageLayout<StaticCounterMessageFlyweight> = {
   name: 'AddStaticCounter',
   minLength: ADD_STATIC_COUNTER_MIN_LENGTH,
-  Flyweight: AddStaticCounterFlyweight,
+  Flyweight: StaticCounterMessageFlyweight,
   dissect: dissectAddStaticCounter,
 };

@@ -48,7 +48,7 @@ export const ADD_SUBSCRIPTION_MIN_LENGTH = 32;
  * ```
  * @source aeron-client/SubscriptionMessageFlyweight
  */
-export class AddSubscriptionFlyweight implements Flyweight {
+export class SubscriptionMessageFlyweight implements Flyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   offset = 0;
 
@@ -85,6 +85,7 @@ export class AddSubscriptionFlyweight implements Flyweight {
     this.buffer.putInt64Unaligned(this.offset + 16, value);
   }
 
+  /** The field at offset 24. */
   get streamId(): number {
     return this.buffer.getInt32(this.offset + 24);
   }
@@ -98,6 +99,7 @@ export class AddSubscriptionFlyweight implements Flyweight {
     return this.offset + 32;
   }
 
+  /** Bytes of `channel`. */
   get channelLength(): number {
     return this.buffer.getInt32(this.offset + 28);
   }
@@ -140,7 +142,7 @@ export class AddSubscriptionFlyweight implements Flyweight {
 
 /** The fields of the AddSubscription in `length` bytes, or the problem that keeps them from being read. */
 export function dissectAddSubscription(buffer: AtomicBuffer, offset: number, length: number): DissectedFields {
-  const message = new AddSubscriptionFlyweight().wrap(buffer, offset);
+  const message = new SubscriptionMessageFlyweight().wrap(buffer, offset);
   const problem = message.validate(length);
   if (problem !== undefined) {
     return { problem };
@@ -154,9 +156,9 @@ export function dissectAddSubscription(buffer: AtomicBuffer, offset: number, len
   };
 }
 
-export const ADD_SUBSCRIPTION_LAYOUT: MessageLayout<AddSubscriptionFlyweight> = {
+export const ADD_SUBSCRIPTION_LAYOUT: MessageLayout<SubscriptionMessageFlyweight> = {
   name: 'AddSubscription',
   minLength: ADD_SUBSCRIPTION_MIN_LENGTH,
-  Flyweight: AddSubscriptionFlyweight,
+  Flyweight: SubscriptionMessageFlyweight,
   dissect: dissectAddSubscription,
 };

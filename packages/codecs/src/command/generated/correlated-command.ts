@@ -34,7 +34,7 @@ export const CORRELATED_COMMAND_MIN_LENGTH = 16;
  * ```
  * @source aeron-client/CorrelatedMessageFlyweight
  */
-export class CorrelatedCommandFlyweight implements Flyweight {
+export class CorrelatedMessageFlyweight implements Flyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   offset = 0;
 
@@ -81,7 +81,7 @@ export class CorrelatedCommandFlyweight implements Flyweight {
 
 /** The fields of the CorrelatedCommand in `length` bytes, or the problem that keeps them from being read. */
 export function dissectCorrelatedCommand(buffer: AtomicBuffer, offset: number, length: number): DissectedFields {
-  const message = new CorrelatedCommandFlyweight().wrap(buffer, offset);
+  const message = new CorrelatedMessageFlyweight().wrap(buffer, offset);
   const problem = message.validate(length);
   if (problem !== undefined) {
     return { problem };
@@ -92,9 +92,9 @@ export function dissectCorrelatedCommand(buffer: AtomicBuffer, offset: number, l
   };
 }
 
-export const CORRELATED_COMMAND_LAYOUT: MessageLayout<CorrelatedCommandFlyweight> = {
+export const CORRELATED_COMMAND_LAYOUT: MessageLayout<CorrelatedMessageFlyweight> = {
   name: 'CorrelatedCommand',
   minLength: CORRELATED_COMMAND_MIN_LENGTH,
-  Flyweight: CorrelatedCommandFlyweight,
+  Flyweight: CorrelatedMessageFlyweight,
   dissect: dissectCorrelatedCommand,
 };

@@ -46,7 +46,7 @@ export const DESTINATION_COMMAND_MIN_LENGTH = 28;
  * ```
  * @source aeron-client/DestinationMessageFlyweight
  */
-export class DestinationCommandFlyweight implements Flyweight {
+export class DestinationMessageFlyweight implements Flyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   offset = 0;
 
@@ -88,6 +88,7 @@ export class DestinationCommandFlyweight implements Flyweight {
     return this.offset + 28;
   }
 
+  /** Bytes of `channel`. */
   get channelLength(): number {
     return this.buffer.getInt32(this.offset + 24);
   }
@@ -130,7 +131,7 @@ export class DestinationCommandFlyweight implements Flyweight {
 
 /** The fields of the DestinationCommand in `length` bytes, or the problem that keeps them from being read. */
 export function dissectDestinationCommand(buffer: AtomicBuffer, offset: number, length: number): DissectedFields {
-  const message = new DestinationCommandFlyweight().wrap(buffer, offset);
+  const message = new DestinationMessageFlyweight().wrap(buffer, offset);
   const problem = message.validate(length);
   if (problem !== undefined) {
     return { problem };
@@ -143,9 +144,9 @@ export function dissectDestinationCommand(buffer: AtomicBuffer, offset: number, 
   };
 }
 
-export const DESTINATION_COMMAND_LAYOUT: MessageLayout<DestinationCommandFlyweight> = {
+export const DESTINATION_COMMAND_LAYOUT: MessageLayout<DestinationMessageFlyweight> = {
   name: 'DestinationCommand',
   minLength: DESTINATION_COMMAND_MIN_LENGTH,
-  Flyweight: DestinationCommandFlyweight,
+  Flyweight: DestinationMessageFlyweight,
   dissect: dissectDestinationCommand,
 };

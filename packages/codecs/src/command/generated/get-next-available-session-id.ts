@@ -38,7 +38,7 @@ export const GET_NEXT_AVAILABLE_SESSION_ID_MIN_LENGTH = 20;
  * ```
  * @source aeron-client/GetNextAvailableSessionIdMessageFlyweight
  */
-export class GetNextAvailableSessionIdFlyweight implements Flyweight {
+export class GetNextAvailableSessionIdMessageFlyweight implements Flyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   offset = 0;
 
@@ -66,6 +66,7 @@ export class GetNextAvailableSessionIdFlyweight implements Flyweight {
     this.buffer.putInt64Unaligned(this.offset + 8, value);
   }
 
+  /** The field at offset 16. */
   get streamId(): number {
     return this.buffer.getInt32(this.offset + 16);
   }
@@ -97,7 +98,7 @@ export function dissectGetNextAvailableSessionId(
   offset: number,
   length: number,
 ): DissectedFields {
-  const message = new GetNextAvailableSessionIdFlyweight().wrap(buffer, offset);
+  const message = new GetNextAvailableSessionIdMessageFlyweight().wrap(buffer, offset);
   const problem = message.validate(length);
   if (problem !== undefined) {
     return { problem };
@@ -109,9 +110,9 @@ export function dissectGetNextAvailableSessionId(
   };
 }
 
-export const GET_NEXT_AVAILABLE_SESSION_ID_LAYOUT: MessageLayout<GetNextAvailableSessionIdFlyweight> = {
+export const GET_NEXT_AVAILABLE_SESSION_ID_LAYOUT: MessageLayout<GetNextAvailableSessionIdMessageFlyweight> = {
   name: 'GetNextAvailableSessionId',
   minLength: GET_NEXT_AVAILABLE_SESSION_ID_MIN_LENGTH,
-  Flyweight: GetNextAvailableSessionIdFlyweight,
+  Flyweight: GetNextAvailableSessionIdMessageFlyweight,
   dissect: dissectGetNextAvailableSessionId,
 };

@@ -56,7 +56,7 @@ export const ON_AVAILABLE_IMAGE_MIN_LENGTH = 36;
  * ```
  * @source aeron-client/ImageBuffersReadyFlyweight
  */
-export class OnAvailableImageFlyweight implements Flyweight {
+export class ImageBuffersReadyFlyweight implements Flyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   offset = 0;
 
@@ -75,6 +75,7 @@ export class OnAvailableImageFlyweight implements Flyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
+  /** The field at offset 8. */
   get sessionId(): number {
     return this.buffer.getInt32(this.offset + 8);
   }
@@ -83,6 +84,7 @@ export class OnAvailableImageFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 8, value);
   }
 
+  /** The field at offset 12. */
   get streamId(): number {
     return this.buffer.getInt32(this.offset + 12);
   }
@@ -91,6 +93,7 @@ export class OnAvailableImageFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 12, value);
   }
 
+  /** The field at offset 16. */
   get subscriptionRegistrationId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 16);
   }
@@ -113,6 +116,7 @@ export class OnAvailableImageFlyweight implements Flyweight {
     return this.offset + 32;
   }
 
+  /** Bytes of `logFileName`. */
   get logFileNameLength(): number {
     return this.buffer.getInt32(this.offset + 28);
   }
@@ -134,6 +138,7 @@ export class OnAvailableImageFlyweight implements Flyweight {
     return this.logFileNameOffset + align4(this.logFileNameLength) + 4;
   }
 
+  /** Bytes of `sourceIdentity`. */
   get sourceIdentityLength(): number {
     return this.buffer.getInt32(this.logFileNameOffset + align4(this.logFileNameLength));
   }
@@ -183,7 +188,7 @@ export class OnAvailableImageFlyweight implements Flyweight {
 
 /** The fields of the OnAvailableImage in `length` bytes, or the problem that keeps them from being read. */
 export function dissectOnAvailableImage(buffer: AtomicBuffer, offset: number, length: number): DissectedFields {
-  const message = new OnAvailableImageFlyweight().wrap(buffer, offset);
+  const message = new ImageBuffersReadyFlyweight().wrap(buffer, offset);
   const problem = message.validate(length);
   if (problem !== undefined) {
     return { problem };
@@ -199,9 +204,9 @@ export function dissectOnAvailableImage(buffer: AtomicBuffer, offset: number, le
   };
 }
 
-export const ON_AVAILABLE_IMAGE_LAYOUT: MessageLayout<OnAvailableImageFlyweight> = {
+export const ON_AVAILABLE_IMAGE_LAYOUT: MessageLayout<ImageBuffersReadyFlyweight> = {
   name: 'OnAvailableImage',
   minLength: ON_AVAILABLE_IMAGE_MIN_LENGTH,
-  Flyweight: OnAvailableImageFlyweight,
+  Flyweight: ImageBuffersReadyFlyweight,
   dissect: dissectOnAvailableImage,
 };

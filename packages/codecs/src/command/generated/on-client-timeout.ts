@@ -28,7 +28,7 @@ export const ON_CLIENT_TIMEOUT_MIN_LENGTH = 8;
  * ```
  * @source aeron-client/ClientTimeoutFlyweight
  */
-export class OnClientTimeoutFlyweight implements Flyweight {
+export class ClientTimeoutFlyweight implements Flyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   offset = 0;
 
@@ -38,6 +38,7 @@ export class OnClientTimeoutFlyweight implements Flyweight {
     return this;
   }
 
+  /** The field at offset 0. */
   get clientId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -65,7 +66,7 @@ export class OnClientTimeoutFlyweight implements Flyweight {
 
 /** The fields of the OnClientTimeout in `length` bytes, or the problem that keeps them from being read. */
 export function dissectOnClientTimeout(buffer: AtomicBuffer, offset: number, length: number): DissectedFields {
-  const message = new OnClientTimeoutFlyweight().wrap(buffer, offset);
+  const message = new ClientTimeoutFlyweight().wrap(buffer, offset);
   const problem = message.validate(length);
   if (problem !== undefined) {
     return { problem };
@@ -75,9 +76,9 @@ export function dissectOnClientTimeout(buffer: AtomicBuffer, offset: number, len
   };
 }
 
-export const ON_CLIENT_TIMEOUT_LAYOUT: MessageLayout<OnClientTimeoutFlyweight> = {
+export const ON_CLIENT_TIMEOUT_LAYOUT: MessageLayout<ClientTimeoutFlyweight> = {
   name: 'OnClientTimeout',
   minLength: ON_CLIENT_TIMEOUT_MIN_LENGTH,
-  Flyweight: OnClientTimeoutFlyweight,
+  Flyweight: ClientTimeoutFlyweight,
   dissect: dissectOnClientTimeout,
 };

@@ -31,7 +31,7 @@ export const ON_COUNTER_MIN_LENGTH = 12;
  * ```
  * @source aeron-client/CounterUpdateFlyweight
  */
-export class OnCounterFlyweight implements Flyweight {
+export class CounterUpdateFlyweight implements Flyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   offset = 0;
 
@@ -50,6 +50,7 @@ export class OnCounterFlyweight implements Flyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
+  /** The field at offset 8. */
   get counterId(): number {
     return this.buffer.getInt32(this.offset + 8);
   }
@@ -77,7 +78,7 @@ export class OnCounterFlyweight implements Flyweight {
 
 /** The fields of the OnCounter in `length` bytes, or the problem that keeps them from being read. */
 export function dissectOnCounter(buffer: AtomicBuffer, offset: number, length: number): DissectedFields {
-  const message = new OnCounterFlyweight().wrap(buffer, offset);
+  const message = new CounterUpdateFlyweight().wrap(buffer, offset);
   const problem = message.validate(length);
   if (problem !== undefined) {
     return { problem };
@@ -88,9 +89,9 @@ export function dissectOnCounter(buffer: AtomicBuffer, offset: number, length: n
   };
 }
 
-export const ON_COUNTER_LAYOUT: MessageLayout<OnCounterFlyweight> = {
+export const ON_COUNTER_LAYOUT: MessageLayout<CounterUpdateFlyweight> = {
   name: 'OnCounter',
   minLength: ON_COUNTER_MIN_LENGTH,
-  Flyweight: OnCounterFlyweight,
+  Flyweight: CounterUpdateFlyweight,
   dissect: dissectOnCounter,
 };

@@ -38,7 +38,7 @@ export const ON_ERROR_MIN_LENGTH = 16;
  * ```
  * @source aeron-client/ErrorResponseFlyweight
  */
-export class OnErrorFlyweight implements Flyweight {
+export class ErrorResponseFlyweight implements Flyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   offset = 0;
 
@@ -71,10 +71,12 @@ export class OnErrorFlyweight implements Flyweight {
     return this.offset + 16;
   }
 
+  /** Bytes of `message`. */
   get messageLength(): number {
     return this.buffer.getInt32(this.offset + 12);
   }
 
+  /** A field of variable length. */
   get message(): string {
     return this.buffer.getAscii(this.messageOffset, this.messageLength);
   }
@@ -112,7 +114,7 @@ export class OnErrorFlyweight implements Flyweight {
 
 /** The fields of the OnError in `length` bytes, or the problem that keeps them from being read. */
 export function dissectOnError(buffer: AtomicBuffer, offset: number, length: number): DissectedFields {
-  const message = new OnErrorFlyweight().wrap(buffer, offset);
+  const message = new ErrorResponseFlyweight().wrap(buffer, offset);
   const problem = message.validate(length);
   if (problem !== undefined) {
     return { problem };
@@ -124,9 +126,9 @@ export function dissectOnError(buffer: AtomicBuffer, offset: number, length: num
   };
 }
 
-export const ON_ERROR_LAYOUT: MessageLayout<OnErrorFlyweight> = {
+export const ON_ERROR_LAYOUT: MessageLayout<ErrorResponseFlyweight> = {
   name: 'OnError',
   minLength: ON_ERROR_MIN_LENGTH,
-  Flyweight: OnErrorFlyweight,
+  Flyweight: ErrorResponseFlyweight,
   dissect: dissectOnError,
 };

@@ -34,7 +34,7 @@ export const ON_NEXT_AVAILABLE_SESSION_ID_MIN_LENGTH = 12;
  * ```
  * @source aeron-client/NextAvailableSessionIdFlyweight
  */
-export class OnNextAvailableSessionIdFlyweight implements Flyweight {
+export class NextAvailableSessionIdFlyweight implements Flyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   offset = 0;
 
@@ -53,6 +53,7 @@ export class OnNextAvailableSessionIdFlyweight implements Flyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
+  /** The field at offset 8. */
   get nextSessionId(): number {
     return this.buffer.getInt32(this.offset + 8);
   }
@@ -80,7 +81,7 @@ export class OnNextAvailableSessionIdFlyweight implements Flyweight {
 
 /** The fields of the OnNextAvailableSessionId in `length` bytes, or the problem that keeps them from being read. */
 export function dissectOnNextAvailableSessionId(buffer: AtomicBuffer, offset: number, length: number): DissectedFields {
-  const message = new OnNextAvailableSessionIdFlyweight().wrap(buffer, offset);
+  const message = new NextAvailableSessionIdFlyweight().wrap(buffer, offset);
   const problem = message.validate(length);
   if (problem !== undefined) {
     return { problem };
@@ -91,9 +92,9 @@ export function dissectOnNextAvailableSessionId(buffer: AtomicBuffer, offset: nu
   };
 }
 
-export const ON_NEXT_AVAILABLE_SESSION_ID_LAYOUT: MessageLayout<OnNextAvailableSessionIdFlyweight> = {
+export const ON_NEXT_AVAILABLE_SESSION_ID_LAYOUT: MessageLayout<NextAvailableSessionIdFlyweight> = {
   name: 'OnNextAvailableSessionId',
   minLength: ON_NEXT_AVAILABLE_SESSION_ID_MIN_LENGTH,
-  Flyweight: OnNextAvailableSessionIdFlyweight,
+  Flyweight: NextAvailableSessionIdFlyweight,
   dissect: dissectOnNextAvailableSessionId,
 };

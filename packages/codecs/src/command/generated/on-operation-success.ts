@@ -30,7 +30,7 @@ export const ON_OPERATION_SUCCESS_MIN_LENGTH = 8;
  * ```
  * @source aeron-client/OperationSucceededFlyweight
  */
-export class OnOperationSuccessFlyweight implements Flyweight {
+export class OperationSucceededFlyweight implements Flyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   offset = 0;
 
@@ -68,7 +68,7 @@ export class OnOperationSuccessFlyweight implements Flyweight {
 
 /** The fields of the OnOperationSuccess in `length` bytes, or the problem that keeps them from being read. */
 export function dissectOnOperationSuccess(buffer: AtomicBuffer, offset: number, length: number): DissectedFields {
-  const message = new OnOperationSuccessFlyweight().wrap(buffer, offset);
+  const message = new OperationSucceededFlyweight().wrap(buffer, offset);
   const problem = message.validate(length);
   if (problem !== undefined) {
     return { problem };
@@ -78,9 +78,9 @@ export function dissectOnOperationSuccess(buffer: AtomicBuffer, offset: number, 
   };
 }
 
-export const ON_OPERATION_SUCCESS_LAYOUT: MessageLayout<OnOperationSuccessFlyweight> = {
+export const ON_OPERATION_SUCCESS_LAYOUT: MessageLayout<OperationSucceededFlyweight> = {
   name: 'OnOperationSuccess',
   minLength: ON_OPERATION_SUCCESS_MIN_LENGTH,
-  Flyweight: OnOperationSuccessFlyweight,
+  Flyweight: OperationSucceededFlyweight,
   dissect: dissectOnOperationSuccess,
 };

@@ -67,7 +67,7 @@ export const ON_PUBLICATION_ERROR_MIN_LENGTH = 68;
  * ```
  * @source aeron-client/PublicationErrorFrameFlyweight
  */
-export class OnPublicationErrorFlyweight implements Flyweight {
+export class PublicationErrorFrameFlyweight implements Flyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   offset = 0;
 
@@ -95,6 +95,7 @@ export class OnPublicationErrorFlyweight implements Flyweight {
     this.buffer.putInt64Unaligned(this.offset + 8, value);
   }
 
+  /** The field at offset 16. */
   get sessionId(): number {
     return this.buffer.getInt32(this.offset + 16);
   }
@@ -103,6 +104,7 @@ export class OnPublicationErrorFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 16, value);
   }
 
+  /** The field at offset 20. */
   get streamId(): number {
     return this.buffer.getInt32(this.offset + 20);
   }
@@ -111,6 +113,7 @@ export class OnPublicationErrorFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 20, value);
   }
 
+  /** The field at offset 24. */
   get receiverId(): bigint {
     return this.buffer.getBigInt64(this.offset + 24);
   }
@@ -137,6 +140,7 @@ export class OnPublicationErrorFlyweight implements Flyweight {
     this.buffer.putInt16(this.offset + 40, value);
   }
 
+  /** The field at offset 42. */
   get sourcePort(): number {
     return this.buffer.getUint16(this.offset + 42);
   }
@@ -154,6 +158,7 @@ export class OnPublicationErrorFlyweight implements Flyweight {
     putFixedBytes(this.buffer, this.offset + 44, 16, value);
   }
 
+  /** The field at offset 60. */
   get errorCode(): number {
     return this.buffer.getInt32(this.offset + 60);
   }
@@ -167,10 +172,12 @@ export class OnPublicationErrorFlyweight implements Flyweight {
     return this.offset + 68;
   }
 
+  /** Bytes of `message`. */
   get messageLength(): number {
     return this.buffer.getInt32(this.offset + 64);
   }
 
+  /** A field of variable length. */
   get message(): string {
     return this.buffer.getAscii(this.messageOffset, this.messageLength);
   }
@@ -208,7 +215,7 @@ export class OnPublicationErrorFlyweight implements Flyweight {
 
 /** The fields of the OnPublicationError in `length` bytes, or the problem that keeps them from being read. */
 export function dissectOnPublicationError(buffer: AtomicBuffer, offset: number, length: number): DissectedFields {
-  const message = new OnPublicationErrorFlyweight().wrap(buffer, offset);
+  const message = new PublicationErrorFrameFlyweight().wrap(buffer, offset);
   const problem = message.validate(length);
   if (problem !== undefined) {
     return { problem };
@@ -228,9 +235,9 @@ export function dissectOnPublicationError(buffer: AtomicBuffer, offset: number, 
   };
 }
 
-export const ON_PUBLICATION_ERROR_LAYOUT: MessageLayout<OnPublicationErrorFlyweight> = {
+export const ON_PUBLICATION_ERROR_LAYOUT: MessageLayout<PublicationErrorFrameFlyweight> = {
   name: 'OnPublicationError',
   minLength: ON_PUBLICATION_ERROR_MIN_LENGTH,
-  Flyweight: OnPublicationErrorFlyweight,
+  Flyweight: PublicationErrorFrameFlyweight,
   dissect: dissectOnPublicationError,
 };

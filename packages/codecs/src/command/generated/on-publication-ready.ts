@@ -53,7 +53,7 @@ export const ON_PUBLICATION_READY_MIN_LENGTH = 36;
  * ```
  * @source aeron-client/PublicationBuffersReadyFlyweight
  */
-export class OnPublicationReadyFlyweight implements Flyweight {
+export class PublicationBuffersReadyFlyweight implements Flyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   offset = 0;
 
@@ -81,6 +81,7 @@ export class OnPublicationReadyFlyweight implements Flyweight {
     this.buffer.putInt64Unaligned(this.offset + 8, value);
   }
 
+  /** The field at offset 16. */
   get sessionId(): number {
     return this.buffer.getInt32(this.offset + 16);
   }
@@ -89,6 +90,7 @@ export class OnPublicationReadyFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 16, value);
   }
 
+  /** The field at offset 20. */
   get streamId(): number {
     return this.buffer.getInt32(this.offset + 20);
   }
@@ -97,6 +99,7 @@ export class OnPublicationReadyFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 20, value);
   }
 
+  /** The field at offset 24. */
   get publicationLimitCounterId(): number {
     return this.buffer.getInt32(this.offset + 24);
   }
@@ -119,6 +122,7 @@ export class OnPublicationReadyFlyweight implements Flyweight {
     return this.offset + 36;
   }
 
+  /** Bytes of `logFileName`. */
   get logFileNameLength(): number {
     return this.buffer.getInt32(this.offset + 32);
   }
@@ -161,7 +165,7 @@ export class OnPublicationReadyFlyweight implements Flyweight {
 
 /** The fields of the OnPublicationReady in `length` bytes, or the problem that keeps them from being read. */
 export function dissectOnPublicationReady(buffer: AtomicBuffer, offset: number, length: number): DissectedFields {
-  const message = new OnPublicationReadyFlyweight().wrap(buffer, offset);
+  const message = new PublicationBuffersReadyFlyweight().wrap(buffer, offset);
   const problem = message.validate(length);
   if (problem !== undefined) {
     return { problem };
@@ -177,9 +181,9 @@ export function dissectOnPublicationReady(buffer: AtomicBuffer, offset: number, 
   };
 }
 
-export const ON_PUBLICATION_READY_LAYOUT: MessageLayout<OnPublicationReadyFlyweight> = {
+export const ON_PUBLICATION_READY_LAYOUT: MessageLayout<PublicationBuffersReadyFlyweight> = {
   name: 'OnPublicationReady',
   minLength: ON_PUBLICATION_READY_MIN_LENGTH,
-  Flyweight: OnPublicationReadyFlyweight,
+  Flyweight: PublicationBuffersReadyFlyweight,
   dissect: dissectOnPublicationReady,
 };

@@ -31,7 +31,7 @@ export const ON_STATIC_COUNTER_MIN_LENGTH = 12;
  * ```
  * @source aeron-client/StaticCounterFlyweight
  */
-export class OnStaticCounterFlyweight implements Flyweight {
+export class StaticCounterFlyweight implements Flyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   offset = 0;
 
@@ -50,6 +50,7 @@ export class OnStaticCounterFlyweight implements Flyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
+  /** The field at offset 8. */
   get counterId(): number {
     return this.buffer.getInt32(this.offset + 8);
   }
@@ -77,7 +78,7 @@ export class OnStaticCounterFlyweight implements Flyweight {
 
 /** The fields of the OnStaticCounter in `length` bytes, or the problem that keeps them from being read. */
 export function dissectOnStaticCounter(buffer: AtomicBuffer, offset: number, length: number): DissectedFields {
-  const message = new OnStaticCounterFlyweight().wrap(buffer, offset);
+  const message = new StaticCounterFlyweight().wrap(buffer, offset);
   const problem = message.validate(length);
   if (problem !== undefined) {
     return { problem };
@@ -88,9 +89,9 @@ export function dissectOnStaticCounter(buffer: AtomicBuffer, offset: number, len
   };
 }
 
-export const ON_STATIC_COUNTER_LAYOUT: MessageLayout<OnStaticCounterFlyweight> = {
+export const ON_STATIC_COUNTER_LAYOUT: MessageLayout<StaticCounterFlyweight> = {
   name: 'OnStaticCounter',
   minLength: ON_STATIC_COUNTER_MIN_LENGTH,
-  Flyweight: OnStaticCounterFlyweight,
+  Flyweight: StaticCounterFlyweight,
   dissect: dissectOnStaticCounter,
 };

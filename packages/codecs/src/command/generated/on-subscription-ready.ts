@@ -33,7 +33,7 @@ export const ON_SUBSCRIPTION_READY_MIN_LENGTH = 12;
  * ```
  * @source aeron-client/SubscriptionReadyFlyweight
  */
-export class OnSubscriptionReadyFlyweight implements Flyweight {
+export class SubscriptionReadyFlyweight implements Flyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   offset = 0;
 
@@ -80,7 +80,7 @@ export class OnSubscriptionReadyFlyweight implements Flyweight {
 
 /** The fields of the OnSubscriptionReady in `length` bytes, or the problem that keeps them from being read. */
 export function dissectOnSubscriptionReady(buffer: AtomicBuffer, offset: number, length: number): DissectedFields {
-  const message = new OnSubscriptionReadyFlyweight().wrap(buffer, offset);
+  const message = new SubscriptionReadyFlyweight().wrap(buffer, offset);
   const problem = message.validate(length);
   if (problem !== undefined) {
     return { problem };
@@ -91,9 +91,9 @@ export function dissectOnSubscriptionReady(buffer: AtomicBuffer, offset: number,
   };
 }
 
-export const ON_SUBSCRIPTION_READY_LAYOUT: MessageLayout<OnSubscriptionReadyFlyweight> = {
+export const ON_SUBSCRIPTION_READY_LAYOUT: MessageLayout<SubscriptionReadyFlyweight> = {
   name: 'OnSubscriptionReady',
   minLength: ON_SUBSCRIPTION_READY_MIN_LENGTH,
-  Flyweight: OnSubscriptionReadyFlyweight,
+  Flyweight: SubscriptionReadyFlyweight,
   dissect: dissectOnSubscriptionReady,
 };

@@ -44,7 +44,7 @@ export const ON_UNAVAILABLE_IMAGE_MIN_LENGTH = 24;
  * ```
  * @source aeron-client/ImageMessageFlyweight
  */
-export class OnUnavailableImageFlyweight implements Flyweight {
+export class ImageMessageFlyweight implements Flyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   offset = 0;
 
@@ -63,6 +63,7 @@ export class OnUnavailableImageFlyweight implements Flyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
+  /** The field at offset 8. */
   get subscriptionRegistrationId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }
@@ -71,6 +72,7 @@ export class OnUnavailableImageFlyweight implements Flyweight {
     this.buffer.putInt64Unaligned(this.offset + 8, value);
   }
 
+  /** The field at offset 16. */
   get streamId(): number {
     return this.buffer.getInt32(this.offset + 16);
   }
@@ -84,6 +86,7 @@ export class OnUnavailableImageFlyweight implements Flyweight {
     return this.offset + 24;
   }
 
+  /** Bytes of `channel`. */
   get channelLength(): number {
     return this.buffer.getInt32(this.offset + 20);
   }
@@ -126,7 +129,7 @@ export class OnUnavailableImageFlyweight implements Flyweight {
 
 /** The fields of the OnUnavailableImage in `length` bytes, or the problem that keeps them from being read. */
 export function dissectOnUnavailableImage(buffer: AtomicBuffer, offset: number, length: number): DissectedFields {
-  const message = new OnUnavailableImageFlyweight().wrap(buffer, offset);
+  const message = new ImageMessageFlyweight().wrap(buffer, offset);
   const problem = message.validate(length);
   if (problem !== undefined) {
     return { problem };
@@ -139,9 +142,9 @@ export function dissectOnUnavailableImage(buffer: AtomicBuffer, offset: number, 
   };
 }
 
-export const ON_UNAVAILABLE_IMAGE_LAYOUT: MessageLayout<OnUnavailableImageFlyweight> = {
+export const ON_UNAVAILABLE_IMAGE_LAYOUT: MessageLayout<ImageMessageFlyweight> = {
   name: 'OnUnavailableImage',
   minLength: ON_UNAVAILABLE_IMAGE_MIN_LENGTH,
-  Flyweight: OnUnavailableImageFlyweight,
+  Flyweight: ImageMessageFlyweight,
   dissect: dissectOnUnavailableImage,
 };

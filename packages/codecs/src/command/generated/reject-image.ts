@@ -75,6 +75,7 @@ export class RejectImageFlyweight implements Flyweight {
     this.buffer.putInt64Unaligned(this.offset + 8, value);
   }
 
+  /** The field at offset 16. */
   get imageCorrelationId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 16);
   }
@@ -97,6 +98,7 @@ export class RejectImageFlyweight implements Flyweight {
     return this.offset + 36;
   }
 
+  /** Bytes of `reason`. */
   get reasonLength(): number {
     return this.buffer.getInt32(this.offset + 32);
   }

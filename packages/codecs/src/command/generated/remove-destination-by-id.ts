@@ -43,7 +43,7 @@ export const REMOVE_DESTINATION_BY_ID_MIN_LENGTH = 32;
  * ```
  * @source aeron-client/DestinationByIdMessageFlyweight
  */
-export class RemoveDestinationByIdFlyweight implements Flyweight {
+export class DestinationByIdMessageFlyweight implements Flyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   offset = 0;
 
@@ -108,7 +108,7 @@ export class RemoveDestinationByIdFlyweight implements Flyweight {
 
 /** The fields of the RemoveDestinationById in `length` bytes, or the problem that keeps them from being read. */
 export function dissectRemoveDestinationById(buffer: AtomicBuffer, offset: number, length: number): DissectedFields {
-  const message = new RemoveDestinationByIdFlyweight().wrap(buffer, offset);
+  const message = new DestinationByIdMessageFlyweight().wrap(buffer, offset);
   const problem = message.validate(length);
   if (problem !== undefined) {
     return { problem };
@@ -121,9 +121,9 @@ export function dissectRemoveDestinationById(buffer: AtomicBuffer, offset: numbe
   };
 }
 
-export const REMOVE_DESTINATION_BY_ID_LAYOUT: MessageLayout<RemoveDestinationByIdFlyweight> = {
+export const REMOVE_DESTINATION_BY_ID_LAYOUT: MessageLayout<DestinationByIdMessageFlyweight> = {
   name: 'RemoveDestinationById',
   minLength: REMOVE_DESTINATION_BY_ID_MIN_LENGTH,
-  Flyweight: RemoveDestinationByIdFlyweight,
+  Flyweight: DestinationByIdMessageFlyweight,
   dissect: dissectRemoveDestinationById,
 };

@@ -74,6 +74,7 @@ export class TerminateDriverFlyweight implements Flyweight {
     return this.offset + 20;
   }
 
+  /** Bytes of `token`. */
   get tokenLength(): number {
     return this.buffer.getInt32(this.offset + 16);
   }

@@ -82,6 +82,7 @@ export class DataHeaderFlyweight implements Flyweight {
     this.buffer.putUint8(this.offset + 4, value);
   }
 
+  /** The field at offset 5. */
   get flags(): number {
     return this.buffer.getUint8(this.offset + 5);
   }
@@ -148,6 +149,7 @@ export class DataHeaderFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 8, value);
   }
 
+  /** The field at offset 12. */
   get sessionId(): number {
     return this.buffer.getInt32(this.offset + 12);
   }
@@ -156,6 +158,7 @@ export class DataHeaderFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 12, value);
   }
 
+  /** The field at offset 16. */
   get streamId(): number {
     return this.buffer.getInt32(this.offset + 16);
   }
@@ -164,6 +167,7 @@ export class DataHeaderFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 16, value);
   }
 
+  /** The field at offset 20. */
   get termId(): number {
     return this.buffer.getInt32(this.offset + 20);
   }

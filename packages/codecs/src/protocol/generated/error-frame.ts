@@ -57,7 +57,7 @@ export const ERROR_FRAME_MIN_LENGTH = 40;
  * ```
  * @source aeron-client/ErrorFlyweight
  */
-export class ErrorFrameFlyweight implements Flyweight {
+export class ErrorFlyweight implements Flyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   offset = 0;
 
@@ -87,6 +87,7 @@ export class ErrorFrameFlyweight implements Flyweight {
     this.buffer.putUint8(this.offset + 4, value);
   }
 
+  /** The field at offset 5. */
   get flags(): number {
     return this.buffer.getUint8(this.offset + 5);
   }
@@ -114,6 +115,7 @@ export class ErrorFrameFlyweight implements Flyweight {
     this.buffer.putUint16(this.offset + 6, value);
   }
 
+  /** The field at offset 8. */
   get sessionId(): number {
     return this.buffer.getInt32(this.offset + 8);
   }
@@ -122,6 +124,7 @@ export class ErrorFrameFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 8, value);
   }
 
+  /** The field at offset 12. */
   get streamId(): number {
     return this.buffer.getInt32(this.offset + 12);
   }
@@ -130,6 +133,7 @@ export class ErrorFrameFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 12, value);
   }
 
+  /** The field at offset 16. */
   get receiverId(): bigint {
     return this.buffer.getBigInt64(this.offset + 16);
   }
@@ -161,6 +165,7 @@ export class ErrorFrameFlyweight implements Flyweight {
     return this.offset + 40;
   }
 
+  /** Bytes of `message`. */
   get messageLength(): number {
     return this.buffer.getInt32(this.offset + 36);
   }
@@ -203,7 +208,7 @@ export class ErrorFrameFlyweight implements Flyweight {
 
 /** The fields of the ErrorFrame in `length` bytes, or the problem that keeps them from being read. */
 export function dissectErrorFrame(buffer: AtomicBuffer, offset: number, length: number): DissectedFields {
-  const message = new ErrorFrameFlyweight().wrap(buffer, offset);
+  const message = new ErrorFlyweight().wrap(buffer, offset);
   const problem = message.validate(length);
   if (problem !== undefined) {
     return { problem };
@@ -223,9 +228,9 @@ export function dissectErrorFrame(buffer: AtomicBuffer, offset: number, length: 
   };
 }
 
-export const ERROR_FRAME_LAYOUT: MessageLayout<ErrorFrameFlyweight> = {
+export const ERROR_FRAME_LAYOUT: MessageLayout<ErrorFlyweight> = {
   name: 'ErrorFrame',
   minLength: ERROR_FRAME_MIN_LENGTH,
-  Flyweight: ErrorFrameFlyweight,
+  Flyweight: ErrorFlyweight,
   dissect: dissectErrorFrame,
 };

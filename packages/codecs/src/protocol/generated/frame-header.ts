@@ -32,7 +32,7 @@ export const FRAME_HEADER_MIN_LENGTH = 8;
  * ```
  * @source aeron-client/HeaderFlyweight
  */
-export class FrameHeaderFlyweight implements Flyweight {
+export class HeaderFlyweight implements Flyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   offset = 0;
 
@@ -62,6 +62,7 @@ export class FrameHeaderFlyweight implements Flyweight {
     this.buffer.putUint8(this.offset + 4, value);
   }
 
+  /** The field at offset 5. */
   get flags(): number {
     return this.buffer.getUint8(this.offset + 5);
   }
@@ -98,7 +99,7 @@ export class FrameHeaderFlyweight implements Flyweight {
 
 /** The fields of the FrameHeader in `length` bytes, or the problem that keeps them from being read. */
 export function dissectFrameHeader(buffer: AtomicBuffer, offset: number, length: number): DissectedFields {
-  const message = new FrameHeaderFlyweight().wrap(buffer, offset);
+  const message = new HeaderFlyweight().wrap(buffer, offset);
   const problem = message.validate(length);
   if (problem !== undefined) {
     return { problem };
@@ -111,9 +112,9 @@ export function dissectFrameHeader(buffer: AtomicBuffer, offset: number, length:
   };
 }
 
-export const FRAME_HEADER_LAYOUT: MessageLayout<FrameHeaderFlyweight> = {
+export const FRAME_HEADER_LAYOUT: MessageLayout<HeaderFlyweight> = {
   name: 'FrameHeader',
   minLength: FRAME_HEADER_MIN_LENGTH,
-  Flyweight: FrameHeaderFlyweight,
+  Flyweight: HeaderFlyweight,
   dissect: dissectFrameHeader,
 };

@@ -77,6 +77,7 @@ export class NakFlyweight implements Flyweight {
     this.buffer.putUint8(this.offset + 4, value);
   }
 
+  /** The field at offset 5. */
   get flags(): number {
     return this.buffer.getUint8(this.offset + 5);
   }
@@ -94,6 +95,7 @@ export class NakFlyweight implements Flyweight {
     this.buffer.putUint16(this.offset + 6, value);
   }
 
+  /** The field at offset 8. */
   get sessionId(): number {
     return this.buffer.getInt32(this.offset + 8);
   }
@@ -102,6 +104,7 @@ export class NakFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 8, value);
   }
 
+  /** The field at offset 12. */
   get streamId(): number {
     return this.buffer.getInt32(this.offset + 12);
   }
@@ -110,6 +113,7 @@ export class NakFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 12, value);
   }
 
+  /** The field at offset 16. */
   get termId(): number {
     return this.buffer.getInt32(this.offset + 16);
   }

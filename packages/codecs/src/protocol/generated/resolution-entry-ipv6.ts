@@ -69,6 +69,7 @@ export class ResolutionEntryIpv6Flyweight implements Flyweight {
     this.buffer.putInt8(this.offset, value);
   }
 
+  /** The field at offset 1. */
   get flags(): number {
     return this.buffer.getUint8(this.offset + 1);
   }
@@ -87,6 +88,7 @@ export class ResolutionEntryIpv6Flyweight implements Flyweight {
     this.buffer.putUint8(this.offset + 1, value ? others | 0x80 : others);
   }
 
+  /** The field at offset 2. */
   get udpPort(): number {
     return this.buffer.getUint16(this.offset + 2);
   }
@@ -104,6 +106,7 @@ export class ResolutionEntryIpv6Flyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 4, value);
   }
 
+  /** The field at offset 8. */
   get address(): Uint8Array {
     return this.buffer.subarray(this.offset + 8, 16);
   }
@@ -117,6 +120,7 @@ export class ResolutionEntryIpv6Flyweight implements Flyweight {
     return this.offset + 26;
   }
 
+  /** Bytes of `hostName`. */
   get hostNameLength(): number {
     return this.buffer.getInt16(this.offset + 24);
   }

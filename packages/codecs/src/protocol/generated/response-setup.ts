@@ -71,6 +71,7 @@ export class ResponseSetupFlyweight implements Flyweight {
     this.buffer.putUint8(this.offset + 4, value);
   }
 
+  /** The field at offset 5. */
   get flags(): number {
     return this.buffer.getUint8(this.offset + 5);
   }
@@ -88,6 +89,7 @@ export class ResponseSetupFlyweight implements Flyweight {
     this.buffer.putUint16(this.offset + 6, value);
   }
 
+  /** The field at offset 8. */
   get sessionId(): number {
     return this.buffer.getInt32(this.offset + 8);
   }
@@ -96,6 +98,7 @@ export class ResponseSetupFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 8, value);
   }
 
+  /** The field at offset 12. */
   get streamId(): number {
     return this.buffer.getInt32(this.offset + 12);
   }

@@ -81,6 +81,7 @@ export class RttMeasurementFlyweight implements Flyweight {
     this.buffer.putUint8(this.offset + 4, value);
   }
 
+  /** The field at offset 5. */
   get flags(): number {
     return this.buffer.getUint8(this.offset + 5);
   }
@@ -108,6 +109,7 @@ export class RttMeasurementFlyweight implements Flyweight {
     this.buffer.putUint16(this.offset + 6, value);
   }
 
+  /** The field at offset 8. */
   get sessionId(): number {
     return this.buffer.getInt32(this.offset + 8);
   }
@@ -116,6 +118,7 @@ export class RttMeasurementFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 8, value);
   }
 
+  /** The field at offset 12. */
   get streamId(): number {
     return this.buffer.getInt32(this.offset + 12);
   }
@@ -142,6 +145,7 @@ export class RttMeasurementFlyweight implements Flyweight {
     this.buffer.putInt64Unaligned(this.offset + 24, value);
   }
 
+  /** The field at offset 32. */
   get receiverId(): bigint {
     return this.buffer.getBigInt64(this.offset + 32);
   }

@@ -88,6 +88,7 @@ export class SetupFlyweight implements Flyweight {
     this.buffer.putUint8(this.offset + 4, value);
   }
 
+  /** The field at offset 5. */
   get flags(): number {
     return this.buffer.getUint8(this.offset + 5);
   }
@@ -134,6 +135,7 @@ export class SetupFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 8, value);
   }
 
+  /** The field at offset 12. */
   get sessionId(): number {
     return this.buffer.getInt32(this.offset + 12);
   }
@@ -142,6 +144,7 @@ export class SetupFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 12, value);
   }
 
+  /** The field at offset 16. */
   get streamId(): number {
     return this.buffer.getInt32(this.offset + 16);
   }
@@ -150,6 +153,7 @@ export class SetupFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 16, value);
   }
 
+  /** The field at offset 20. */
   get initialTermId(): number {
     return this.buffer.getInt32(this.offset + 20);
   }
@@ -158,6 +162,7 @@ export class SetupFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 20, value);
   }
 
+  /** The field at offset 24. */
   get activeTermId(): number {
     return this.buffer.getInt32(this.offset + 24);
   }
@@ -166,6 +171,7 @@ export class SetupFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 24, value);
   }
 
+  /** The field at offset 28. */
   get termLength(): number {
     return this.buffer.getInt32(this.offset + 28);
   }
@@ -174,6 +180,7 @@ export class SetupFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 28, value);
   }
 
+  /** The field at offset 32. */
   get mtuLength(): number {
     return this.buffer.getInt32(this.offset + 32);
   }

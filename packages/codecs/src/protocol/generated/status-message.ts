@@ -88,6 +88,7 @@ export class StatusMessageFlyweight implements Flyweight {
     this.buffer.putUint8(this.offset + 4, value);
   }
 
+  /** The field at offset 5. */
   get flags(): number {
     return this.buffer.getUint8(this.offset + 5);
   }
@@ -125,6 +126,7 @@ export class StatusMessageFlyweight implements Flyweight {
     this.buffer.putUint16(this.offset + 6, value);
   }
 
+  /** The field at offset 8. */
   get sessionId(): number {
     return this.buffer.getInt32(this.offset + 8);
   }
@@ -133,6 +135,7 @@ export class StatusMessageFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 8, value);
   }
 
+  /** The field at offset 12. */
   get streamId(): number {
     return this.buffer.getInt32(this.offset + 12);
   }
@@ -141,6 +144,7 @@ export class StatusMessageFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 12, value);
   }
 
+  /** The field at offset 16. */
   get consumptionTermId(): number {
     return this.buffer.getInt32(this.offset + 16);
   }

@@ -49,6 +49,7 @@ export class ChannelCounterKeyFlyweight implements Flyweight {
     return this.offset + 4;
   }
 
+  /** Bytes of `channel`. */
   get channelLength(): number {
     return this.buffer.getInt32(this.offset);
   }

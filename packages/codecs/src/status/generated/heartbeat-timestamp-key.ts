@@ -41,6 +41,7 @@ export class HeartbeatTimestampKeyFlyweight implements Flyweight {
     return this;
   }
 
+  /** The field at offset 0. */
   get clientId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }

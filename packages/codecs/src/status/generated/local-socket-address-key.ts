@@ -61,6 +61,7 @@ export class LocalSocketAddressKeyFlyweight implements Flyweight {
     return this.offset + 8;
   }
 
+  /** Bytes of `localSocketAddress`. */
   get localSocketAddressLength(): number {
     return this.buffer.getInt32(this.offset + 4);
   }

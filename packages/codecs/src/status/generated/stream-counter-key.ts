@@ -54,6 +54,7 @@ export class StreamCounterKeyFlyweight implements Flyweight {
     return this;
   }
 
+  /** The field at offset 0. */
   get registrationId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -62,6 +63,7 @@ export class StreamCounterKeyFlyweight implements Flyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
+  /** The field at offset 8. */
   get sessionId(): number {
     return this.buffer.getInt32(this.offset + 8);
   }
@@ -70,6 +72,7 @@ export class StreamCounterKeyFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 8, value);
   }
 
+  /** The field at offset 12. */
   get streamId(): number {
     return this.buffer.getInt32(this.offset + 12);
   }
@@ -83,6 +86,7 @@ export class StreamCounterKeyFlyweight implements Flyweight {
     return this.offset + 20;
   }
 
+  /** Bytes of `channel`. */
   get channelLength(): number {
     return this.buffer.getInt32(this.offset + 16);
   }

@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Java's package `logbuffer` for tools and tests: the layouts of logs and frames, and how to read a term. The client
+ * and the driver use the functions behind these directly.
+ */
+import {
+  activeTermCount,
+  activeTransportCount,
+  alignFrame,
+  checkTermLength,
+  computeFragmentedFrameLength,
+  computeLogLength,
+  computeMaxMessageLength,
+  computePosition,
+  computeTermBeginPosition,
+  computeTermIdFromPosition,
+  DATA_HEADER_BEGIN_FLAG,
+  DATA_HEADER_BLOCK_LENGTH,
+  DATA_HEADER_END_FLAG,
+  DATA_HEADER_FLAGS_OFFSET,
+  DATA_HEADER_SESSION_ID_OFFSET,
+  DATA_HEADER_TERM_ID_OFFSET,
+  DATA_HEADER_TYPE_OFFSET,
+  DATA_HEADER_VERSION_OFFSET,
+  endOfStreamPosition,
+  FRAME_ALIGNMENT,
+  frameLengthVolatile,
+  indexByPosition,
+  indexByTerm,
+  indexByTermCount,
+  initialTermId,
+  isConnected,
+  isPaddingFrame,
+  isPublicationRevoked,
+  LOG_META_DATA_LENGTH,
+  LogBuffers,
+  mtuLength,
+  nextPartitionIndex,
+  PADDING_FRAME_TYPE,
+  PARTITION_COUNT,
+  pageSize,
+  positionBitsToShift,
+  scanTermBlock,
+  TERM_MAX_LENGTH,
+  TERM_MIN_LENGTH,
+  tailOffset,
+  termLength,
+  UNFRAGMENTED,
+} from '@aeron/codecs/internal';
+import { AeronError, type AtomicBuffer, nodePlatform } from '@aeron/core/internal';
+import type { FragmentHandler } from '../subscription/handlers.ts';
+import { Header } from '../subscription/header.ts';
+
+/**
+ * Maps a log file of a media driver, such as `publications/ID.logbuffer`. Close it when you are done, and use none of
+ * its buffers after that.
+ *
+ * @throws AeronError LOG_BUFFER_CORRUPT if the file is no log; MAPPING if it can't be mapped.
+ */
+export function mapLogBuffers(path: string): LogBuffers {
+  return LogBuffers.map(nodePlatform().mapper, path);
+}
+
+/**
+ * Reads the header of the frame at an offset of a term. Read `frameLengthVolatile` first: the frame is complete only if
+ * that is positive.
+ *
+ * @source aeron-client/FrameDescriptor
+ */
+export const FrameDescriptor = {
+  FRAME_ALIGNMENT,
+  BEGIN_FRAG_FLAG: DATA_HEADER_BEGIN_FLAG,
+  END_FRAG_FLAG: DATA_HEADER_END_FLAG,
+  UNFRAGMENTED,
+  PADDING_FRAME_TYPE,
+  computeMaxMessageLength,
+  frameLengthVolatile,
+  isPaddingFrame,
+  frameLength: (term: AtomicBuffer, offset: number): number => term.getInt32(offset),
+  frameVersion: (term: AtomicBuffer, offset: number): number => term.getUint8(offset + DATA_HEADER_VERSION_OFFSET),
+  frameFlags: (term: AtomicBuffer, offset: number): number => term.getUint8(offset + DATA_HEADER_FLAGS_OFFSET),
+  frameType: (term: AtomicBuffer, offset: number): number => term.getUint16(offset + DATA_HEADER_TYPE_OFFSET),
+  frameSessionId: (term: AtomicBuffer, offset: number): number => term.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET),
+  frameTermId: (term: AtomicBuffer, offset: number): number => term.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET),
+} as const;
+
+/**
+ * Reads the metadata of a log, and converts between positions, terms and partitions. As in Java, the conversions take
+ * the term length as `bits`, which `positionBitsToShift` computes. A raw tail holds a term id and a term offset.
+ *
+ * @source aeron-client/LogBufferDescriptor
+ */
+export const LogBufferDescriptor = {
+  PARTITION_COUNT,
+  TERM_MIN_LENGTH,
+  TERM_MAX_LENGTH,
+  LOG_META_DATA_LENGTH,
+  checkTermLength,
+  computeLogLength,
+  computeFragmentedFrameLength,
+
+  initialTermId,
+  termLength,
+  mtuLength,
+  pageSize,
+  activeTermCount,
+  activeTransportCount,
+  endOfStreamPosition,
+  isConnected,
+  isPublicationRevoked,
+  rawTailVolatile: (
+    metadata: AtomicBuffer,
+    partitionIndex: number = indexByTermCount(activeTermCount(metadata)),
+  ): bigint => metadata.getBigInt64Volatile(tailOffset(partitionIndex)),
+  termId: (rawTail: bigint): number => Number(rawTail >> 32n),
+  termOffset: (rawTail: bigint, termBufferLength: number): number =>
+    Math.min(Number(BigInt.asUintN(32, rawTail)), termBufferLength),
+
+  positionBitsToShift: (termBufferLength: number): number => {
+    checkTermLength(termBufferLength);
+    return positionBitsToShift(termBufferLength);
+  },
+  nextPartitionIndex,
+  indexByTerm,
+  indexByTermCount,
+  indexByPosition: (position: number, bits: number): number => indexByPosition(position, 2 ** bits),
+  computePosition: (termId: number, termOffset: number, bits: number, firstTermId: number): number =>
+    computePosition(termId, termOffset, 2 ** bits, firstTermId),
+  computeTermBeginPosition: (termId: number, bits: number, firstTermId: number): number =>
+    computeTermBeginPosition(termId, 2 ** bits, firstTermId),
+  computeTermIdFromPosition: (position: number, bits: number, firstTermId: number): number =>
+    computeTermIdFromPosition(position, 2 ** bits, firstTermId),
+} as const;
+
+/** Finds the end of a block of whole frames, as a block poll does. @source aeron-client/TermBlockScanner */
+export const TermBlockScanner = { scan: scanTermBlock } as const;
+
+/** Reads the fragments of a term without a subscription. @source aeron-client/TermReader */
+export class TermReader {
+  /** The term offset at which the last `read` has stopped. If the handler threw, it is after that fragment. */
+  offset = 0;
+  readonly #header: Header;
+
+  /** @param log the log or the image whose terms are read. The headers compute their positions from it. */
+  constructor(log: { readonly initialTermId: number }) {
+    this.#header = new Header(log.initialTermId, 0);
+  }
+
+  /**
+   * Passes the complete fragments from `termOffset` on to the handler, and skips padding.
+   *
+   * @returns the number of fragments.
+   * @throws AeronError LOG_BUFFER_CORRUPT at a frame with an impossible length; what the handler throws.
+   */
+  read(term: AtomicBuffer, termOffset: number, handler: FragmentHandler, fragmentLimit: number): number {
+    const header = this.#header;
+    header.buffer = term;
+    header.positionBitsToShift = positionBitsToShift(term.capacity);
+    this.offset = termOffset;
+    let count = 0;
+    while (count < fragmentLimit && this.#nextFrame(term)) {
+      if (header.type !== PADDING_FRAME_TYPE) {
+        count++;
+        handler(term, header.offset + DATA_HEADER_BLOCK_LENGTH, header.frameLength - DATA_HEADER_BLOCK_LENGTH, header);
+      }
+    }
+    return count;
+  }
+
+  /** Moves the header to the next frame. @returns false if there is no complete one. */
+  #nextFrame(term: AtomicBuffer): boolean {
+    const { offset } = this;
+    const frameLength = offset < term.capacity ? frameLengthVolatile(term, offset) : 0;
+    if (frameLength <= 0) {
+      return false;
+    }
+    if (frameLength < DATA_HEADER_BLOCK_LENGTH || frameLength > term.capacity - offset) {
+      const details = `termOffset=${offset} frameLength=${frameLength}`;
+      throw new AeronError('LOG_BUFFER_CORRUPT', `a frame has an impossible length: ${details}`);
+    }
+    this.#header.offset = offset;
+    this.offset += alignFrame(frameLength);
+    return true;
+  }
+}
