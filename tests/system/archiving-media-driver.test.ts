@@ -3,8 +3,10 @@
  * A media driver and an archive that were launched together: in the hands of the application, and when one of them
  * ends.
  */
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { Archive, ArchiveClient, ArchivingMediaDriver } from '@aeron/archive';
+import { DATA_HEADER_SESSION_ID_OFFSET } from '@aeron/codecs/internal';
 import { testLogger } from '@aeron/core/testing';
 import { onStage, type Stage } from '../support/stage.ts';
 
@@ -39,6 +41,32 @@ describe('an archiving media driver', () => {
       await server.close();
       await server.closed;
       expect(existsSync(driver.aeronDirectoryName)).toBe(false);
+    }));
+
+  it("loads the application's checksum in the threads of recorder and replayer", () =>
+    onStage(async (stage) => {
+      const { archive, ...others } = optionsOn(stage);
+      const sumOfBytes = join(__dirname, '..', 'settings', 'plugins.mjs');
+      await using server = await ArchivingMediaDriver.launch({
+        ...others,
+        archive: {
+          ...archive,
+          threadingMode: 'DEDICATED',
+          segmentFileLength: '64k',
+          recordChecksum: sumOfBytes,
+          replayChecksum: sumOfBytes,
+        },
+      });
+      await using client = await ArchiveClient.connect({ aeronDirectoryName: server.aeronDirectoryName });
+      const { publication } = await client.addRecordedPublication('aeron:ipc?term-length=64k', 1001);
+      await client.awaitRecorded(0, await publication.offerAsync(Uint8Array.of(1, 2, 3)));
+      const segment = readFileSync(join(archive.archiveDirectoryName, '0-0.rec'));
+      expect(segment.readInt32LE(DATA_HEADER_SESSION_ID_OFFSET)).toBe(6);
+      const texts: string[] = [];
+      for await (const message of client.replay(0, { end: 'now' })) {
+        texts.push(message.text());
+      }
+      expect(texts).toEqual(['\x01\x02\x03']);
     }));
 
   it('closes the media driver when the archive fails to start', () =>

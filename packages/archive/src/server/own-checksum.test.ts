@@ -31,7 +31,7 @@ describe("an application's own checksum", () => {
     segment.putUint8(DATA_HEADER_BLOCK_LENGTH, 0);
     files.write(SEGMENT, segment.bytes);
     await stage.startArchive();
-    const client = await stage.settle(ArchiveClient.connect({ aeron: stage.connect() }));
+    const client = await stage.settle(ArchiveClient.connect({ aeron: stage.connect(), errorHandler: () => undefined }));
     await expect(stage.settle(client.replay(0)[Symbol.asyncIterator]().next())).rejects.toThrow('checksum mismatch');
   });
 
