@@ -61,9 +61,17 @@ it('aeronmd and aeron-archive answer probes and metrics, and refuse a port that 
     ...settingsIn('driver'),
     ...['--existing-driver', `--health=${ofArchive}`, `-Daeron.archive.dir=${join(folder, 'archive')}`],
     '-Daeron.archive.control.channel.enabled=false',
+    '-Daeron.archive.threading.mode=DEDICATED',
   ]);
   await answers(ofArchive, '/health', /^200 /);
   await answers(ofArchive, '/metrics', /^aeron_archive_up 1$[\s\S]*^aeron_archive_control_sessions\{archive_id=/m);
+  for (const thread of ['conductor', 'recorder', 'replayer']) {
+    await answers(
+      ofArchive,
+      '/metrics',
+      new RegExp(`^aeron_archive_heartbeat_seconds.*archive-${thread}"} [1-9]`, 'm'),
+    );
+  }
 
   const second = await start(programOf('driver', 'aeronmd'), [...settingsIn('second'), '--health', ofDriver]).ended;
   expect([second.code === 0, second.stderr]).toEqual([false, expect.stringContaining('EADDRINUSE')]);

@@ -114,9 +114,12 @@ it('shows lag and dead letters in the tool, the metrics and the view, and sends 
     return lines.every((line) => line.test(text));
   };
   await until(hasLines, () => text, LIMIT_MS / 2);
-  // The first belongs to aeron-archive, the second to the cron job of the guide. The third appears with the first
-  // failed call.
-  const elsewhere = ['aeron_archive_up', 'aeron_backup_success_timestamp_seconds', 'aeron_service_errors_total'];
+  const elsewhere = [
+    ...['aeron_archive_up', 'aeron_archive_ready'], // of aeron-archive
+    ...['aeron_cluster_follower_lag_bytes', 'aeron_cluster_follower_silence_seconds'], // of a leader with followers
+    'aeron_backup_success_timestamp_seconds', // of the cron job of the guide
+    'aeron_service_errors_total', // appears with the first failed call
+  ];
   const isMissing = (name: string): boolean => !elsewhere.includes(name) && !new RegExp(`^${name}[ {]`, 'm').test(text);
   await until(
     async () => (await hasLines()) && !usedMetrics().some(isMissing),

@@ -27,6 +27,18 @@ const HEALTHY: Readonly<Record<string, string>> = {
   aeron_cluster_service_damaged_bytes: '0+0',
   aeron_cluster_errors_total: '5+0',
   aeron_cluster_elections_total: '1+0',
+  aeron_cluster_consensus_module_state: '1+0',
+  'aeron_cluster_follower_silence_seconds follower_id="1"': '0+0',
+  'aeron_cluster_follower_lag_bytes follower_id="1"': '4096+0',
+  'aeron_cluster_commit_latency_seconds_bucket le="0.01"': '0+100',
+  'aeron_cluster_commit_latency_seconds_bucket le="5"': '0+100',
+  'aeron_cluster_commit_latency_seconds_bucket le="+Inf"': '0+100',
+  'aeron_archive_sync_latency_seconds_bucket le="0.01"': '0+100',
+  'aeron_archive_sync_latency_seconds_bucket le="5"': '0+100',
+  'aeron_archive_sync_latency_seconds_bucket le="+Inf"': '0+100',
+  aeron_archive_up: '1+0',
+  aeron_archive_ready: '1+0',
+  aeron_archive_storage_low: '0+0',
   aeron_disk_free_bytes: `${50 * GIB}-1000`,
   aeron_shared_memory_free_bytes: `${GIB}+0`,
   'aeron_service_used name="tableMemoryBytes"': '50+0',
@@ -51,6 +63,14 @@ const FAULTS: Readonly<Record<string, Record<string, string>>> = {
   AeronFrequentPauses: { aeron_cluster_pauses_total: '0+10' },
   AeronFilesDamaged: { aeron_cluster_service_damaged_bytes: '100+0' },
   AeronErrors: { aeron_cluster_errors_total: '5+1' },
+  AeronLogPaused: { aeron_cluster_consensus_module_state: '2+0' },
+  AeronFollowerSilent: { 'aeron_cluster_follower_silence_seconds follower_id="1"': '0+60' },
+  AeronFollowerBehind: { 'aeron_cluster_follower_lag_bytes follower_id="1"': '100000000+0' },
+  AeronSlowCommits: { 'aeron_cluster_commit_latency_seconds_bucket le="0.01"': '0+0' },
+  AeronSlowSyncs: { 'aeron_archive_sync_latency_seconds_bucket le="0.01"': '0+0' },
+  AeronArchiveNotReady: { aeron_archive_ready: '0+0' },
+  AeronArchiveDiskFull: { aeron_archive_storage_low: '1+0' },
+  AeronClientsRefused: { 'aeron_counter label="Limit reached: cluster sessions - clusterId=0"': '0+1' },
   AeronDiskLow: { aeron_disk_free_bytes: `${GIB}+0` },
   AeronMemberDiskFull: { aeron_cluster_member_disk_level: '1+0' },
   AeronClusterDisksFull: { aeron_cluster_disk_level: '1+0' },
@@ -64,7 +84,7 @@ const FAULTS: Readonly<Record<string, Record<string, string>>> = {
 
 function testOf(name: string, fault: Record<string, string>, firing: readonly string[]) {
   const inputSeries = Object.entries({ ...HEALTHY, ...fault }).map(([key, values]) => {
-    const [metric, labels = ''] = key.split(' ');
+    const [metric, labels = ''] = key.split(/ (.*)/);
     const job = labels.includes('job=') ? '' : 'job="aeron",';
     const cluster = key.startsWith('aeron_cluster') ? 'cluster_id="0",' : '';
     return { series: `${metric}{${job}${cluster}instance="a:9100",${labels}}`, values: `${values}x${MINUTES}` };

@@ -189,8 +189,8 @@ function archiveRow(row: ArchiveCounterRow): readonly (string | number)[] {
   return [row.typeId, `\`${label}\``, kindText(row), ARCHIVE_KEYS[row.key], row.doc, metricText(family)];
 }
 
-function kindText({ kind, unit }: { readonly kind: CounterKind; readonly unit?: CounterUnit | undefined }): string {
-  return unit === undefined ? kind : `${kind}, ${unit}`;
+function kindText(row: { kind: CounterKind; unit?: CounterUnit | undefined; isHistogram?: true }): string {
+  return row.isHistogram ? 'histogram' : [row.kind, row.unit ?? []].flat().join(', ');
 }
 
 function metricText(family: CounterFamily): string {

@@ -54,6 +54,63 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has logged an error in the last 5 minutes.'
           description: 'Read the output of the process.'
+  - name: aeron-progress
+    rules:
+      - alert: AeronLogPaused
+        expr: 'max by (job) (aeron_cluster_consensus_module_state == 2 or aeron_cluster_consensus_module_state == 3)'
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The cluster {{ $labels.job }} takes no messages, because it is suspended or waits for a snapshot.'
+          description: 'If it is suspended, run the command resume on the leader. Otherwise read the output of the leader.'
+      - alert: AeronFollowerSilent
+        expr: 'aeron_cluster_follower_silence_seconds > 10'
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The leader of {{ $labels.job }} does not hear member {{ $labels.follower_id }}.'
+          description: 'Start that member, or check the network between them. Do not take another member down meanwhile.'
+      - alert: AeronFollowerBehind
+        expr: 'aeron_cluster_follower_lag_bytes > 64 * 1024 ^ 2 and aeron_cluster_follower_silence_seconds <= 10'
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Member {{ $labels.follower_id }} of {{ $labels.job }} lacks {{ $value | humanize1024 }}B of the log.'
+          description: 'Check the disk and the network of that member, unless its lag is shrinking.'
+      - alert: AeronSlowCommits
+        expr: 'histogram_quantile(0.9, rate(aeron_cluster_commit_latency_seconds_bucket[5m])) > 0.25'
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: 'A tenth of the commits of {{ $labels.job }} take more than 250 ms.'
+          description: 'Look at the sync latency of the members, and at the network between them.'
+      - alert: AeronSlowSyncs
+        expr: 'histogram_quantile(0.9, rate(aeron_archive_sync_latency_seconds_bucket[5m])) > 0.25'
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: 'A tenth of the syncs of {{ $labels.instance }} take more than 250 ms.'
+          description: 'Give it a faster disk, or one that no other program uses.'
+      - alert: AeronArchiveNotReady
+        expr: 'aeron_archive_ready == 0 and aeron_archive_up == 1'
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The archive {{ $labels.instance }} runs, but makes no progress.'
+          description: 'GET /ready names the thread that hangs. Check the disk, and restart the archive if the disk works.'
+      - alert: AeronArchiveDiskFull
+        expr: 'aeron_archive_storage_low == 1'
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The archive of {{ $labels.instance }} starts no recordings, because its disk is almost full.'
+          description: 'Enlarge the disk, or purge recordings.'
+      - alert: AeronClientsRefused
+        expr: 'delta(aeron_counter{label=~"Limit reached: (cluster|control) sessions.*"}[5m]) > 0'
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has refused clients, because it is at a limit of sessions.'
+          description: 'Close the clients that are not needed, or raise the limit.'
   - name: aeron-resources
     rules:
       - alert: AeronDiskLow

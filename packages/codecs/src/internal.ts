@@ -64,6 +64,7 @@ export * from './status/cluster-counters.ts';
 export * from './status/counter-identity.ts';
 export * from './status/generated/index.ts';
 export * from './status/heartbeat-timestamp.ts';
+export * from './status/latency-histogram.ts';
 export * from './status/limits.ts';
 export * from './status/local-socket-address.ts';
 export * from './status/peer-quotas.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The health endpoint, which driver, archive and cluster share. Not for applications. */
-export { answerDriverProbes } from './health/driver-health.ts';
+export { answerDriverProbes, driverSubject } from './health/driver-health.ts';
 export {
   answerProbes,
   HEALTH_OPTION,
@@ -15,4 +15,6 @@ export {
   HealthReader,
   type HealthSubject,
   unhealthy,
+  withProblems,
 } from './health/health-reader.ts';
+export { stuckAgents } from './health/heartbeats.ts';

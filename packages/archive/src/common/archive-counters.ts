@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The labels and keys of an archive's counters, and the counters of its file I/O. */
 
-import { ARCHIVE_COUNTERS, type ArchiveCounterName, RECORDING_KEY } from '@aeron/codecs/internal';
+import { ARCHIVE_COUNTERS, type ArchiveCounterName, LatencyHistogram, RECORDING_KEY } from '@aeron/codecs/internal';
 import {
   AtomicBuffer,
   COUNTER_KEY_OFFSET,
@@ -112,17 +112,22 @@ export interface FileIoCounterIds {
   readonly maxTime: number;
   readonly totalBytes: number;
   readonly totalTime: number;
+  /** The counters of a histogram. Only the recorder has them. */
+  readonly syncLatency?: readonly number[];
 }
 
 /** Sums up file I/O in fields, and writes the counters only in `publish`. That saves three atomic stores per call. */
 export class FileIoCounters {
-  readonly #counters: Readonly<Record<keyof FileIoCounterIds, AtomicCounter>>;
+  readonly syncLatency: LatencyHistogram | undefined;
+  readonly #counters: Readonly<Record<'maxTime' | 'totalBytes' | 'totalTime', AtomicCounter>>;
   #maxTimeNs = 0;
   #totalBytes = 0;
   #totalTimeNs = 0;
   #hasChanged = false;
 
-  constructor({ valuesBuffer }: CountersReader, ids: FileIoCounterIds) {
+  constructor(counters: CountersReader, ids: FileIoCounterIds) {
+    const { valuesBuffer } = counters;
+    this.syncLatency = ids.syncLatency && new LatencyHistogram(counters, ids.syncLatency);
     this.#counters = {
       maxTime: new AtomicCounter(valuesBuffer, ids.maxTime),
       totalBytes: new AtomicCounter(valuesBuffer, ids.totalBytes),

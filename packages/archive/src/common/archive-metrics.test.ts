@@ -3,8 +3,9 @@
 import { registerPrometheusMetrics } from '@aeron/client/metrics';
 import { SourceLocation } from '@aeron/codecs/archive';
 import { ARCHIVE_COUNTERS } from '@aeron/codecs/internal';
+import { driverSubject, HealthReader } from '@aeron/driver/health';
 import { Registry } from 'prom-client';
-import { ArchiveStage } from '../testing/archive-stage.ts';
+import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, ArchiveStage } from '../testing/archive-stage.ts';
 import { RawArchiveClient } from '../testing/raw-archive-client.ts';
 import { recordStream, replayMessages } from '../testing/recorded-streams.ts';
 
@@ -48,4 +49,59 @@ it('an archive has every counter of the table, and counts the bytes that it writ
   );
   expect(values.get(ARCHIVE_COUNTERS.TOTAL_WRITE_BYTES.typeId)).toBe(stopPosition);
   expect(values.get(ARCHIVE_COUNTERS.TOTAL_READ_BYTES.typeId)).toBe(stopPosition);
+});
+
+it('syncs are a histogram, and requests are counted', async () => {
+  const stage = await ArchiveStage.open({ archiveId: '7', fileSyncLevel: 1, catalogFileSyncLevel: 1 });
+  const client = await RawArchiveClient.connect(stage);
+  const registry = new Registry();
+  registerPrometheusMetrics(registry, client.aeron);
+  const read = async (name: string, labels = '') =>
+    Number.parseFloat((await registry.metrics()).split(`aeron_archive_${name}{archive_id="7"${labels}} `)[1] ?? '');
+  stage.host.disk.faults.syncMs = 30;
+  const { recordingId } = await recordStream(stage, client);
+  const count = await read('sync_latency_seconds_count');
+  const buckets = ['0.025', '0.25', '+Inf'].map((le) => read('sync_latency_seconds_bucket', `,le="${le}"`));
+  expect(await Promise.all(buckets)).toEqual([0, count, count]);
+  expect((await read('sync_latency_seconds_sum')) / count).toBeCloseTo(0.035, 1.5);
+  expect(await registry.metrics()).toContain('# TYPE aeron_archive_sync_latency_seconds histogram');
+  const requestCount = await read('requests_total');
+  await client.ask('StopPositionRequest', { recordingId });
+  expect((await read('requests_total')) - requestCount).toBe(1);
+});
+
+describe('the probes of an archive', () => {
+  async function open(options = {}) {
+    const stage = await ArchiveStage.open({ archiveId: '7', ...options });
+    const subject = driverSubject({ archiveId: 7n, archiveDirectoryName: ARCHIVE_DIRECTORY });
+    const reader = new HealthReader(stage.platform(), AERON_DIRECTORY, subject);
+    await stage.throughout(6000, () => expect(reader.read().isReady).toBe(true), 50);
+    return { stage, reader };
+  }
+
+  it('fail while its thread stands still', async () => {
+    const { stage, reader } = await open();
+    const invoke = jest.spyOn(stage.archive.invoker, 'invoke').mockReturnValue(0);
+    await stage.until(() => !reader.read().isReady, 6000, 50);
+    expect(reader.read().problem).toContain('archive-conductor makes no progress');
+    expect(await reader.metrics()).toContain('\naeron_archive_ready 0\n');
+    invoke.mockRestore();
+    await stage.until(() => reader.read().isReady, 1000, 50);
+  });
+
+  it('fail while its syncs hang, although its thread runs', async () => {
+    const { stage, reader } = await open();
+    const client = await RawArchiveClient.connect(stage);
+    stage.host.disk.faults.syncMs = 1e9;
+    await recordStream(stage, client);
+    await stage.until(() => !reader.read().isReady, 14_000, 50);
+    stage.host.disk.faults.syncMs = 1;
+    await stage.until(() => reader.read().isReady, 3000, 50);
+  });
+
+  it('only warn of a full disk, because clients must be able to purge', async () => {
+    const { reader } = await open({ lowStorageSpaceThreshold: Number.MAX_SAFE_INTEGER });
+    expect(reader.read().warning).toContain('starts no recording');
+    expect(await reader.metrics()).toContain('aeron_archive_storage_low{archive_id="7"} 1');
+  });
 });

@@ -15,6 +15,7 @@
  * ```
  */
 import { assert, type FileSync, type OpenFile, startFileSync } from '@aeron/core/internal';
+import type { FileIoCounters } from '../common/archive-counters.ts';
 import { segmentBasePosition } from '../common/segment-files.ts';
 import type { ArchiveConfig } from '../config/archive-config.ts';
 import { commitFilePath, putConfirmation, SECTOR_LENGTH } from '../storage/commit-file.ts';
@@ -33,6 +34,7 @@ const sector = new Uint8Array(SECTOR_LENGTH);
 
 export interface SyncDependencies {
   readonly store: SegmentStore;
+  readonly fileIo?: FileIoCounters;
   readonly config: Pick<ArchiveConfig, 'fileSyncIntervalNs' | 'fileSyncBytes'>;
 }
 
@@ -81,6 +83,7 @@ export class RecordingSync {
   #nextCheckpointNs = Number.NEGATIVE_INFINITY;
   #syncs: readonly FileSync[] | undefined;
   #syncEnd = 0;
+  #syncStartNs = 0;
   /** The directory entries of all segments before this position are on the disk. */
   #namedEnd = 0;
 
@@ -169,11 +172,13 @@ export class RecordingSync {
   doWork(nowNs: number): number {
     let workCount = 0;
     if (this.#syncs?.every(isDone)) {
+      this.#dependencies.fileIo?.syncLatency?.record(nowNs - this.#syncStartNs);
       this.#finishSync();
       workCount++;
     }
     workCount += this.#confirm(nowNs);
     if (this.#syncs === undefined && this.#isDue(nowNs)) {
+      this.#syncStartNs = nowNs;
       workCount += this.#startSync();
     }
     this.#checkpoint(nowNs);

@@ -16,6 +16,7 @@ import { loadChecksums } from '../config/checksums.ts';
 import { threadIdleStrategy } from '../config/idle-strategies.ts';
 import { agentThreadName } from '../config/thread-names.ts';
 import { agentThreadModule } from './archive-setup.ts';
+import { Heartbeat } from './base/heartbeat.ts';
 import type { CycleCounterIds, ServerCounters } from './base/server-counters.ts';
 import { cycleTracker } from './base/server-counters.ts';
 import { type ArchiveQueueContents, createRecorder, createReplayer, threadQueues } from './conductor/archive-agents.ts';
@@ -55,21 +56,25 @@ export async function startThreadAgent(
   const cnc = new CncFile(platform.mapper.map(cncFilePath(config.aeronDirectoryName), { access: 'read-write' }));
   const counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
   const common = { platform, counters, wakeFile: WakeFile.open(platform, config.aeronDirectoryName) };
+  const counterIds = cycles[thread] as CycleCounterIds;
   const dependencies = {
     ...common,
     config,
     checksums,
     fileIoCounterIds,
     queues: threadQueues(data.queues, cycles, common),
-    tracker: cycleTracker(counters, cycles[thread] as CycleCounterIds, config[`${thread}CycleThresholdNs`]),
+    tracker: cycleTracker(counters, counterIds, config[`${thread}CycleThresholdNs`]),
     onError,
   };
   const agent = thread === 'recorder' ? createRecorder(dependencies, () => true) : createReplayer(dependencies);
+  const heartbeat = new Heartbeat(platform, counters, counterIds.heartbeat);
+  heartbeat.beatIn(agent.schedule);
   const idleStrategy = threadIdleStrategy(thread, config, 'owner');
   const running = runAgent({ agent, idleStrategy, errorHandler: onError }, platform, 'owner');
   // Unmap explicitly, because a mapping outlives its thread and would keep the shared memory in use until the process
   // ends.
   const unmap = (): void => {
+    heartbeat.close();
     common.wakeFile?.close();
     cnc.close();
   };

@@ -56,24 +56,34 @@ export function observeOpenTelemetryMetrics(
   const own = ownFamilies(counters);
   const shared = attributesOf(labels);
   const instruments = new Map(
-    [...COUNTER_FAMILIES, ...own.values()].map((family) => [family, instrumentOf(meter, family, prefix)]),
+    [...COUNTER_FAMILIES, ...own.values()].map((family) => [family, instrumentsOf(meter, family, prefix)]),
   );
   const observe: BatchCallback = (result) => {
     for (const sample of readSamples(source, own, filter)) {
       const attributes = { ...attributesOf(sample.labels), ...shared };
-      result.observe(instruments.get(sample.family) as never, sample.value, attributes);
+      result.observe(instruments.get(sample.family)?.[sample.suffix ?? 'value'] as never, sample.value, attributes);
     }
   };
-  const all = [...instruments.values()];
+  const all = [...instruments.values()].flatMap(Object.values);
   meter.addBatchObservableCallback(observe, all);
   return () => meter.removeBatchObservableCallback(observe, all);
 }
 
-function instrumentOf(meter: OpenTelemetryMeter, family: CounterFamily, prefix: string): unknown {
+/** OpenTelemetry has no observable histogram, so a histogram becomes three counters, as in Prometheus. */
+function instrumentsOf(meter: OpenTelemetryMeter, family: CounterFamily, prefix: string): Record<string, unknown> {
   const { nameParts, fullName, kind, unit, help } = family;
   const name = fullName ?? `${prefix}.${nameParts.join('_')}`;
   const options = { description: help, ...(unit === undefined ? {} : { unit: UNITS[unit] }) };
-  return kind === 'count' ? meter.createObservableCounter(name, options) : meter.createObservableGauge(name, options);
+  if (family.isHistogram) {
+    return {
+      bucket: meter.createObservableCounter(`${name}.bucket`, { description: help }),
+      sum: meter.createObservableCounter(`${name}.sum`, options),
+      count: meter.createObservableCounter(`${name}.count`, { description: help }),
+    };
+  }
+  return {
+    value: kind === 'count' ? meter.createObservableCounter(name, options) : meter.createObservableGauge(name, options),
+  };
 }
 
 /** Adds the prefix `aeron.`, because attributes of all libraries share one namespace. */

@@ -3,13 +3,14 @@
 
 import { archiveSettings } from '@aeron/archive/internal';
 import {
+  ARCHIVE_COUNTERS,
   CLUSTER_COUNTERS,
   type ClusterCounterName,
   defaultAeronDirectory,
   isMemberActive,
 } from '@aeron/codecs/internal';
-import { CLUSTER_READY_FAMILY, CLUSTER_UP_FAMILY } from '@aeron/codecs/metrics';
-import type { CountersReader, Logger } from '@aeron/core';
+import { CLUSTER_READY_FAMILY, CLUSTER_UP_FAMILY, type CounterLabels } from '@aeron/codecs/metrics';
+import type { AtomicBuffer, CountersReader, Logger } from '@aeron/core';
 import { nodePlatform, readCounters, resolveSettings, threadModule } from '@aeron/core/internal';
 import {
   answerProbes,
@@ -17,13 +18,15 @@ import {
   gaugeLines,
   type Health,
   type HealthSubject,
+  stuckAgents,
   unhealthy,
+  withProblems,
 } from '@aeron/driver/health';
 import { directorySettings } from '../config/directory-settings.ts';
 import { ELECTION_STATES, MODULE_STATES, ROLES } from '../consensus/states.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { CLUSTER_ROLES } from '../state/service-log-state.ts';
-import { findClusterCounter } from '../status/cluster-counter-details.ts';
+import { CLUSTER_KEY, findClusterCounter } from '../status/cluster-counter-details.ts';
 import { readDiskWarning, readProblems } from '../status/readiness.ts';
 import { SERVICE_METRIC_TYPE_ID, SERVICE_METRICS } from '../status/service-metrics.ts';
 import type { NodeSources } from './node-defaults.ts';
@@ -34,8 +37,6 @@ import type { Part } from './start-parts.ts';
  * members back. It is ready if it reports no problem, and either leads or has caught up with a leader.
  */
 export interface NodeHealth extends Health {
-  /** Names the members that are low on disk space. This warning does not affect readiness. */
-  readonly warning?: string;
   readonly role?: string | undefined;
   readonly moduleState?: string | undefined;
   readonly electionState?: string | undefined;
@@ -69,13 +70,23 @@ interface MemberInfo {
 }
 
 export function memberSubject({ clusterId, directories }: MemberInfo): HealthSubject<NodeHealth> {
+  const isOwn = (key: AtomicBuffer): boolean => key.getInt32(CLUSTER_KEY.clusterId) === clusterId;
+  const labels = { cluster_id: String(clusterId) };
   return {
     directories,
-    healthOf: (counters) => healthOf(counters, clusterId),
-    metricLines: (_, counters) => (counters === undefined ? stoppedMemberLines(clusterId) : serviceLines(counters)),
+    healthOf: (counters, nowMs) =>
+      withProblems(healthOf(counters, clusterId), [
+        ...stuckAgents(counters, CLUSTER_COUNTERS.HEARTBEAT.typeId, nowMs, isOwn),
+        ...stuckAgents(counters, ARCHIVE_COUNTERS.HEARTBEAT.typeId, nowMs),
+      ]),
+    metricLines: ({ isReady }, counters) => [
+      ...gaugeLines('aeron_cluster_ready', CLUSTER_READY_FAMILY.help, [{ value: Number(isReady), labels }]),
+      ...(counters === undefined ? stoppedMemberLines(labels) : serviceLines(counters)),
+    ],
   };
 }
 
+/** The health that the member itself reports. */
 export function healthOf(counters: CountersReader, clusterId: number): NodeHealth {
   const read = (name: ClusterCounterName): number => findClusterCounter(counters, name, clusterId)?.get() ?? -1;
   const moduleState = enumNames(MODULE_STATES)(read('CONSENSUS_MODULE_STATE'));
@@ -118,12 +129,10 @@ function stateProblem(moduleState: string, electionState: string | undefined): s
 export const SERVICE_PREFIX = 'aeron_service_';
 
 /** A member that does not run has no counters, but the alert rules need these samples. */
-function stoppedMemberLines(clusterId: number): string[] {
-  const labels = { cluster_id: String(clusterId) };
+function stoppedMemberLines(labels: CounterLabels): string[] {
   const roles = CLUSTER_ROLES.map((role) => ({ value: 0, labels: { ...labels, role } }));
   return [
     ...gaugeLines('aeron_cluster_up', CLUSTER_UP_FAMILY.help, [{ value: 0, labels }]),
-    ...gaugeLines('aeron_cluster_ready', CLUSTER_READY_FAMILY.help, [{ value: 0, labels }]),
     ...gaugeLines('aeron_cluster_role', CLUSTER_COUNTERS.CLUSTER_NODE_ROLE.doc, roles),
   ];
 }

@@ -35,6 +35,7 @@ import { logEntryHandlers, ModuleLogReader } from './log/module-log-reader.ts';
 import { LeaderWork, type MemberProgresses, serviceRequestHandlers } from './log/service-requests.ts';
 import { MemberSchedule, RULES_TICK_NS } from './member-schedule.ts';
 import { DivergenceGuard } from './operating/divergence-guard.ts';
+import { LeaderMetrics } from './operating/leader-metrics.ts';
 import { Maintenance } from './operating/maintenance.ts';
 import { MemberChanges } from './operating/member-changes.ts';
 import { NodeControl } from './operating/node-control.ts';
@@ -88,6 +89,7 @@ export class ActiveMember {
   readonly #leaderWork: LeaderWork;
   readonly #toggle: ControlToggle;
   readonly #reserve: StorageReserve;
+  readonly #metrics: LeaderMetrics;
   readonly #now: CycleTime;
   readonly #commitWaitQueue: WaitQueue;
   readonly #throttle = new IngressThrottle();
@@ -150,6 +152,7 @@ export class ActiveMember {
     const backups = new BackupRequests(sessions);
     this.#leaderWork = new LeaderWork(sessions);
     this.#reserve = new StorageReserve(log, { view, admission: clients.admission, trySnapshot });
+    this.#metrics = new LeaderMetrics(log, { view, progresses: dependencies.progresses, queries: this.#queries });
 
     // The following objects drive the parts above. They handle the effects of the rules, the periodic work, and the
     // messages of members and services.
@@ -169,6 +172,7 @@ export class ActiveMember {
       watch: this.#watch,
       reserve: this.#reserve,
       actions: this.#actions,
+      metrics: this.#metrics,
     });
     this.#inboxHandlers = this.#createInboxHandlers(dependencies, started, { backups, configurations });
     this.#serviceRouter = serviceLink.createRouter(
@@ -300,6 +304,7 @@ export class ActiveMember {
     this.#logDependencies.extension?.onEffect(effect);
     if (effect.type === 'electionStarted') {
       this.#reserve.onElection();
+      this.#metrics.onElection();
     }
     this.#actions.carryOut(effect);
   }
@@ -327,7 +332,9 @@ export class ActiveMember {
     publishCommitPosition(this.#logDependencies, view, this.#commitWaitQueue);
     workCount += this.#queries.poll(nowNs, this.#clients.admission);
     this.#clients.admission.checkDelay(nowNs);
-    if (this.#groupCommit.isReleasedBy(view.commitPosition)) {
+    const { commitPosition } = view;
+    this.#metrics.timeCommit(nowNs, commitPosition);
+    if (this.#groupCommit.isReleasedBy(commitPosition)) {
       this.#ingressJob.wake();
     }
     const sentCount = this.#links.sendDue(nowNs);

@@ -120,6 +120,7 @@ export class ConsensusModuleAgent implements Agent {
     const workCount = this.#invokeClient();
     if (nowNs >= this.#markFileAtNs) {
       this.#markFileAtNs = nowNs + MARK_FILE_INTERVAL_NS;
+      this.#dependencies.shared.counters.heartbeat.set(Math.floor(platform.clock.epochMs()));
       this.#markFile.updateActivity(platform.clock.epochMs());
     }
     this.#member?.schedule.wake();

@@ -8,6 +8,7 @@ import type { LogDependencies } from './log/log-dependencies.ts';
 import type { LogWatch } from './log/log-watch.ts';
 import { SnapshotProgress } from './log/module-snapshot.ts';
 import { FileRetention } from './operating/file-retention.ts';
+import type { LeaderMetrics } from './operating/leader-metrics.ts';
 import type { MemberChanges } from './operating/member-changes.ts';
 import type { StorageReserve } from './operating/storage-reserve.ts';
 import { SnapshotSchedule } from './operating/take-snapshot.ts';
@@ -25,6 +26,7 @@ interface HousekeepingDependencies extends EffectTargets {
   readonly backups: BackupRequests;
   readonly watch: LogWatch;
   readonly reserve: StorageReserve;
+  readonly metrics: LeaderMetrics;
   readonly actions: EffectActions;
 }
 
@@ -67,6 +69,7 @@ export class Housekeeping {
     this.#pollClients(nowNs);
     this.#dependencies.extension?.slowWork(nowNs);
     this.#reportStatus(nowNs);
+    parts.metrics.publish(nowNs);
   }
 
   /** Notes an error that has ended a duty cycle. */

@@ -7,7 +7,7 @@
  */
 import { losslessChannel } from '@aeron/archive/internal';
 import { resolveArchiveClientOptions } from '@aeron/archive/low-level';
-import { Aeron } from '@aeron/client';
+import { Aeron, type Counter } from '@aeron/client';
 import { MARK_FILE_HEADER_MEMBER_ID_OFFSET } from '@aeron/codecs/cluster';
 import { type Agent, AgentTerminationError } from '@aeron/core';
 import {
@@ -245,7 +245,7 @@ async function assemble(
   );
   return {
     failures,
-    agent: new ServiceAgent(dependencies, markFile),
+    agent: new ServiceAgent(dependencies, markFile, counters.heartbeat),
     idleStrategy: createIdleStrategy(config.idleStrategy, { initArgs: config.idleStrategyInitArgs }),
     onError,
     close: () => {
@@ -322,6 +322,7 @@ class ServiceAgent implements Agent {
   readonly #job: Job;
   readonly #dependencies: ServiceDependencies;
   readonly #markFile: MarkFile;
+  readonly #heartbeat: Counter;
   readonly #life: ServiceLife;
   readonly #task: Task<never>;
   readonly #lag: LagWatch;
@@ -332,10 +333,11 @@ class ServiceAgent implements Agent {
   /** The step that the task is waiting in. */
   #stepName = '';
 
-  constructor(dependencies: ServiceDependencies, markFile: MarkFile) {
+  constructor(dependencies: ServiceDependencies, markFile: MarkFile, heartbeat: Counter) {
     this.roleName = dependencies.config.serviceName;
     this.#dependencies = dependencies;
     this.#markFile = markFile;
+    this.#heartbeat = heartbeat;
     this.#life = new ServiceLife(dependencies);
     this.#task = this.#life.run();
     this.#lag = new LagWatch(dependencies.readiness);
@@ -464,6 +466,7 @@ class ServiceAgent implements Agent {
     const nowMs = clock.epochMs();
     if (nowMs >= this.#nextActivityMs) {
       this.#nextActivityMs = nowMs + ACTIVITY_INTERVAL_MS;
+      this.#heartbeat.set(Math.floor(nowMs));
       this.#markFile.updateActivity(nowMs);
     }
     return workCount;

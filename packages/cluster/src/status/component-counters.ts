@@ -2,7 +2,7 @@
 /** The counters of the consensus module and of a service container. */
 import type { Aeron, Counter } from '@aeron/client';
 import { addLimitCounters, type LimitCounters, pollUntil } from '@aeron/client/internal';
-import { CLUSTER_COUNTERS, type ClusterCounterName } from '@aeron/codecs/internal';
+import { CLUSTER_COUNTERS, type ClusterCounterName, histogramLabels, LatencyHistogram } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
 import { AtomicCounter, type ComponentLogger, DutyCycleTracker, formatDurationNs } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
@@ -14,6 +14,9 @@ import { Pauses } from './pauses.ts';
 
 export interface ModuleCounters {
   readonly limits: LimitCounters<'module'>;
+  readonly commitLatency: LatencyHistogram;
+  readonly requests: Counter;
+  readonly heartbeat: Counter;
   readonly moduleState: Counter;
   readonly role: Counter;
   readonly controlToggle: Counter;
@@ -83,9 +86,11 @@ const NAMES = {
   rejectedMessages: 'REJECTED_MESSAGES',
   diskLevel: 'DISK_LEVEL',
   clusterDiskLevel: 'CLUSTER_DISK_LEVEL',
+  requests: 'REQUESTS',
+  heartbeat: 'HEARTBEAT',
   // Added last, because services take it as the sign that a member starts.
   commitPosition: 'COMMIT_POSITION',
-} as const satisfies Record<Exclude<keyof ModuleCounters, 'limits'>, keyof typeof CLUSTER_COUNTERS>;
+} as const satisfies Record<Exclude<keyof ModuleCounters, 'limits' | 'commitLatency'>, keyof typeof CLUSTER_COUNTERS>;
 
 /** Adds all counters of a consensus module concurrently. */
 export async function addModuleCounters(aeron: Aeron, config: ConsensusModuleConfig): Promise<ModuleCounters> {
@@ -95,13 +100,22 @@ export async function addModuleCounters(aeron: Aeron, config: ConsensusModuleCon
   };
   const names = Object.entries(NAMES).filter(([key]) => key !== 'standbySnapshots' || config.acceptStandbySnapshots);
   const limits = addLimitCounters(aeron, 'module', `clusterId=${config.clusterId}`).then((all) => ['limits', all]);
+  const commitLatency = addCommitLatency(aeron, config.clusterId).then((all) => ['commitLatency', all]);
   const added = names.map(async ([key, name]) => {
     const thresholdNs = thresholds[key as keyof ModuleCounters];
     const suffix = thresholdNs === undefined ? '' : `: threshold=${formatDurationNs(thresholdNs)}`;
-    const details = clusterCounter(name, config.clusterId, `${CLUSTER_COUNTERS[name].label}${suffix}`);
+    const prefix = name === 'HEARTBEAT' ? 'consensus-module ' : '';
+    const details = clusterCounter(name, config.clusterId, `${prefix}${CLUSTER_COUNTERS[name].label}${suffix}`);
     return [key, await aeron.addCounter(details.typeId, details)] as const;
   });
-  return Object.fromEntries(await Promise.all([limits, ...added])) as unknown as ModuleCounters;
+  return Object.fromEntries(await Promise.all([limits, commitLatency, ...added])) as unknown as ModuleCounters;
+}
+
+async function addCommitLatency(aeron: Aeron, clusterId: number): Promise<LatencyHistogram> {
+  const { typeId, label } = CLUSTER_COUNTERS.COMMIT_LATENCY;
+  const add = async (text: string) =>
+    (await aeron.addCounter(typeId, clusterCounter('COMMIT_LATENCY', clusterId, text))).id;
+  return new LatencyHistogram(aeron.countersReader, await Promise.all(histogramLabels(label).map(add)));
 }
 
 /**
@@ -134,6 +148,7 @@ export async function awaitFreeClusterId(
 export interface ContainerCounters {
   readonly errors: Counter;
   readonly problems: Counter;
+  readonly heartbeat: Counter;
   readonly entry: Counter;
   readonly steps: Counter;
   readonly replayTime: Counter;
@@ -160,7 +175,8 @@ export async function addContainerCounters(
   const { cycleThresholdNs, snapshotDurationThresholdNs } = config;
   const add = (name: ClusterCounterName, thresholdNs?: number): Promise<Counter> => {
     const suffix = thresholdNs === undefined ? '' : `: threshold=${formatDurationNs(thresholdNs)}`;
-    const label = `${CLUSTER_COUNTERS[name].label}${suffix}`;
+    const prefix = name === 'HEARTBEAT' ? `service-${config.serviceId} ` : '';
+    const label = `${prefix}${CLUSTER_COUNTERS[name].label}${suffix}`;
     const details = serviceCounter(name, config.clusterId, config.serviceId, label);
     return aeron.addCounter(details.typeId, details);
   };
@@ -177,6 +193,7 @@ export async function addContainerCounters(
     damagedBytes,
     replayTime,
     snapshotTime,
+    heartbeat,
   ] = await Promise.all([
     add('CONTAINER_ERRORS'),
     add('PROBLEMS'),
@@ -190,11 +207,13 @@ export async function addContainerCounters(
     add('CONTAINER_DAMAGED_BYTES'),
     add('CONTAINER_REPLAY_TIME'),
     add('CONTAINER_SNAPSHOT_TIME'),
+    add('HEARTBEAT'),
   ]);
   const pauses = new Pauses({ subject: `service ${config.serviceId}`, counter, platform: aeron.platform, logger });
   return {
     errors,
     problems,
+    heartbeat,
     entry,
     steps,
     replayTime,

@@ -31,6 +31,8 @@ export interface CounterFamily {
   readonly fullName?: string;
   readonly kind: CounterKind;
   readonly unit: MetricUnit | undefined;
+  /** Whether the samples are the buckets, the sum and the count of a histogram. */
+  readonly isHistogram: boolean;
   /** Converts a counter value to the unit. */
   readonly factor: number;
   readonly help: string;
@@ -47,16 +49,18 @@ interface FamilyInfo {
   readonly name: string;
   readonly kind: CounterKind;
   readonly unit?: CounterUnit;
+  readonly isHistogram?: boolean;
   readonly doc: string;
 }
 
-function familyOf({ name, kind, unit, doc }: FamilyInfo): CounterFamily {
+function familyOf({ name, kind, unit, isHistogram = false, doc }: FamilyInfo): CounterFamily {
   const { unit: metricUnit, factor } = unit === undefined ? NO_UNIT : FACTORS[unit];
   // In the help of a metric, the bare word "label" would mean a label of that metric.
   return {
     nameParts: name.toLowerCase().split('_'),
     kind,
     unit: metricUnit,
+    isHistogram,
     factor,
     help: doc.replace(/(?<=the )label/gi, 'label in aeron-stat'),
   };

@@ -21,6 +21,7 @@ import {
   readLocalSocketAddressKey,
   readStreamCounterKey,
 } from '../status/counter-keys.ts';
+import { BUCKET_BOUNDS, boundInLabel } from '../status/latency-histogram.ts';
 import {
   CLUSTER_READY_FAMILY,
   CLUSTER_UP_FAMILY,
@@ -58,6 +59,8 @@ export interface CounterSample {
   /** Label of the counter. */
   readonly label: string;
   readonly labels: CounterLabels;
+  /** For a sample of a histogram, the last word of its name. */
+  readonly suffix?: 'bucket' | 'sum' | 'count';
 }
 
 /** Chooses counters. @returns whether the counter is exported. */
@@ -101,24 +104,47 @@ function statusSample(family: CounterFamily, value: number): CounterSample {
 
 function samplesOf(counters: CountersReader, own: OwnFamilies): CounterSample[] {
   const samples: CounterSample[] = [];
-  // The counters of a killed member or service stay for some seconds beside those of its successor. Both have the same
+  // The counters of a killed server stay for some seconds beside those of its successor. Both have the same
   // labels, so only the newer counter is kept.
-  const ofClusters = new Map<string, { readonly sample: CounterSample; readonly registrationId: number }>();
+  const ofServers = new Map<string, { readonly sample: CounterSample; readonly registrationId: number }>();
   for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
     const found = readCounter(counters, id, () => ({
       sample: sampleOf(counters, id, own),
       registrationId: counters.getCounterRegistrationId(id),
     }));
-    if (found?.sample.labels['cluster_id'] !== undefined) {
+    if (found !== undefined && ownerOf(found.sample) !== undefined) {
       const key = `${found.sample.typeId} ${Object.values(found.sample.labels)}`;
-      if (found.registrationId >= (ofClusters.get(key) ?? found).registrationId) {
-        ofClusters.set(key, found);
+      if (found.registrationId >= (ofServers.get(key) ?? found).registrationId) {
+        ofServers.set(key, found);
       }
     } else if (found !== undefined) {
       samples.push(found.sample);
     }
   }
-  return [...samples, ...Array.from(ofClusters.values(), ({ sample }) => sample).flatMap(withDerivedSamples)];
+  const newest = Array.from(ofServers.values(), ({ sample }) => sample);
+  return [...samples, ...newest.flatMap(withDerivedSamples).flatMap(withHistograms)];
+}
+
+function ownerOf({ labels }: CounterSample): string | undefined {
+  return labels['cluster_id'] ?? labels['archive_id'];
+}
+
+/** Turns the counters of a histogram into what Prometheus expects: cumulative buckets in order, a sum and a count. */
+function withHistograms(sample: CounterSample, _index: number, all: readonly CounterSample[]): CounterSample[] {
+  const { family, labels } = sample;
+  if (!family.isHistogram) {
+    return [sample];
+  }
+  if (labels['le'] !== undefined) {
+    return [];
+  }
+  const counted = all.filter((each) => each.family === family && ownerOf(each) === ownerOf(sample));
+  let count = 0;
+  const buckets = BUCKET_BOUNDS.map((le): CounterSample => {
+    count += counted.find((each) => each.labels['le'] === le)?.value ?? 0;
+    return { ...sample, suffix: 'bucket', value: count, labels: { ...labels, le } };
+  });
+  return [...buckets, { ...sample, suffix: 'sum' }, { ...sample, suffix: 'count', value: count }];
 }
 
 /** Derives the role, `up` and `ready` of a member from counters that a Java member has too. */
@@ -154,13 +180,14 @@ function sampleOf(counters: CountersReader, id: number, own: OwnFamilies): Count
   const label = counters.getCounterLabel(id);
   const typeId = counters.getCounterTypeId(id);
   const { family, row } = findFamily(typeId, id, label, own);
-  const value = counters.getCounterValue(id) * family.factor;
+  const le = family.isHistogram ? boundInLabel(label) : undefined;
+  const value = counters.getCounterValue(id) * (le === undefined ? family.factor : 1);
   const labels = own.has(typeId)
     ? { counter_id: String(id), label }
     : isSystemFamily(family)
       ? {}
       : labelsOf(counters, id, { typeId, label, row });
-  return { family, value, counterId: id, typeId, label, labels };
+  return { family, value, counterId: id, typeId, label, labels: le === undefined ? labels : { ...labels, le } };
 }
 
 interface CounterInfo {
@@ -211,7 +238,12 @@ function labelsOf(counters: CountersReader, id: number, { typeId, label, row }: 
       // Both the module and the services have a counter of problems. Only its label tells the module from service 0.
       const serviceId = /^[^=]*clusterId=\S+ serviceId=(\d+)/.exec(label)?.[1];
       const service_id = row.owner === 'service' ? String(key.getInt32(4)) : serviceId;
-      return { cluster_id: String(key.getInt32(0)), ...(service_id !== undefined && { service_id }) };
+      const follower_id = /^[^=]* followerId=(\d+)/.exec(label)?.[1];
+      return {
+        cluster_id: String(key.getInt32(0)),
+        ...(service_id && { service_id }),
+        ...(follower_id && { follower_id }),
+      };
     }
     case 'none':
       return { counter_id: String(id), label };

@@ -35,6 +35,8 @@ export interface MetricsOptions {
 }
 
 interface MetricValue {
+  /** The name of the sample, if it differs from that of its metric. */
+  readonly metricName?: string;
   readonly value: number;
   readonly labels: CounterLabels;
 }
@@ -44,7 +46,7 @@ interface MetricObject {
   /** The registry may change the name, for OpenMetrics. */
   name: string;
   readonly help: string;
-  readonly type: 'counter' | 'gauge';
+  readonly type: 'counter' | 'gauge' | 'histogram';
   readonly aggregator: 'sum';
   get(): Promise<Omit<MetricObject, 'get' | 'reset'> & { readonly values: readonly MetricValue[] }>;
   reset(): void;
@@ -150,17 +152,18 @@ function byFamily(samples: readonly CounterSample[]): Map<CounterFamily, Counter
   return families;
 }
 
-function sharedMetric(metricName: string, { help, kind }: CounterFamily): SharedMetric {
+function sharedMetric(metricName: string, { help, kind, isHistogram }: CounterFamily): SharedMetric {
   const families = new Map<Driver, CounterFamily>();
   const metric: MetricObject = {
     name: metricName,
     help,
-    type: kind === 'count' ? 'counter' : 'gauge',
+    type: isHistogram ? 'histogram' : kind === 'count' ? 'counter' : 'gauge',
     aggregator: 'sum',
     async get() {
       const { name, type, aggregator } = metric;
       const values = [...families].flatMap(([driver, family]) =>
         driver.samplesOf(family).map((sample) => ({
+          ...(sample.suffix && { metricName: `${name}_${sample.suffix}` }),
           value: sample.value,
           labels: { ...sample.labels, ...driver.labels },
         })),
@@ -175,10 +178,18 @@ function sharedMetric(metricName: string, { help, kind }: CounterFamily): Shared
 }
 
 /** The name in snake case. It ends with the unit and, for a counter, with `total`. */
-export function prometheusName({ nameParts, fullName, unit, kind }: CounterFamily, prefix: string): string {
+export function prometheusName(
+  { nameParts, fullName, unit, kind, isHistogram }: CounterFamily,
+  prefix: string,
+): string {
   if (fullName !== undefined) {
     return fullName;
   }
   const hasUnit = unit === undefined || nameParts.includes(unit);
-  return [prefix, ...nameParts, ...(hasUnit ? [] : [unit]), ...(kind === 'count' ? ['total'] : [])].join('_');
+  return [
+    prefix,
+    ...nameParts,
+    ...(hasUnit ? [] : [unit]),
+    ...(kind === 'count' && !isHistogram ? ['total'] : []),
+  ].join('_');
 }

@@ -20,6 +20,8 @@ export interface ArchiveCounterRow {
   readonly key: ArchiveCounterKeyKind;
   readonly kind: CounterKind;
   readonly unit?: CounterUnit;
+  /** Whether the counters of this type are the buckets and the sum of a `LatencyHistogram`. */
+  readonly isHistogram?: true;
   readonly doc: string;
 }
 
@@ -166,6 +168,37 @@ export const ARCHIVE_COUNTERS = {
     key: 'archive',
     kind: 'gauge',
     doc: 'Recordings that needed a repair when the archive started. Java Aeron has no such counter.',
+  },
+  HEARTBEAT: {
+    typeId: 191,
+    label: 'heartbeat in ms',
+    kind: 'gauge',
+    key: 'agent',
+    unit: 'ms',
+    doc: 'When a thread of the archive last ran while its syncs made progress. Java Aeron has no such counter.',
+  },
+  REQUESTS: {
+    typeId: 192,
+    label: 'Archive Requests',
+    kind: 'count',
+    key: 'archive',
+    doc: 'Requests of clients, without keep-alives. Java Aeron has no such counter.',
+  },
+  STORAGE_LOW: {
+    typeId: 193,
+    label: 'Archive Storage Low',
+    kind: 'gauge',
+    key: 'archive',
+    doc: '1 while the disk is too full to start a recording. Java Aeron has no such counter.',
+  },
+  SYNC_LATENCY: {
+    typeId: 194,
+    label: 'archive-recorder sync latency',
+    kind: 'count',
+    key: 'archive',
+    unit: 'ns',
+    isHistogram: true,
+    doc: 'Time for a sync of recorded data, such as the log of a member. Java Aeron has no such counter.',
   },
 } as const satisfies Readonly<Record<string, ArchiveCounterRow>>;
 

@@ -12,6 +12,8 @@ export interface ClusterCounterRow {
   readonly label: string;
   readonly kind: CounterKind;
   readonly unit?: CounterUnit;
+  /** Whether the counters of this type are the buckets and the sum of a `LatencyHistogram`. */
+  readonly isHistogram?: true;
   /** The component that adds it: the consensus module, a service, or a backup. */
   readonly owner: 'module' | 'service' | 'backup';
   /** The name of its metric after `cluster`, if that does not follow from the name of the row. */
@@ -376,6 +378,46 @@ export const CLUSTER_COUNTERS = {
     kind: 'count',
     owner: 'service',
     doc: 'Times that a service has paused for longer than `aeron.cluster.service.cycle.threshold`, after its start. The log of the member names the causes.',
+  },
+  HEARTBEAT: {
+    typeId: 10_270,
+    label: 'heartbeat in ms',
+    kind: 'gauge',
+    unit: 'ms',
+    owner: 'module',
+    doc: 'When the consensus module last ran. Each service has such a counter, too. The label begins with the name of the agent.',
+  },
+  REQUESTS: {
+    typeId: 10_271,
+    label: 'Cluster requests',
+    kind: 'count',
+    owner: 'module',
+    doc: 'Messages of clients and services, and queries, that the member has accepted as leader. A batch of calls counts once.',
+  },
+  COMMIT_LATENCY: {
+    typeId: 10_272,
+    label: 'Cluster commit latency',
+    kind: 'count',
+    unit: 'ns',
+    isHistogram: true,
+    owner: 'module',
+    doc: 'Time from the append of an entry until a quorum has it. The leader times one entry at a time.',
+  },
+  FOLLOWER_LAG: {
+    typeId: 10_273,
+    label: 'Cluster follower lag',
+    kind: 'gauge',
+    unit: 'bytes',
+    owner: 'module',
+    doc: 'Committed log that a follower has not confirmed. The leader has one for each other member.',
+  },
+  FOLLOWER_SILENCE: {
+    typeId: 10_274,
+    label: 'Cluster follower silence in ms',
+    kind: 'gauge',
+    unit: 'ms',
+    owner: 'module',
+    doc: 'Time for which this leader has not heard a follower. The leader has one for each other member.',
   },
 } as const satisfies Readonly<Record<string, ClusterCounterRow>>;
 

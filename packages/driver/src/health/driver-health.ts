@@ -4,12 +4,15 @@
  * its driver.
  */
 import { ARCHIVE_COUNTERS, readArchiveId } from '@aeron/codecs/internal';
-import type { CountersReader, Logger } from '@aeron/core';
+import type { AtomicBuffer, CountersReader, Logger } from '@aeron/core';
 import { readCounters, threadModule } from '@aeron/core/internal';
 import { answerProbes, type HealthEndpoint } from './health-endpoint.ts';
-import { gaugeLines, type HealthSubject, unhealthy } from './health-reader.ts';
+import { gaugeLines, type Health, type HealthSubject, unhealthy, withProblems } from './health-reader.ts';
+import { stuckAgents } from './heartbeats.ts';
 
 const HEALTHY = { isHealthy: true, isReady: true } as const;
+const LOW_STORAGE =
+  'the disk is almost full, so the archive starts no recording (aeron.archive.low.storage.space.threshold)';
 
 interface ArchiveInfo {
   readonly archiveId: bigint;
@@ -46,16 +49,24 @@ export function driverSubject(archive: ArchiveInfo | undefined): HealthSubject {
   }
   return {
     directories: [archive.archiveDirectoryName],
-    healthOf: (counters) => (hasArchive(counters, archive.archiveId) ? HEALTHY : unhealthy('the archive does not run')),
-    metricLines: ({ isHealthy }) => gaugeLines('aeron_archive_up', '1 if the archive runs.', isHealthy),
+    healthOf: (counters, nowMs) => archiveHealth(counters, archive.archiveId, nowMs),
+    metricLines: ({ isHealthy, isReady }) => [
+      ...gaugeLines('aeron_archive_up', '1 if the archive runs.', isHealthy),
+      ...gaugeLines('aeron_archive_ready', '1 if the threads and the disk of the archive make progress.', isReady),
+    ],
   };
 }
 
-/**
- * Whether the archive runs, judged by whether its counters exist. The driver frees them when the archive has ended, or
- * when the archive's conductor has been stuck for longer than the client timeout.
- */
-function hasArchive(counters: CountersReader, archiveId: bigint): boolean {
-  const { typeId } = ARCHIVE_COUNTERS.CONTROL_SESSIONS;
-  return readCounters(counters, typeId, (id) => readArchiveId(counters.getCounterKey(id))).includes(archiveId);
+function archiveHealth(counters: CountersReader, archiveId: bigint, nowMs: number): Health {
+  const { HEARTBEAT, STORAGE_LOW } = ARCHIVE_COUNTERS;
+  const isOwn = (key: AtomicBuffer): boolean => readArchiveId(key) === archiveId;
+  const storageLevels = readCounters(counters, STORAGE_LOW.typeId, (id) =>
+    isOwn(counters.getCounterKey(id)) ? counters.getCounterValue(id) : undefined,
+  );
+  // The driver frees the counters of an archive that has ended.
+  if (storageLevels.length === 0) {
+    return unhealthy('the archive does not run');
+  }
+  const health: Health = storageLevels.includes(1) ? { ...HEALTHY, warning: LOW_STORAGE } : HEALTHY;
+  return withProblems(health, stuckAgents(counters, HEARTBEAT.typeId, nowMs, isOwn));
 }

@@ -18,9 +18,9 @@ import {
 } from '@aeron/core/internal';
 import { HealthReader, type HealthSubject, unhealthy } from './health-reader.ts';
 import { type HealthServer, serveHealth } from './health-server.ts';
+import { STUCK_MS } from './heartbeats.ts';
 
 const HEARTBEAT_INTERVAL_MS = 500;
-const STUCK_MS = 5000;
 /** The nice value of the health thread. When it competes with a busy thread, it gets about a tenth of a core. */
 const NICENESS = 10;
 
@@ -134,9 +134,11 @@ async function serveSubject(plan: HealthPlan<unknown>, subject: HealthSubject): 
 function watched(subject: HealthSubject, heartbeatNs: BigInt64Array): HealthSubject {
   return {
     ...subject,
-    healthOf(counters) {
+    healthOf(counters, nowMs) {
       const ageMs = Math.round((elapsedNs() - Number(Atomics.load(heartbeatNs, 0))) / 1e6);
-      return ageMs > STUCK_MS ? unhealthy(`the main thread is stuck: silentMs=${ageMs}`) : subject.healthOf(counters);
+      return ageMs > STUCK_MS
+        ? unhealthy(`the main thread is stuck: silentMs=${ageMs}`)
+        : subject.healthOf(counters, nowMs);
     },
   };
 }

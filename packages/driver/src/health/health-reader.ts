@@ -17,10 +17,18 @@ export interface Health {
   readonly isHealthy: boolean;
   readonly isReady: boolean;
   readonly problem?: string;
+  /** A lack of disk space. It does not affect readiness, because clients must reach the server to delete data. */
+  readonly warning?: string;
 }
 
 export function unhealthy(problem: string): Health {
   return { isHealthy: false, isReady: false, problem };
+}
+
+/** A restart does not help a server whose disk hangs, so problems leave it healthy. */
+export function withProblems<State extends Health>(health: State, problems: readonly string[]): State {
+  const problem = [...problems, health.problem ?? []].flat().join('; ');
+  return problems.length === 0 ? health : { ...health, isReady: false, problem };
 }
 
 /** What runs on the driver: an archive, a member of a cluster, or nothing. */
@@ -28,8 +36,12 @@ export interface HealthSubject<State extends Health = Health> {
   /** The directories in which the subject stores data. Directories that do not exist are ignored. */
   readonly directories: readonly string[];
   /** Called only while the driver runs. */
-  healthOf(counters: CountersReader): State | Health;
-  /** Returns the subject's own metric lines. @param counters undefined if the subject is not healthy. */
+  healthOf(counters: CountersReader, nowMs: number): State | Health;
+  /**
+   * Returns the subject's own metric lines. They replace the driver's metrics of the same names.
+   *
+   * @param counters undefined if the subject is not healthy.
+   */
   metricLines(health: State | Health, counters: CountersReader | undefined): string[];
 }
 
@@ -55,7 +67,7 @@ export class HealthReader<State extends Health = Health> {
     try {
       const cnc = this.#currentCnc();
       return isDriverRunning(this.#platform, cnc, DRIVER_TIMEOUT_MS)
-        ? this.#subject.healthOf(countersOf(cnc))
+        ? this.#subject.healthOf(countersOf(cnc), this.#platform.clock.epochMs())
         : unhealthy('the media driver does not run');
     } catch (error) {
       this.close();
@@ -69,9 +81,9 @@ export class HealthReader<State extends Health = Health> {
     const counters = health.isHealthy && this.#cnc !== undefined ? countersOf(this.#cnc) : undefined;
     const own = this.#subject.metricLines(health, counters);
     const collected = await Promise.all(counters === undefined ? [] : driverMetrics(counters));
-    const lines = collected.flatMap(({ name, type, help, values }) =>
-      familyLines(name, type, help, samples(name, values)),
-    );
+    const lines = collected
+      .filter(({ name, type }) => !own.includes(`# TYPE ${name} ${type}`))
+      .flatMap(({ name, type, help, values }) => familyLines(name, type, help, samples(name, values)));
     return `${[...own, ...this.#resourceLines(), ...lines].join('\n')}\n`;
   }
 
@@ -124,6 +136,7 @@ function countersOf(cnc: CncFile): CountersReader {
 }
 
 interface Value {
+  readonly metricName?: string;
   readonly value: number;
   readonly labels: CounterLabels;
 }
@@ -137,7 +150,7 @@ interface Collected {
 }
 
 /** The labels that are safe to publish, because they name a part of the process rather than a stream or a client. */
-const PUBLIC_LABELS = ['archive_id', 'agent', 'cluster_id', 'service_id', 'role'];
+const PUBLIC_LABELS = ['archive_id', 'agent', 'cluster_id', 'service_id', 'role', 'follower_id', 'le'];
 
 /**
  * Collects the driver's metrics, except those of individual streams. There are many of those, and they would reveal the
@@ -170,8 +183,8 @@ export function gaugeLines(
 }
 
 function samples(name: string, values: readonly Value[]): string[] {
-  return values.map(({ labels, value }) => {
+  return values.map(({ metricName = name, labels, value }) => {
     const pairs = Object.entries(labels).map(([label, text]) => `${label}="${text.replace(/["\\\n]/g, '_')}"`);
-    return `${name}${pairs.length === 0 ? '' : `{${pairs.join()}}`} ${value}`;
+    return `${metricName}${pairs.length === 0 ? '' : `{${pairs.join()}}`} ${value}`;
   });
 }

@@ -2,7 +2,7 @@
 /** Counters with the state of the whole archive. They belong to its Aeron client, and are freed when that closes. */
 import type { Aeron, Counter } from '@aeron/client';
 import { addLimitCounters, type LimitCounters } from '@aeron/client/internal';
-import { ARCHIVE_COUNTERS, type ArchiveCounterName } from '@aeron/codecs/internal';
+import { ARCHIVE_COUNTERS, type ArchiveCounterName, histogramLabels } from '@aeron/codecs/internal';
 import type { CountersReader } from '@aeron/core';
 import { AtomicCounter, assert, COMMIT, DutyCycleTracker, formatDurationNs, VERSION } from '@aeron/core/internal';
 import { type ArchiveCounterDetails, archiveCounter, type FileIoCounterIds } from '../../common/archive-counters.ts';
@@ -13,6 +13,7 @@ import type { ArchiveThread } from '../../config/idle-strategies.ts';
 export interface CycleCounterIds {
   readonly maxCycleTime: number;
   readonly cycleTimeThresholdExceeded: number;
+  readonly heartbeat: number;
 }
 
 export interface ServerCounters {
@@ -22,6 +23,8 @@ export interface ServerCounters {
   readonly recordingSessions: Counter;
   readonly replaySessions: Counter;
   readonly repairedRecordings: Counter;
+  readonly requests: Counter;
+  readonly storageLow: Counter;
   readonly fileIo: Readonly<Record<'recorder' | 'replayer', FileIoCounterIds>>;
   /** Recorder and replayer have counters of their own only if they have threads of their own. */
   readonly cycles: {
@@ -40,8 +43,8 @@ export async function addServerCounters(
   const add = (details: ArchiveCounterDetails): Promise<Counter> => aeron.addCounter(details.typeId, details);
   const plain = (name: ArchiveCounterName): Promise<Counter> => add(archiveCounter(name, archiveId));
   const cycles = async (agent: ArchiveThread): Promise<CycleCounterIds> => {
-    const [max, exceeded] = await Promise.all(cycleCounters(agent, archiveId, config).map(add));
-    return { maxCycleTime: idOf(max), cycleTimeThresholdExceeded: idOf(exceeded) };
+    const [max, exceeded, heartbeat] = await Promise.all(cycleCounters(agent, archiveId, config).map(add));
+    return { maxCycleTime: idOf(max), cycleTimeThresholdExceeded: idOf(exceeded), heartbeat: idOf(heartbeat) };
   };
   const fileIo = async (kind: 'WRITE' | 'READ'): Promise<FileIoCounterIds> => {
     const names = [`MAX_${kind}_TIME`, `TOTAL_${kind}_BYTES`, `TOTAL_${kind}_TIME`] as const;
@@ -62,6 +65,9 @@ export async function addServerCounters(
     writes,
     reads,
     limits,
+    requests,
+    storageLow,
+    ...syncLatency
   ] = await Promise.all([
     add({ ...errorDetails, label: `${errorDetails.label} version=${VERSION} commit=${COMMIT}` }),
     plain('CONTROL_SESSIONS'),
@@ -74,6 +80,11 @@ export async function addServerCounters(
     fileIo('WRITE'),
     fileIo('READ'),
     addLimitCounters(aeron, 'archive', `archiveId=${archiveId}`),
+    plain('REQUESTS'),
+    plain('STORAGE_LOW'),
+    ...histogramLabels(ARCHIVE_COUNTERS.SYNC_LATENCY.label).map((label) =>
+      add(archiveCounter('SYNC_LATENCY', archiveId, label)),
+    ),
   ]);
   return {
     errors,
@@ -82,7 +93,9 @@ export async function addServerCounters(
     recordingSessions,
     replaySessions,
     repairedRecordings,
-    fileIo: { recorder: writes, replayer: reads },
+    requests,
+    storageLow,
+    fileIo: { recorder: { ...writes, syncLatency: syncLatency.map(idOf) }, replayer: reads },
     cycles: { conductor, ...(recorder && { recorder }), ...(replayer && { replayer }) },
   };
 }
@@ -93,12 +106,13 @@ function cycleCounters(
   config: ArchiveConfig,
 ): readonly ArchiveCounterDetails[] {
   const { threadingMode } = config;
-  const { MAX_CYCLE_TIME, CYCLE_TIME_THRESHOLD_EXCEEDED } = ARCHIVE_COUNTERS;
+  const { MAX_CYCLE_TIME, CYCLE_TIME_THRESHOLD_EXCEEDED, HEARTBEAT } = ARCHIVE_COUNTERS;
   const threshold = formatDurationNs(config[`${agent}CycleThresholdNs`]);
   const exceeded = `archive-${agent} ${CYCLE_TIME_THRESHOLD_EXCEEDED.label}: threshold=${threshold} ${threadingMode}`;
   return [
     archiveCounter('MAX_CYCLE_TIME', archiveId, `archive-${agent} ${MAX_CYCLE_TIME.label}: ${threadingMode}`),
     archiveCounter('CYCLE_TIME_THRESHOLD_EXCEEDED', archiveId, exceeded),
+    archiveCounter('HEARTBEAT', archiveId, `archive-${agent} ${HEARTBEAT.label}`),
   ];
 }
 

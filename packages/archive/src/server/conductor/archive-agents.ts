@@ -59,7 +59,7 @@ export interface AgentDependencies {
 }
 
 /** @param hasThreadToItself returns whether the recorder's thread has no other urgent work. */
-export function createRecorder(dependencies: AgentDependencies, hasThreadToItself: () => boolean): Agent {
+export function createRecorder(dependencies: AgentDependencies, hasThreadToItself: () => boolean): Recorder {
   const { queues, onError } = dependencies;
   const ends = { commands: queues.inbox('to-recorder'), replies: new AgentOutbox(queues.proxy('from-recorder')) };
   return new Recorder({ ...storageDependencies(dependencies, 'recorder'), hasThreadToItself }, ends, onError);

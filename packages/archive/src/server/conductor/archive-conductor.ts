@@ -15,6 +15,7 @@ import { longestParkNs } from '../../config/idle-strategies.ts';
 import { conductorThreadName } from '../../config/thread-names.ts';
 import type { RecorderReply } from '../../recorder/recorder-commands.ts';
 import type { ReplayerReply } from '../../replayer/replayer-commands.ts';
+import { HEARTBEAT_INTERVAL_NS, Heartbeat } from '../base/heartbeat.ts';
 import { cycleTracker } from '../base/server-counters.ts';
 import type { ArchiveQueueContents } from './archive-agents.ts';
 import type { ControlSessions } from './control-sessions.ts';
@@ -22,8 +23,6 @@ import type { ServerOperations } from './server-operations.ts';
 
 /** The interval at which the Aeron client is invoked. */
 const TICK_NS = 1_000_000;
-/** The interval at which the activity timestamp of the mark file is updated. */
-const ACTIVITY_INTERVAL_NS = 1_000_000_000;
 const REPLIES_PER_CYCLE = 100;
 
 export class ArchiveConductor implements Agent {
@@ -35,6 +34,7 @@ export class ArchiveConductor implements Agent {
    */
   isIdle = false;
   readonly #job: Job;
+  readonly #heartbeat: Heartbeat;
   readonly #archive: ServerOperations;
   readonly #controlSessions: ControlSessions;
   readonly #recorderReplies: AgentInbox<RecorderReply>;
@@ -60,6 +60,7 @@ export class ArchiveConductor implements Agent {
     this.#controlSessions = controlSessions;
     this.#recorderReplies = queues.inbox('from-recorder');
     this.#replayerReplies = queues.inbox('from-replayer');
+    this.#heartbeat = new Heartbeat(platform, aeron.countersReader, counters.cycles.conductor.heartbeat);
     const tracker = cycleTracker(aeron.countersReader, counters.cycles.conductor, config.conductorCycleThresholdNs);
     this.schedule = new Schedule(platform, { tracker });
     const job = this.schedule.add({ doWork: ({ ns }) => this.#visit(ns) }, { stage: 1, needsWakeUps: true });
@@ -83,6 +84,7 @@ export class ArchiveConductor implements Agent {
    * where the recordings and replays ended.
    */
   onClose(): void {
+    this.#heartbeat.close();
     while (this.#takeReplies() > 0) {
       // there may be more replies than one call takes
     }
@@ -128,7 +130,9 @@ export class ArchiveConductor implements Agent {
     counters.recordingSessions.set(recordings.activeCount);
     counters.replaySessions.set(replays.activeCount);
     if (nowNs > this.#activityDeadlineNs) {
-      this.#activityDeadlineNs = nowNs + ACTIVITY_INTERVAL_NS;
+      this.#activityDeadlineNs = nowNs + HEARTBEAT_INTERVAL_NS;
+      this.#heartbeat.beat(nowNs);
+      counters.storageLow.set(Number(recordings.storageSpace?.isLow === true));
       markFile.updateActivity(platform.clock.epochMs());
     }
     return workCount;

@@ -215,6 +215,9 @@ export class ControlSessions {
       this.#refuseUnknown(message, image, templateId);
       return ControlledAction.CONTINUE;
     }
+    if (name !== 'KeepAliveRequest') {
+      this.#archive.dependencies.counters.requests.incrementRelease();
+    }
     const request = new ControlRequest(session, message.correlationId, image);
     try {
       if (message.encodedLength > MAX_REQUEST_LENGTH) {

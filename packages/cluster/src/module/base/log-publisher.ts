@@ -40,6 +40,8 @@ export class LogPublisher {
   endPosition = 0;
   /** The number of entries that were appended since this member's start. */
   entryCount = 0;
+  /** How many of these entries are not messages, such as timer events and the events of sessions. */
+  eventCount = 0;
   readonly #batch = new SessionBatch();
   readonly #claim = new BufferClaim();
   readonly #writer = new MessageWriter();
@@ -148,6 +150,7 @@ export class LogPublisher {
     for (let attempt = 0; result === ADMIN_ACTION && attempt < ATTEMPTS; attempt++) {
       result = this.publication?.tryClaim(length, this.#claim) ?? 0;
     }
+    this.eventCount += Number(result > 0);
     return this.#onResult(result);
   }
 
@@ -156,6 +159,7 @@ export class LogPublisher {
     for (let attempt = 0; result === ADMIN_ACTION && attempt < ATTEMPTS; attempt++) {
       result = this.publication?.offer(bytes, 0, length) ?? 0;
     }
+    this.eventCount += Number(result > 0);
     return this.#onResult(result);
   }
 

@@ -44,6 +44,7 @@ import type { RelayedClients } from './relayed-clients.ts';
  * leaves room for that.
  */
 const LONGEST_BUFFER_LENGTH = 32 * 1024 * 1024;
+const SUBJECT = 'ingress';
 const RETRY_DELAY_NS = 1_000_000_000;
 const MULTICAST_ENDPOINT = /^(2(2[4-9]|3\d)(\.\d+){3}:|\[ff)/i;
 const NO_PRINCIPAL = new Uint8Array(0);
@@ -132,6 +133,7 @@ export class Ingress {
       }
     }
     this.#streams = [];
+    this.#dependencies.readiness.clear(SUBJECT);
   }
 
   /** @cold */
@@ -145,12 +147,20 @@ export class Ingress {
       if (stream.subscription !== undefined) {
         stream.reader.wakes(this.#job, stream.subscription);
       }
+      if (this.#streams.every(({ subscription }) => subscription !== undefined)) {
+        this.#dependencies.readiness.clear(SUBJECT);
+      }
     } catch (error) {
       // The subscription is retried: the port may be in use only for a moment, and a leader without ingress serves
       // nobody.
       stream.pending = undefined;
       stream.retryAtNs = nowNs + RETRY_DELAY_NS;
       this.#dependencies.onError(toError(error));
+      this.#dependencies.readiness.report(
+        SUBJECT,
+        'REGISTRATION',
+        "it can't listen for clients; its error log says why",
+      );
     }
   }
 }

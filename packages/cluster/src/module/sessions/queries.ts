@@ -48,6 +48,8 @@ export interface DiversionListener {
 export class Queries {
   /** The id of the last query that was given to the services. */
   releasedId = 0;
+  /** How many queries of clients have been queued. */
+  count = 0;
   readonly rules: ReadRules<WaitingQuery>;
   readonly #dependencies: SessionDependencies;
   readonly #links: QueryLinks;
@@ -89,6 +91,7 @@ export class Queries {
     }
     const logPosition = this.#dependencies.publisher.endPosition;
     const queryId = this.takeId();
+    this.count += isValidation ? 0 : 1;
     this.rules.add({
       clusterSessionId,
       queryId,

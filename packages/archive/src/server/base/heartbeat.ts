@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Shows probes that a thread of the archive makes progress. */
+import { AtomicCounter, type CountersReader, type CycleTime, type Platform, type Schedule } from '@aeron/core/internal';
+
+export const HEARTBEAT_INTERVAL_NS = 1e9;
+/** The heartbeat stops if the thread has waited for syncs this long, and none has ended. */
+const SYNC_WAIT_MAX_NS = 5e9;
+
+/** Syncs run in the background, so a thread that runs does not prove that its disk works. The heartbeat needs both. */
+export class Heartbeat {
+  readonly close: () => void;
+  readonly #platform: Platform;
+  readonly #counter: AtomicCounter;
+  #hasSyncEnded = true;
+  #diskWorkedNs = 0;
+
+  constructor(platform: Platform, { valuesBuffer }: CountersReader, counterId: number) {
+    this.#platform = platform;
+    this.#counter = new AtomicCounter(valuesBuffer, counterId);
+    this.close = platform.files.onSyncEnd(() => {
+      this.#hasSyncEnded = true;
+    });
+  }
+
+  /** Adds a job that beats, for an agent that has no regular tick. */
+  beatIn(schedule: Schedule): void {
+    let dueNs = 0;
+    const doWork = ({ ns }: CycleTime): number => {
+      if (ns >= dueNs) {
+        dueNs = ns + HEARTBEAT_INTERVAL_NS;
+        this.beat(ns);
+      }
+      job.wakeAt(dueNs, HEARTBEAT_INTERVAL_NS);
+      return 0;
+    };
+    const job = schedule.add({ doWork });
+  }
+
+  beat(nowNs: number): void {
+    const { clock, files } = this.#platform;
+    if (this.#hasSyncEnded || files.pendingSyncCount === 0) {
+      this.#hasSyncEnded = false;
+      this.#diskWorkedNs = nowNs;
+    }
+    if (nowNs - this.#diskWorkedNs <= SYNC_WAIT_MAX_NS) {
+      this.#counter.set(Math.floor(clock.epochMs()));
+    }
+  }
+}

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Publishes what only a leader can measure: its requests, its commit latency, and how its followers keep up. */
+import type { Counter } from '@aeron/client';
+import { addCounter, type PendingResource } from '@aeron/client/internal';
+import { CLUSTER_COUNTERS } from '@aeron/codecs/internal';
+import { NS_PER_MS } from '@aeron/core/internal';
+import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import { clusterCounter } from '../../status/cluster-counter-details.ts';
+import type { LogDependencies } from '../log/log-dependencies.ts';
+import type { MemberProgresses } from '../log/service-requests.ts';
+
+const PUBLISH_INTERVAL_NS = 250 * NS_PER_MS;
+
+interface Follower {
+  readonly lag: PendingResource<Counter>;
+  readonly silence: PendingResource<Counter>;
+  /** When and where this leader began to watch the follower. They stand in until the follower is heard. */
+  readonly sinceMs: number;
+  readonly sincePosition: number;
+}
+
+interface MetricSources {
+  readonly view: ConsensusView;
+  readonly progresses: MemberProgresses;
+  readonly queries: { readonly count: number };
+}
+
+export class LeaderMetrics {
+  readonly #dependencies: LogDependencies;
+  readonly #sources: MetricSources;
+  readonly #followers = new Map<number, Follower>();
+  #publishAtNs = 0;
+  #endPosition = 0;
+  /** The end of the entry whose commit is being timed; 0 if there is none. */
+  #timedPosition = 0;
+  #timedSinceNs = 0;
+
+  constructor(dependencies: LogDependencies, sources: MetricSources) {
+    this.#dependencies = dependencies;
+    this.#sources = sources;
+  }
+
+  /** Times one entry at a time, so the cost does not grow with the load. Call it whenever the member has advanced. */
+  timeCommit(nowNs: number, commitPosition: number): void {
+    const { counters, publisher } = this.#dependencies;
+    if (this.#timedPosition > 0 && commitPosition >= this.#timedPosition) {
+      counters.commitLatency.record(nowNs - this.#timedSinceNs);
+      this.#timedPosition = 0;
+    }
+    if (this.#timedPosition === 0 && publisher.endPosition !== this.#endPosition) {
+      this.#timedPosition = publisher.endPosition;
+      this.#timedSinceNs = nowNs;
+    }
+    this.#endPosition = publisher.endPosition;
+  }
+
+  /** Forgets the timed entry, which the next leader may discard. */
+  onElection(): void {
+    this.#timedPosition = 0;
+    this.#endPosition = this.#dependencies.publisher.endPosition;
+  }
+
+  publish(nowNs: number): void {
+    if (nowNs < this.#publishAtNs) {
+      return;
+    }
+    this.#publishAtNs = nowNs + PUBLISH_INTERVAL_NS;
+    const { counters, membership, publisher } = this.#dependencies;
+    const { queries, view } = this.#sources;
+    counters.requests.set(publisher.entryCount - publisher.eventCount + queries.count);
+    const leads = view.role === 'LEADER' && view.electionState === 'CLOSED';
+    const followerIds = leads ? membership.others.map(({ id }) => id) : [];
+    for (const [id, { lag, silence }] of this.#followers) {
+      if (!followerIds.includes(id)) {
+        this.#followers.delete(id);
+        lag.cancel();
+        silence.cancel();
+      }
+    }
+    for (const id of followerIds) {
+      this.#publishFollower(id, nowNs);
+    }
+  }
+
+  #publishFollower(memberId: number, nowNs: number): void {
+    const { progresses, view } = this.#sources;
+    const nowMs = nowNs / NS_PER_MS;
+    const follower = this.#followers.get(memberId) ?? {
+      lag: this.#addCounter('FOLLOWER_LAG', memberId),
+      silence: this.#addCounter('FOLLOWER_SILENCE', memberId),
+      sinceMs: nowMs,
+      sincePosition: view.commitPosition,
+    };
+    this.#followers.set(memberId, follower);
+    const { logPosition, timeNs } = progresses.get(memberId);
+    const isCurrent = logPosition >= 0 && timeNs / NS_PER_MS >= follower.sinceMs;
+    const lagBytes = view.commitPosition - (isCurrent ? logPosition : follower.sincePosition);
+    const silentMs = nowMs - Math.max(view.lastHeardMs(memberId), follower.sinceMs);
+    follower.lag.poll(nowNs)?.set(Math.max(0, lagBytes));
+    follower.silence.poll(nowNs)?.set(Math.max(0, Math.round(silentMs)));
+  }
+
+  #addCounter(name: 'FOLLOWER_LAG' | 'FOLLOWER_SILENCE', memberId: number): PendingResource<Counter> {
+    const { aeron, config } = this.#dependencies;
+    const label = `${CLUSTER_COUNTERS[name].label}: followerId=${memberId}`;
+    return addCounter(aeron, clusterCounter(name, config.clusterId, label));
+  }
+}
