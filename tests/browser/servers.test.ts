@@ -46,8 +46,14 @@ it('shows recordings, the disk, and a replay with its reader', async () => {
   const offering = setInterval(() => publication.offer(new Uint8Array(10_000)), 20);
   cleanUps.unshift(() => clearInterval(offering));
 
+  await traffic.publish('quiet', 'aeron:ipc', 101, 0);
+  await traffic.subscribe('quiet', 'aeron:ipc', 101);
+
   await viewer.open(archiveDirectoryName);
+  await viewer.sees(/Positions .* Stream 1001 .* Stream 101 .* Archive requests · 10 /);
+  await viewer.sees(/Archive responses · 20 /);
   await viewer.press(/^Archives/);
+  await viewer.sees(/Driver process \d+ · archive \d+/);
   await viewer.sees(/Free disk space [\d.]+ .iB .* 0 1001 IPC recording [\d.]+ KiB\/s [\d.]+ MiB/);
   await viewer.sees(/Disk traffic recording [\d.]+ KiB\/s/);
   for await (const _message of archive.replay(recording.recordingId)) {
@@ -94,9 +100,11 @@ it('shows the member and the archive of a Java node', async () => {
   await viewer.sees(/Member 0 leader Term \d+ Appended [1-9]\d* Committed [1-9]\d* State active/);
   await viewer.press(/^Archives/);
   await viewer.sees(/Free disk space [\d.]+ .iB .* recording 0 B\/s [1-9]/);
+  await viewer.sees(/Member 0 · archive /);
   await viewer.press(/^Drivers/);
   await viewer.sees(/archive conductor .* consensus module .* service 0/);
   await viewer.screenshot('java-node');
   await viewer.press(/^Streams/);
+  await viewer.sees(/Cluster log · 100 /);
   await viewer.screenshot('java-streams', 2000);
 });

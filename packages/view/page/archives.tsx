@@ -8,6 +8,7 @@ import {
   type DriverState,
   driverText,
   durationText,
+  memberText,
 } from '@aeron/driver/findings';
 import { Card, channelText, Empty, Info, rateText, sizeText, Table, useFirst } from './parts.tsx';
 import { Plot } from './plot.tsx';
@@ -31,6 +32,14 @@ export function Archives({ scene }: { scene: Scene }) {
   );
 }
 
+/** An archive's id is unique only on its driver, so the title also names its member or its process. */
+function titleOf({ clusters }: Scene, { machine, members: [member], pid }: DriverState, { id }: ArchiveState): string {
+  const cluster = clusters.length > 1 ? ` of cluster ${member?.incarnationId ?? member?.clusterId}` : '';
+  const owner =
+    member === undefined || member.memberId === null ? `Driver process ${pid}` : memberText(member) + cluster;
+  return `${owner}${machine && ` on ${machine}`} · archive ${id}`;
+}
+
 function Archive({ scene, driver, archive }: { scene: Scene; driver: DriverState; archive: ArchiveState }) {
   const { directory, freeBytes, written } = archive;
   const series = (name: string): string => `archive ${driver.id}/${archive.id} ${name}`;
@@ -47,7 +56,7 @@ function Archive({ scene, driver, archive }: { scene: Scene; driver: DriverState
     </>
   );
   return (
-    <Card title={`Archive ${archive.id}`} aside={aside}>
+    <Card title={titleOf(scene, driver, archive)} aside={aside}>
       <div class="columns">
         <Plot
           scene={scene}

@@ -10,6 +10,7 @@ import {
   LASTING_MS,
 } from '@aeron/driver/findings';
 import type { Scene } from '../scene.ts';
+import { purposeOf } from './purpose.ts';
 
 const STATE_WORDS: Readonly<Record<string, string>> = {
   SUBSCRIBER_BLOCKS: 'blocked',
@@ -22,8 +23,8 @@ const STATE_WORDS: Readonly<Record<string, string>> = {
   GAP_OPEN: 'stuck at a gap',
   LOSS: 'losing packets',
 };
-/** The tones of a stream's state, the most interesting first. Streams are ranked in this order. */
-const TONES = ['critical', 'warning', 'good', 'notice', 'idle'];
+/** The tones of a stream's state that are problems, the least urgent first. */
+const PROBLEM_TONES = ['warning', 'critical'];
 
 export function stateOf({ findingByFlow }: Scene, { key, source }: Flow): { tone: string; word: string } {
   const finding = findingByFlow.get(key);
@@ -38,26 +39,44 @@ export function culpritOf(flow: Flow): FlowReader | undefined {
   return (flow.publication?.backPressuredMs ?? 0) >= LASTING_MS ? bottleneckOf(flow) : undefined;
 }
 
-export function titleOf({ source: { streamId, channel } }: Flow): string {
+export function titleOf(flow: Flow): string {
+  const { streamId, channel } = flow.source;
+  const purpose = purposeOf(flow);
+  if (purpose !== undefined) {
+    return `${purpose} · ${streamId}`;
+  }
   const alias = channelParameter(channel, 'alias');
   return alias === undefined ? `Stream ${streamId}` : `Stream ${streamId} · ${alias}`;
 }
 
 /**
- * Returns the streams that match the filter, sorted by state and then by stream id. Sorting by rate would shuffle the
- * rows every second.
+ * Returns the streams that match the filter, problems first, then the user's streams, and each group by traffic. Rates
+ * are rounded to a power of two, because exact rates would shuffle the rows every second.
  */
 export function rankedFlows(scene: Scene, filter: string): Flow[] {
   const words = filter.toLowerCase().split(' ').filter(Boolean);
-  const rank = (flow: Flow): number => TONES.indexOf(stateOf(scene, flow).tone);
   return scene.flows
     .filter((flow) => words.every((word) => searchText(flow).includes(word)))
-    .sort((a, b) => rank(a) - rank(b) || a.source.streamId - b.source.streamId);
+    .map((flow) => ({
+      flow,
+      urgency: PROBLEM_TONES.indexOf(stateOf(scene, flow).tone),
+      ofUser: Number(purposeOf(flow) === undefined),
+      traffic: Math.ceil(Math.log2(1 + flow.source.position.rate)),
+    }))
+    .sort(
+      (a, b) =>
+        b.urgency - a.urgency ||
+        b.ofUser - a.ofUser ||
+        b.traffic - a.traffic ||
+        a.flow.source.streamId - b.flow.source.streamId,
+    )
+    .map(({ flow }) => flow);
 }
 
-function searchText({ source, publication, readers, driver }: Flow): string {
+function searchText(flow: Flow): string {
+  const { source, publication, readers, driver } = flow;
   const clients = [publication?.client ?? [], readers.map(({ subscriber }) => subscriber.client)].flat();
-  return ['stream', source.streamId, source.channel, driverText(driver), ...clients.map(clientText)]
+  return ['stream', titleOf(flow), source.channel, driverText(driver), ...clients.map(clientText)]
     .join(' ')
     .toLowerCase();
 }
