@@ -7,6 +7,7 @@ export { changeState } from './tools/change-state.ts';
 export { compact, deleteOrphanedSegments } from './tools/delete-files.ts';
 export { describe, describeAll, describeRecording, printErrors } from './tools/describe.ts';
 export { dump } from './tools/dump.ts';
+export { list } from './tools/list.ts';
 export { type RetainOptions, retain } from './tools/retain.ts';
 export type { ArchiveToolCall } from './tools/tool-call.ts';
 export { type VerifyOptions, verify } from './tools/verify.ts';

@@ -38,6 +38,7 @@ export {
   putBatchHeader,
   type RequestKey,
   type RequestLimits,
+  skipPackedValues,
   TURN_BUDGET_NS,
   Turns,
   toError,
@@ -114,6 +115,8 @@ export * from './platform/unreadable-files.ts';
 export { type CommandInfo, findCommand } from './program/commands.ts';
 export * from './program/exit-status.ts';
 export * from './program/json-output.ts';
+export * from './program/progress.ts';
+export * from './program/readable-text.ts';
 export * from './threads/agent-threads.ts';
 export * from './threads/invoked-server.ts';
 export * from './threads/local-server.ts';

@@ -105,6 +105,44 @@ it('members shows, at any member, who leads, who is reachable and who is behind'
     expect(shown.members[dead.id].behindBytes).toBeGreaterThan(0);
     expect(shown.members[3]).toMatchObject({ role: 'learner', isReachable: false, silentMs: null, behindBytes: null });
     expect((await tool(cluster, alive, ['members']))[1]).toMatch(
-      new RegExp(`member ${dead.id} is a voter, and is not reachable: .* silentMs=\\d+ behindBytes=[1-9]`),
+      new RegExp(`${dead.address} +voter +not reachable +[1-9]\\d* B +[\\d.]+ m?s ago`),
     );
   }));
+
+it('a command fails within 2 s if its member is killed before or while it runs', () =>
+  simulate({ ...options, nodes: 1 }, async (cluster) => {
+    const leader = await cluster.awaitLeader();
+    const failures: string[] = [];
+    const run = (command: string) =>
+      tool(cluster, leader, command.split(' '), { timeoutNs: '60s' }).catch(({ message }) => failures.push(message));
+    leader.pause('module');
+    ['members', 'snapshot', 'purge 1'].map(run);
+    await cluster.advance(500);
+    leader.kill();
+    ['members', 'is-leader', 'snapshot', 'recovery-plan 1'].map(run);
+    await cluster.advance(2000);
+    expect(failures.map((text) => /needs a running node|has ended/.exec(text)?.[0]).sort()).toEqual([
+      ...Array(3).fill('has ended'),
+      ...Array(4).fill('needs a running node'),
+    ]);
+  }));
+
+it.each(['snapshot', 'suspend', 'shutdown'])('%s waits for the end of a snapshot, and says so', (command) =>
+  simulate({ ...options, nodes: 1 }, async (cluster) => {
+    const leader = await cluster.awaitLeader();
+    const progress: string[] = [];
+    leader.pause('service');
+    const first = tool(cluster, leader, ['snapshot']);
+    await cluster.advance(500);
+    const second = tool(cluster, leader, [command], { printProgress: (line) => progress.push(line) });
+    await cluster.advance(2500);
+    leader.resume();
+    expect(await Promise.all([first, second])).toEqual(
+      Array(2).fill([0, expect.stringContaining('applied successfully')]),
+    );
+    expect(progress.slice(0, 2)).toEqual([
+      `${command.toUpperCase()} waits for the end of a snapshot`,
+      'waiting for the member: 2 s',
+    ]);
+  }),
+);

@@ -109,12 +109,16 @@ it('a standby neither votes nor is waited for, until it is promoted', () =>
     const followers = cluster.nodes.filter((node) => node !== leader && node !== standby);
     await expectService(cluster, client);
     expect((await tool(cluster, standby, 'list-members'))[1]).toMatch(/passiveMembers=\[ClusterMember{id=3,/);
-    const roleOf = (node: Node) => (node === leader ? 'leads' : node === standby ? 'is a standby' : 'is a voter');
-    const lines = cluster.nodes.map(
-      (node) =>
-        `member ${node.id} ${roleOf(node)}: address=${node.address} isReachable=true build=${SUPPORTED_LEVELS.build} newestLevel=${SUPPORTED_LEVELS.newestLevel}`,
-    );
-    expect((await tool(cluster, standby, 'members'))[1].replace(/ behindBytes=\d+/g, '')).toBe(lines.join('\n'));
+    const roleOf = (node: Node) => (node === leader ? 'leader' : node === standby ? 'standby' : 'voter');
+    const rest = [
+      'reachable',
+      expect.any(String),
+      expect.any(String),
+      SUPPORTED_LEVELS.build,
+      `${SUPPORTED_LEVELS.newestLevel}`,
+    ];
+    const [, ...rows] = (await tool(cluster, standby, 'members'))[1].split('\n').map((line) => line.split(/ {2,}/));
+    expect(rows).toEqual(cluster.nodes.map((node) => [`${node.id}`, node.address, roleOf(node), ...rest]));
 
     followers.map((node) => node.kill());
     await expect(client.request('no quorum', () => true, { timeoutMs: 1000 })).rejects.toThrow();

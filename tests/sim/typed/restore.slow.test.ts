@@ -31,3 +31,15 @@ it('runs commands in the order of their calls, while their client registers anew
     }
     expect(await Promise.all(calls)).toEqual(calls.map((_, index) => index));
   }));
+
+it('restore advises the commands of typed services, with and without a snapshot', () =>
+  simulateService({ service, nodes: 1, stepMs: 4 }, async ({ cluster, connect }) => {
+    const stage = new BackupStage(cluster as never);
+    await (await connect()).add();
+    for (const folder of ['/from-log', '/from-snapshot']) {
+      await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
+      const output = await stage.tool(VAULT, BACKUP, ['restore', `${folder}/cluster`, `${folder}/archive`]);
+      expect([folder, output]).toEqual([folder, expect.stringContaining('set-limit')]);
+      await stage.tool('node0', '/data/cluster', ['snapshot']);
+    }
+  }));

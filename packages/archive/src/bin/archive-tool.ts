@@ -11,6 +11,7 @@ import {
   integer,
   NS_PER_MS,
   nodePlatform,
+  printOnTerminal,
   settingsTable,
   size,
   text,
@@ -58,7 +59,11 @@ void runProgram(
       maxBytes: '--max-bytes <size>',
       maxCount: '--max-count <n>',
     },
-    examples: ['archive-tool /data/archive verify 7 -a', 'archive-tool /data/archive retain --max-bytes 10g --dry-run'],
+    examples: [
+      'archive-tool /data/archive list',
+      'archive-tool /data/archive verify 7 -a',
+      'archive-tool /data/archive retain --max-bytes 10g --dry-run',
+    ],
     run: async (call) => {
       const [directory = '', name = '', ...args] = call.arguments;
       const options = call.resolve();
@@ -76,6 +81,7 @@ void runProgram(
         platform,
         directory: path,
         print: call.print,
+        printProgress: printOnTerminal,
         confirm: async (question) => {
           const isConfirmed = options.yes || (await ask(`${question} (type yes)`)) === 'yes';
           isDeclined ||= !isConfirmed;

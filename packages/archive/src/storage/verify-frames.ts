@@ -39,6 +39,7 @@ export function verifyFrames(
   spans: readonly EpochSpan[],
   from: number,
   to: number,
+  onProgress?: (length: number) => void,
 ): VerifiedRange {
   const reader = new SegmentReader(store, recording);
   const verifier = new FrameVerifier(recording, spans);
@@ -53,6 +54,7 @@ export function verifyFrames(
         return { ...step, problem, position, lastEpoch: verifier.lastEpoch };
       }
       position += step;
+      onProgress?.(step);
     }
     return { position, problem: undefined, isUnwritten: false, lastEpoch: verifier.lastEpoch };
   } finally {

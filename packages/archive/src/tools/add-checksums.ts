@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `checksum`: computes the checksums of frames and descriptions, and stores them. */
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_SESSION_ID_OFFSET } from '@aeron/codecs/internal';
-import type { OpenFile } from '@aeron/core/internal';
+import { type OpenFile, type Progress } from '@aeron/core/internal';
 import { type Checksum, isBuiltIn, loadChecksum } from '../checksum/checksum.ts';
-import { listCommitFiles } from '../storage/commit-file.ts';
 import { FrameCursor } from '../storage/frame-cursor.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
-import { type ArchiveToolCall, segmentsOf, whileStopped } from './tool-call.ts';
+import { type ArchiveToolCall, isProtected, progressOver, segmentsOf, whileStopped } from './tool-call.ts';
 
 /** Options of `addChecksums`. */
 export interface AddChecksumsOptions {
@@ -27,15 +26,15 @@ export function addChecksums(call: ArchiveToolCall, options: AddChecksumsOptions
     const { recordingId } = options;
     const chosen = recordingId === undefined ? recordings : [findRecording(recordings, recordingId)];
     const segments = segmentsOf(call).list();
-    const keptIds = isBuiltIn(checksum) ? [] : listCommitFiles(call.platform.files, call.directory);
+    const progress = progressOver(call, chosen, options.isComplete === true);
     for (const recording of chosen) {
       const lastBase = segments.get(recording.recordingId)?.at(-1);
-      if (keptIds.includes(recording.recordingId)) {
+      if (!isBuiltIn(checksum) && isProtected(call, recording.recordingId)) {
         call.print(`(recordingId=${recording.recordingId}) skipping: a protected recording keeps its frame checksums`);
       } else if (lastBase !== undefined) {
         const { startPosition } = recording;
         const from = options.isComplete ? startPosition : Math.max(startPosition, lastBase);
-        protectFrames(call, recording, from, checksum);
+        protectFrames(call, recording, from, { checksum, progress });
       }
     }
     changeCatalog(
@@ -50,7 +49,12 @@ export function addChecksums(call: ArchiveToolCall, options: AddChecksumsOptions
   });
 }
 
-function protectFrames(call: ArchiveToolCall, recording: RecordingDescriptor, from: number, checksum: Checksum): void {
+function protectFrames(
+  call: ArchiveToolCall,
+  recording: RecordingDescriptor,
+  from: number,
+  { checksum, progress }: { readonly checksum: Checksum; readonly progress: Progress },
+): void {
   const value = new DataView(new ArrayBuffer(4));
   const bytes = new Uint8Array(value.buffer);
   const frame = new FrameCursor(segmentsOf(call), recording, from);
@@ -58,6 +62,7 @@ function protectFrames(call: ArchiveToolCall, recording: RecordingDescriptor, fr
   let filePosition = -1;
   try {
     while (frame.next()) {
+      progress.advance(alignFrame(frame.frameLength));
       const basePosition = frame.position - frame.fileOffset;
       if (basePosition !== filePosition) {
         file?.close();

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { MarkFileHeaderFlyweight, RecordingState } from '@aeron/codecs/archive';
-import { AtomicBuffer, findCommand, MarkFileHeader } from '@aeron/core/internal';
+import { AtomicBuffer, findCommand, MarkFileHeader, sizeText } from '@aeron/core/internal';
 import { SeededRandom, type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
 import { MARK_FILE_LAYOUT } from '../server/base/archive-mark-file.ts';
 import { Catalog } from '../storage/catalog.ts';
+import { ArchiveStage } from '../testing/archive-stage.ts';
+import { RawArchiveClient } from '../testing/raw-archive-client.ts';
+import { recordStream } from '../testing/recorded-streams.ts';
 import { StorageStage } from '../testing/storage-stage.ts';
 import { TEST_TERM_LENGTH } from '../testing/test-stream.ts';
 import { type ArchiveToolOptions, COMMANDS } from './archive-tool.ts';
@@ -81,6 +85,7 @@ async function run(command: string, options: Partial<ArchiveToolOptions> = {}): 
     platform,
     directory: DIRECTORY,
     print: (line) => void output.push(...line.split('\n')),
+    printProgress: (line) => void output.push(line),
     confirm: async () => {
       onQuestion();
       return answer;
@@ -105,7 +110,67 @@ function damage(file: string, offset: number): void {
   open.close();
 }
 
+it('the reference page has each command', () => {
+  const page = readFileSync('docs/reference/ARCHIVE.md', 'utf8');
+  expect(Object.keys(COMMANDS).filter((name) => !new RegExp(`\`${name}[ \`]`).test(page))).toEqual([]);
+});
+
+it('list shows the state, the size and the age of each recording, also of an active one', async () => {
+  const sizes = [record(10_000), record(10_000), record(100_000, false)].map(sizeText);
+  await run('mark-invalid 1');
+  output = [];
+  await run('list');
+  const age = expect.stringMatching(/^[\d.]+ \w+ ago$/);
+  expect(output.map((line) => line.split(/ {2,}/))).toEqual([
+    ['ID', 'STREAM', 'STATE', 'SIZE', 'STARTED', 'STOPPED', 'CHANNEL'],
+    ['0', '1001', 'stopped', sizes[0], age, age, 'aeron:ipc'],
+    ['1', '1001', 'hidden', sizes[1], age, age, 'aeron:ipc'],
+    ['2', '1001', 'interrupted', sizes[2], age, '-', 'aeron:ipc'],
+  ]);
+  writeMarkFile(platform.clock.epochMs());
+  await run('list');
+  expect(output.at(-1)).toContain(`recording  ${sizes[2]}`);
+});
+
+it.each(['verify', 'checksum CRC-32'])('%s shows its progress if it takes long', async (command) => {
+  record(10_000);
+  let nowNs = 0;
+  jest.spyOn(platform.clock, 'nanoTime').mockImplementation(() => (nowNs += 1e9));
+  await run(command);
+  expect(output[0]).toMatch(/^reading recordings: .* \(\d+%\)$/);
+});
+
 describe('verify', () => {
+  it.each([
+    ['no checksums', 'pid', 101],
+    ['checksums of another kind', 'checksum CRC-32', 101],
+    ['checksums only in its last segment', 'checksum CRC-32C', 101],
+    ['checksums only since another session has extended it', 'checksum CRC-32C', 102],
+  ])('does not hide a recording that has %s', async (_, command, sessionId) => {
+    const stopPosition = record(SEGMENT_LENGTH + 10_000);
+    new Catalog(CONFIG, platform).update(0, { sessionId });
+    await run(command);
+    expect(await run('verify', { checksum: 'CRC-32C', isComplete: true })).toBe(false);
+    expect(output.at(-1)).toMatch(/NOT VERIFIED: .* has no checksums of this kind/);
+    expect(stateOf(0)).toEqual({ state: RecordingState.VALID, stopPosition });
+  });
+
+  it('finds a changed description by its checksum', async () => {
+    record(10_000);
+    await run('checksum CRC-32C');
+    new Catalog(CONFIG, platform).update(0, { stopTimestamp: 2 });
+    expect(await run('verify', { checksum: 'CRC-32C' })).toBe(false);
+    expect(output.at(-2)).toContain('invalid Catalog checksum');
+  });
+
+  it('accepts a protected recording, which has checksums of its own', async () => {
+    const stage = await ArchiveStage.open({ archiveDirectoryName: DIRECTORY, protectRecordings: true });
+    await recordStream(stage, await RawArchiveClient.connect(stage));
+    await stage.stopArchive();
+    platform = stage.platform();
+    expect(await run('verify', { checksum: 'CRC-32' })).toBe(true);
+  });
+
   it('finds a frame that does not belong there, and hides the recording until it is repaired', async () => {
     const end = record(3 * SEGMENT_LENGTH - 10_000);
     expect(await run('verify 0')).toBe(true);

@@ -13,6 +13,7 @@ import { changeState } from './change-state.ts';
 import { compact, deleteOrphanedSegments } from './delete-files.ts';
 import { describe, describeAll, describeRecording, printErrors } from './describe.ts';
 import { dump } from './dump.ts';
+import { list } from './list.ts';
 import { migrate } from './migrate.ts';
 import { retain } from './retain.ts';
 import type { ArchiveToolCall } from './tool-call.ts';
@@ -34,10 +35,15 @@ interface CommandRow extends CommandInfo {
 const MAX_ENTRIES_NOTICE = 'max-entries is deprecated please use capacity.';
 
 export const COMMANDS: Readonly<Record<string, CommandRow>> = {
+  list: {
+    group: 'Inspect',
+    doc: 'Prints a table of the recordings, with their states, sizes and ages.',
+    run: (call) => list(call),
+  },
   describe: {
     group: 'Inspect',
     usage: '[recordingId]',
-    doc: 'Describes the archive and its VALID recordings, or one recording.',
+    doc: 'Describes the archive and its VALID recordings, or one recording, in the format of the Java tool.',
     run: (call, [id]) => (id === undefined ? describe(call) : describeRecording(call, parseId(id))),
   },
   'describe-all': {

@@ -5,7 +5,7 @@ import { CncFile, cncFilePath } from '@aeron/codecs/internal';
 import { distinctErrors, formatErrorLog } from '@aeron/core/internal';
 import { NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { findStopPosition } from '../storage/recording-end.ts';
-import { findRecording, readCatalog } from './catalog-view.ts';
+import { type CatalogView, findRecording, readCatalog } from './catalog-view.ts';
 import { type ArchiveToolCall, isArchiveRunning, readOwner, segmentsOf } from './tool-call.ts';
 
 const DESCRIPTOR = {
@@ -69,10 +69,14 @@ export function describeAll(call: ArchiveToolCall): void {
   for (const recording of recordings) {
     call.print(`${descriptorText(recording)}|${stateName(recording.state)}`, descriptorInfo(recording));
   }
+  printCatalogProblems(call, problems);
+  printAbandoned(call, recordings);
+}
+
+export function printCatalogProblems(call: ArchiveToolCall, problems: CatalogView['problems']): void {
   for (const { recordingId, offset, reason } of problems) {
     call.print(`damaged entry in the catalog: recordingId=${recordingId ?? 'unknown'} offset=${offset}: ${reason}`);
   }
-  printAbandoned(call, recordings);
 }
 
 /** `describe <id>`: one recording of any state. */

@@ -12,10 +12,13 @@ import {
   findMarkDirectory,
   lockUnusedMarkFile,
   type Platform,
+  Progress,
   refuseNewerFiles,
 } from '@aeron/core/internal';
 import { existingLayout, MARK_FILE_NAME, MARK_LINK_NAME } from '../server/base/archive-mark-file.ts';
 import { ARCHIVE_FILES_VERSION } from '../storage/catalog-layout.ts';
+import { commitFilePath } from '../storage/commit-file.ts';
+import { NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { SegmentStore } from '../storage/segment-store.ts';
 
 /** The directory that a tool works on, and its dialogue with the user. */
@@ -27,6 +30,8 @@ export interface ArchiveToolCall {
    * Receives each result. `text` is for people. `info` has the details for programs, and is left out for a mere remark.
    */
   readonly print: (text: string, info?: object) => void;
+  /** Receives a line every few seconds while a command reads much data. */
+  readonly printProgress?: (line: string) => void;
   /** Asks the user for confirmation before data is deleted permanently. */
   readonly confirm: (question: string) => Promise<boolean>;
   /** Asks whether to print more. */
@@ -45,6 +50,30 @@ export function unknownRecording(recordingId: number): string {
 
 export function segmentsOf({ platform, directory }: Pick<ArchiveToolCall, 'platform' | 'directory'>): SegmentStore {
   return new SegmentStore(platform.files, directory);
+}
+
+/** Whether the recording has checksums of our own, which use the same field as those of Java Aeron. */
+export function isProtected({ platform, directory }: ArchiveToolCall, recordingId: number): boolean {
+  return platform.files.kind(commitFilePath(directory, recordingId)) === 'file';
+}
+
+/** Begins to show the progress of reading recordings. @param isComplete false if only their last segments are read. */
+export function progressOver(
+  call: ArchiveToolCall,
+  recordings: readonly RecordingDescriptor[],
+  isComplete: boolean,
+): Progress {
+  const progress = new Progress(call.platform.clock, (line) => call.printProgress?.(line));
+  const segments = segmentsOf(call).list();
+  progress.begin('reading recordings');
+  for (const { recordingId, startPosition, stopPosition, segmentFileLength } of recordings) {
+    const lastBase = segments.get(recordingId)?.at(-1);
+    if (lastBase !== undefined) {
+      const endPosition = stopPosition === NULL_POSITION ? lastBase + segmentFileLength : stopPosition;
+      progress.expect(Math.max(0, endPosition - Math.max(startPosition, isComplete ? 0 : lastBase)));
+    }
+  }
+  return progress;
 }
 
 // Reads the mark file of the archive that owns a directory, and keeps tools from changing the files of a running

@@ -4,20 +4,20 @@
  * without errors becomes VALID again. Missing or wrong stop positions are repaired.
  */
 import { RecordingState } from '@aeron/codecs/archive';
+import { readCommitFile } from '../storage/commit-file.ts';
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
-import { AtomicBuffer } from '@aeron/core/internal';
+import { AtomicBuffer, type Progress } from '@aeron/core/internal';
 import { type Checksum, loadChecksum } from '../checksum/checksum.ts';
-import { hasValidChecksum } from '../checksum/payload-checksums.ts';
 import { segmentBasePosition } from '../common/segment-files.ts';
 import { CATALOG_FILE_NAME, ENTRY_HEADER_LENGTH, scanCatalog } from '../storage/catalog-layout.ts';
-import { readCommitFile } from '../storage/commit-file.ts';
 import { createFrameBuffer, FrameCursor } from '../storage/frame-cursor.ts';
 import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { findIntactEnd } from '../storage/recording-end.ts';
 import { verifyFrames } from '../storage/verify-frames.ts';
 import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
+import { ChecksumTally } from './checksum-tally.ts';
 import { stateName } from './describe.ts';
-import { type ArchiveToolCall, segmentsOf, whileStopped } from './tool-call.ts';
+import { type ArchiveToolCall, isProtected, progressOver, segmentsOf, whileStopped } from './tool-call.ts';
 
 /** Options of `verify`. */
 export interface VerifyOptions {
@@ -36,7 +36,7 @@ export function verify(call: ArchiveToolCall, options: VerifyOptions = {}): Prom
     const { recordingId } = options;
     const chosen = recordingId === undefined ? recordings : [findRecording(recordings, recordingId)];
     const checksum = options.checksum === undefined ? undefined : await loadChecksum('checksum', options.checksum);
-    const verifier = new Verifier(call, options, checksum);
+    const verifier = new Verifier(call, options, checksum, progressOver(call, chosen, options.isComplete === true));
     let errorCount = 0;
     for (const recording of chosen) {
       errorCount += (await verifier.verify(recording)) ? 0 : 1;
@@ -50,15 +50,17 @@ class Verifier {
   readonly #isComplete: boolean;
   readonly #checksum: Checksum | undefined;
   readonly #segments: ReadonlyMap<number, readonly number[]>;
-  readonly #corruptDescriptions: ReadonlySet<number>;
+  readonly #unmatchedDescriptions: ReadonlyMap<number, number | undefined>;
+  readonly #progress: Progress;
   readonly #buffer = createFrameBuffer();
 
-  constructor(call: ArchiveToolCall, { isComplete = false }: VerifyOptions, checksum: Checksum | undefined) {
+  constructor(call: ArchiveToolCall, { isComplete = false }: VerifyOptions, checksum: Checksum | undefined, progress: Progress) {
+    this.#progress = progress;
     this.#call = call;
     this.#isComplete = isComplete;
     this.#checksum = checksum;
     this.#segments = segmentsOf(call).list();
-    this.#corruptDescriptions = new Set(this.#checksum === undefined ? [] : findCorrupt(call, this.#checksum));
+    this.#unmatchedDescriptions = new Map(this.#checksum === undefined ? [] : findUnmatched(call, this.#checksum));
   }
 
   /** @returns whether the recording has no error. */
@@ -68,7 +70,10 @@ class Verifier {
       this.#call.print(`(recordingId=${recordingId}) skipping: ${stateName(state)}`);
       return true;
     }
-    const problem = this.#problemOf(recording);
+    const checksum = isProtected(this.#call, recordingId) ? undefined : this.#checksum;
+    const tally =
+      checksum && new ChecksumTally(checksum, recording.sessionId, !this.#unmatchedDescriptions.has(recordingId));
+    const problem = this.#problemOf(recording, tally) ?? this.#checksumProblemOf(recording, tally);
     if (problem !== undefined) {
       this.#call.print(problem, { recordingId, isValid: false, problem });
       const undo = `archive-tool ${this.#call.directory} mark-valid ${recordingId}`;
@@ -76,7 +81,14 @@ class Verifier {
       this.#change(recordingId, { state: RecordingState.INVALID }, effect);
       return false;
     }
-    const computed = await this.#computeStopPosition(recording);
+    if (tally?.isComplete === false) {
+      const lack = `${tally.isUsed ? 'a part of the recording' : 'the recording'} has no checksums of this kind`;
+      const advice =
+        'Nothing was changed. Verify it without --checksum, or with the checksum that it was recorded with';
+      this.#call.print(`(recordingId=${recordingId}) NOT VERIFIED: ${lack}. ${advice}`, { recordingId, problem: lack });
+      return false;
+    }
+    const computed = await this.#computeStopPosition(recording, checksum);
     if (computed !== stopPosition) {
       const effect = `the recording now ends where its files end: stopPosition=${computed} oldStopPosition=${stopPosition}`;
       this.#change(recordingId, { stopPosition: computed, stopTimestamp: this.#call.platform.clock.epochMs() }, effect);
@@ -88,16 +100,30 @@ class Verifier {
     return true;
   }
 
-  #problemOf(recording: RecordingDescriptor): string | undefined {
+  #checksumProblemOf(recording: RecordingDescriptor, tally: ChecksumTally | undefined): string | undefined {
+    const { recordingId } = recording;
+    // A description without a checksum has 0 in its place.
+    if (tally?.isUsed && (this.#unmatchedDescriptions.get(recordingId) ?? 0) !== 0) {
+      return `(recordingId=${recordingId}) ERR: invalid Catalog checksum`;
+    }
+    const position = tally?.damagedPosition;
+    return position === undefined
+      ? undefined
+      : this.#textAt(recording, position, `checksum failed at position=${position}`);
+  }
+
+  #textAt(recording: RecordingDescriptor, position: number, problem: string): string {
+    const file = segmentsOf(this.#call).pathOf(recording.recordingId, segmentBasePosition(recording, position));
+    return `(recordingId=${recording.recordingId}, file=${file}) ERR: ${problem}`;
+  }
+
+  #problemOf(recording: RecordingDescriptor, tally: ChecksumTally | undefined): string | undefined {
     const { recordingId, startPosition, stopPosition, segmentFileLength } = recording;
     const lastBase = this.#segments.get(recordingId)?.at(-1);
     const prefix = `(recordingId=${recordingId}) ERR:`;
     const problem = descriptorProblem(recording) ?? this.#commitFileProblemOf(recording);
     if (problem !== undefined) {
       return `${prefix} ${problem}`;
-    }
-    if (this.#corruptDescriptions.has(recordingId)) {
-      return `${prefix} invalid Catalog checksum`;
     }
     if (lastBase === undefined) {
       return undefined;
@@ -107,7 +133,7 @@ class Verifier {
       const positions = `startPosition=${startPosition} and/or stopPosition=${stopPosition}`;
       return `${prefix} Invariant violation: ${positions} exceed max segment file position=${end - 1}`;
     }
-    return this.#frameProblemOf(recording, this.#isComplete ? startPosition : Math.max(startPosition, lastBase));
+    return this.#frameProblemOf(recording, this.#isComplete ? startPosition : Math.max(startPosition, lastBase), tally);
   }
 
   /** Verifies all confirmed frames of a protected recording. Returns the problem, or undefined if there is none. */
@@ -117,53 +143,49 @@ class Verifier {
       return undefined;
     }
     const commitRecord = changeCatalog(this.#call, (catalog) => catalog.commitRecords.get(recordingId));
-    const range =
-      commitRecord &&
-      verifyFrames(
-        store,
-        commitRecord.descriptor,
-        commitRecord.spans,
-        commitRecord.descriptor.startPosition,
-        Math.max(commitRecord.durablePosition, commitRecord.descriptor.stopPosition),
-      );
-    return range?.problem && `${range.problem} position=${range.position}`;
+    if (commitRecord === undefined) {
+      return undefined;
+    }
+    const { descriptor, spans, durablePosition } = commitRecord;
+    const [from, to] = [descriptor.startPosition, Math.max(durablePosition, descriptor.stopPosition)];
+    this.#progress.expect(to - from);
+    const range = verifyFrames(store, descriptor, spans, from, to, this.#progress.advance);
+    return range.problem && `${range.problem} position=${range.position}`;
   }
 
-  #frameProblemOf(recording: RecordingDescriptor, from: number): string | undefined {
-    const { recordingId, stopPosition } = recording;
+  #frameProblemOf(recording: RecordingDescriptor, from: number, tally: ChecksumTally | undefined): string | undefined {
+    const { stopPosition } = recording;
     const frame = new FrameCursor(segmentsOf(this.#call), recording, from, this.#buffer);
-    let problem: string | undefined;
     let missingData: string | undefined;
-    while (problem === undefined && frame.next()) {
+    while (frame.next()) {
+      this.#progress.advance(alignFrame(frame.frameLength));
       if (!frame.isPadding && frame.isWritten === false) {
         const dataLength = alignFrame(frame.frameLength) - DATA_HEADER_BLOCK_LENGTH;
         const offset = frame.fileOffset + DATA_HEADER_BLOCK_LENGTH;
         missingData ??= `failed to read ${dataLength} byte(s) of data at offset ${offset}`;
-      }
-      if (this.#checksum !== undefined && !frame.isPadding && frame.isWritten !== false) {
-        const isValid = hasValidChecksum(this.#checksum, frame.buffer, frame.offset, alignFrame(frame.frameLength));
-        problem = isValid ? undefined : `checksum failed at position=${frame.position}`;
+      } else if (!frame.isPadding) {
+        tally?.add(frame);
       }
     }
-    const isMissing = problem === undefined && frame.problem === undefined && frame.position < stopPosition;
-    problem ??= frame.problem ?? (isMissing ? (missingData ?? `no frame at position=${frame.position}`) : undefined);
-    const file = segmentsOf(this.#call).pathOf(recordingId, segmentBasePosition(recording, frame.position));
+    const { position } = frame;
+    const problem =
+      frame.problem ?? (position < stopPosition ? (missingData ?? `no frame at position=${position}`) : undefined);
     frame.close();
-    return problem && `(recordingId=${recordingId}, file=${file}) ERR: ${problem}`;
+    return problem && this.#textAt(recording, position, problem);
   }
 
   /**
    * Finds the end of the frames in the last segment. If a frame may be incomplete, it asks the user before cutting that
    * frame off.
    */
-  async #computeStopPosition(recording: RecordingDescriptor): Promise<number> {
+  async #computeStopPosition(recording: RecordingDescriptor, checksum: Checksum | undefined): Promise<number> {
     const { recordingId, startPosition, stopPosition } = recording;
     const lastBase = this.#segments.get(recordingId)?.at(-1);
     if (lastBase === undefined) {
       return startPosition;
     }
     const store = segmentsOf(this.#call);
-    const { position, damage, frameEnd } = findIntactEnd(store, recording, lastBase, false, this.#checksum);
+    const { position, damage, frameEnd } = findIntactEnd(store, recording, lastBase, false, checksum);
     if (damage === undefined) {
       return position;
     }
@@ -186,8 +208,8 @@ class Verifier {
   }
 }
 
-/** Ids of recordings whose description does not have the checksum that is stored with it. */
-function findCorrupt(call: ArchiveToolCall, checksum: Checksum): number[] {
+/** The id and the stored checksum of each recording whose description has another checksum. */
+function findUnmatched(call: ArchiveToolCall, checksum: Checksum): [number, number | undefined][] {
   const content = new AtomicBuffer(call.platform.files.read(`${call.directory}/${CATALOG_FILE_NAME}`));
   const { entries } = readCatalog(call);
   return scanCatalog(content)
@@ -195,5 +217,5 @@ function findCorrupt(call: ArchiveToolCall, checksum: Checksum): number[] {
       const computed = checksum(content, offset + ENTRY_HEADER_LENGTH, length - ENTRY_HEADER_LENGTH);
       return computed !== entries.get(recordingId)?.checksum;
     })
-    .map(({ recordingId }) => recordingId);
+    .map(({ recordingId }) => [recordingId, entries.get(recordingId)?.checksum]);
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Copies the files of the services into parts of the backup. It copies only what the backup does not have yet. */
-import { AeronError, type Platform, type Task } from '@aeron/core/internal';
+import { AeronError, type Platform, type Progress, type Task } from '@aeron/core/internal';
 import { rangesText } from '../files/byte-ranges.ts';
 import { NO_PREFIX } from '../files/file-blocks.ts';
 import type { FileLists, ListedFile } from '../files/service-file-list.ts';
@@ -9,7 +9,6 @@ import type { FileSource } from '../recordings/file-sources.ts';
 import type { BackupDirectory } from './backup-directory.ts';
 import type { Part, PointFile } from './manifest.ts';
 import { PART_LENGTH, type PartStore } from './part-store.ts';
-import type { Progress } from './progress.ts';
 
 /**
  * The interval at which progress is saved. A run that is killed loses about this much work, plus the file that it was

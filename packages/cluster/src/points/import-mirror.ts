@@ -4,7 +4,7 @@
  * read.
  */
 import { storedRecordings } from '@aeron/archive/internal';
-import { AeronError, type Platform, type Task } from '@aeron/core/internal';
+import { AeronError, type Platform, type Progress, type Task } from '@aeron/core/internal';
 import { readNewestCopy } from '../files/member-record.ts';
 import { readRecordingLog } from '../files/recording-log.ts';
 import { latestSnapshots } from '../files/recording-log-entry.ts';
@@ -14,7 +14,6 @@ import type { BackupDirectory } from './backup-directory.ts';
 import type { RestoreTarget } from './choose-points.ts';
 import { copyFiles } from './file-parts.ts';
 import type { PointRecording, PointSnapshot } from './manifest.ts';
-import type { Progress } from './progress.ts';
 import { PointReader } from './read-point.ts';
 import { RecordingWriter } from './recording-parts.ts';
 

@@ -2,7 +2,7 @@
 /** Copies finished recordings from one member: its snapshots, and the log that lies before its newest snapshots. */
 import type { RecordingDescriptor } from '@aeron/archive';
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import { AeronError, isAeronError, polling, type Task, toError } from '@aeron/core/internal';
+import { AeronError, isAeronError, type Progress, polling, type Task, toError } from '@aeron/core/internal';
 import type { BackupPlan } from '../backup/backup-options.ts';
 import { askMember, type BackupSource, type QueryDependencies } from '../backup/find-source.ts';
 import { describeRecording, recordedPosition } from '../recordings/archive-calls.ts';
@@ -20,7 +20,6 @@ import {
 } from './manifest.ts';
 import { MemberSources } from './member-sources.ts';
 import { BackupDiskError } from './part-store.ts';
-import type { Progress } from './progress.ts';
 import { PointReader } from './read-point.ts';
 import { RecordingWriter } from './recording-parts.ts';
 import { ReplayCopy } from './replay-copy.ts';

@@ -8,11 +8,13 @@ import { DISK_STEP } from '../files/file-block-reader.ts';
 import type { NewTerm } from '../files/recording-log.ts';
 import { type FileLists, type ListedFile, parseFileList } from '../files/service-file-list.ts';
 import { enumNames } from '../protocol/enum-names.ts';
+import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { ownerAt, readStoredSnapshot } from '../recordings/snapshot-format.ts';
 import { nowMsOf } from '../service/cluster-time.ts';
 import type { PointRecording, PointSnapshot, StepBack } from './manifest.ts';
 import type { PartStore } from './part-store.ts';
 import { framesOf, storedRecordingOf } from './recording-parts.ts';
+import { isFirstVersion, isTypedSnapshot } from './service-kind.ts';
 
 const STEP_LENGTH = 1024 * 1024;
 const timeUnitName = enumNames(ClusterTimeUnit);
@@ -26,6 +28,8 @@ export class SnapshotAndLogReader {
   /** Oldest first. */
   readonly terms: Omit<NewTerm, 'recordingId'>[] = [];
   appVersion = 1;
+  /** Whether the data that was read is that of a typed service. */
+  isTyped = false;
   /** The end of the last entry that was read, and its time. */
   logPosition = 0;
   timeMs = 0;
@@ -51,8 +55,12 @@ export class SnapshotAndLogReader {
   /** Reads further entries, and stops before the first entry that is later than `untilMs`. */
   *readEntries(entries: Iterable<StoredMessage>, untilMs = Number.POSITIVE_INFINITY): Task<void> {
     const timeOf = ({ timestamp }: { readonly timestamp: number | bigint }): number => this.#msOf(Number(timestamp));
+    let isFromService = false;
     const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, void, number>(CLUSTER_SCHEMA, {
-      SessionMessageHeader: timeOf,
+      SessionMessageHeader: (header) => {
+        isFromService = header.clusterSessionId < 0;
+        return timeOf(header);
+      },
       SessionOpenEvent: timeOf,
       SessionCloseEvent: timeOf,
       TimerEvent: timeOf,
@@ -73,6 +81,12 @@ export class SnapshotAndLogReader {
       if (timeMs > untilMs) {
         return;
       }
+      if (isFromService) {
+        isFromService = false;
+        this.isTyped ||= isFirstVersion(
+          buffer.subarray(offset + SESSION_HEADER_LENGTH, length - SESSION_HEADER_LENGTH),
+        );
+      }
       if (!this.#hasEntry) {
         // A follower that lags gives its snapshot a later time than the leader gave the entries after it.
         this.startTimeMs = Math.min(this.startTimeMs || timeMs, timeMs);
@@ -90,13 +104,15 @@ export class SnapshotAndLogReader {
   }
 
   #readSnapshot(snapshot: StoredSnapshot, index: number): ListedFile[] {
-    const { label, entries } = readStoredSnapshot(snapshot.recording, ownerAt(index));
+    const { label, entries, body } = readStoredSnapshot(snapshot.recording, ownerAt(index));
     // The position in the label is not checked for a snapshot at position 0. Such a snapshot comes from an earlier log,
     // so its label may name any position.
     if (snapshot.serviceId !== index - 1 || (snapshot.logPosition > 0 && label.logPosition !== snapshot.logPosition)) {
       const details = `serviceId=${snapshot.serviceId} logPosition=${label.logPosition} expected=${snapshot.logPosition}`;
       throw new AeronError('SNAPSHOT_UNUSABLE', `a snapshot does not belong to its set: ${details}`);
     }
+    const [first] = body;
+    this.isTyped ||= first !== undefined && isTypedSnapshot(first.data);
     this.appVersion = label.appVersion;
     this.#timeUnit = index === 0 ? label.timeUnit : this.#timeUnit;
     const files: ListedFile[] = [];

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Writes the contents of a restore point into the directories of a member. */
 import { importRecordings } from '@aeron/archive/internal';
-import { AeronError, type FileSync, type Files, type Task, until } from '@aeron/core/internal';
+import { AeronError, type FileSync, type Files, type Progress, type Task, until } from '@aeron/core/internal';
 import { DISK_STEP } from '../files/file-block-reader.ts';
 import { filePath, serviceFilesDirectory, serviceFilesRoot } from '../files/service-file-list.ts';
 import { lengthOf, type RestorePoint } from './manifest.ts';
 import type { PartStore } from './part-store.ts';
-import type { Progress } from './progress.ts';
 import { framesOf } from './recording-parts.ts';
 
 /** The recording id of the restored log. The snapshots get the following ids, in their order. */

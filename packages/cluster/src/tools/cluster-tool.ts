@@ -7,6 +7,7 @@ import {
   nodePlatform,
   type Platform,
   printer,
+  printOnTerminal,
   refuseNewerFiles,
   resolveSettings,
   type SettingsConfig,
@@ -29,6 +30,8 @@ export interface ClusterToolDependencies {
   readonly print?: (line: string) => void;
   /** With `isJson`, takes the reason why a command was refused. By default it goes to standard error. */
   readonly printError?: (line: string) => void;
+  /** Takes a line every few seconds while a command waits. By default only a terminal shows it. */
+  readonly printProgress?: (line: string) => void;
   /** Settings of the tool, and of the components that it launches. Options and the environment have priority. */
   readonly properties?: Readonly<Record<string, string | undefined>>;
   /** The credentials that the `backup` command presents to the consensus modules and to their archives. */
@@ -97,6 +100,7 @@ export function createToolCall<Table extends SettingsTable>(
   const {
     print = (line) => console.log(line),
     printError = (line) => console.error(line),
+    printProgress = printOnTerminal,
     properties = {},
     credentials = {},
     signal = new AbortController().signal,
@@ -118,6 +122,7 @@ export function createToolCall<Table extends SettingsTable>(
     }),
     // Java Aeron prints a refusal to standard output, where scripts look for it.
     printRefusal: settings.isJson ? printError : print,
+    printProgress,
     properties,
     settings,
     credentials,

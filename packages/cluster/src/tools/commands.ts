@@ -41,7 +41,7 @@ export interface CommandRow<Call extends ClusterToolCall = ClusterToolCall> exte
 export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   members: {
     group: 'See the state',
-    doc: 'Prints the role, the address and the build of each member, whether it is reachable, and how far it is behind.',
+    doc: 'Prints a table of the members: their roles and builds, how far each is behind, and when it was last heard.',
     options: ['timeoutNs'],
     run: withMark(showMembers),
   },

@@ -2,30 +2,83 @@
 /** Reaches a running node through the media driver that its mark file names. */
 import { AeronArchive } from '@aeron/archive/low-level';
 import { Aeron, DriverTimeoutError, FragmentAssembler } from '@aeron/client';
+import { delay } from '@aeron/client/internal';
 import { CLUSTER_SCHEMA, type MarkFileHeaderFields } from '@aeron/codecs/cluster';
-import type { ClusterCounterName } from '@aeron/codecs/internal';
+import {
+  type ClusterCounterName,
+  cncFilePath,
+  DRIVER_TIMEOUT_MS,
+  isDriverRunning,
+  mapCncFile,
+} from '@aeron/codecs/internal';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
-import { type GuardedCounter, isAeronError } from '@aeron/core/internal';
+import { durationText, type GuardedCounter, isAeronError } from '@aeron/core/internal';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../protocol/message-writer.ts';
 import { findClusterCounter, readClusterCounter } from '../status/cluster-counter-details.ts';
-import { isStopped, readMark } from './mark-files.ts';
+import { hasEnded, readMark } from './mark-files.ts';
 import { type ClusterToolCall, limitMs, waitFor } from './tool-call.ts';
 
 const CLIENT_NAME = 'cluster-tool';
+const WATCH_INTERVAL_MS = 400;
+const CHECKS_PER_PROGRESS_LINE = 5;
 
 export interface LiveNode {
   readonly aeron: Aeron;
   readonly header: MarkFileHeaderFields;
 }
 
-/** @throws AeronError DRIVER_TIMEOUT if the media driver of the node is not running. */
+/**
+ * @param isGone whether the process that the command needs has ended.
+ * @throws AeronError DRIVER_TIMEOUT if the node is not running, or ends meanwhile.
+ */
 export async function withNode<Result>(
   call: ClusterToolCall,
   act: (node: LiveNode) => Result | Promise<Result>,
+  isGone: typeof hasEnded = hasEnded,
 ): Promise<Result> {
-  const { platform, properties, signal } = call;
   const { header } = readMark(call);
-  const aeron = await Aeron.connect({
+  if (isGone(call, header)) {
+    throw new DriverTimeoutError(
+      `this command needs a running node: path=${call.directory}; start it, or use the directory of another member`,
+    );
+  }
+  const done = new AbortController();
+  const ended = watchNode(call, () => isGone(call, header), done.signal);
+  let aeron: Aeron | undefined;
+  try {
+    aeron = await Promise.race([connect(call, header, AbortSignal.any([call.signal, done.signal])), ended]);
+    return await Promise.race([act({ aeron, header }), ended]);
+  } finally {
+    done.abort();
+    await aeron?.close();
+  }
+}
+
+/**
+ * Shows that the command is waiting, and rejects when the node has ended or `done` is aborted. It rejects one check
+ * late, so that a command that ends the node can report its own outcome.
+ */
+async function watchNode(call: ClusterToolCall, isGone: () => boolean, done: AbortSignal): Promise<never> {
+  for (let count = 1, wasGone = false; ; count++) {
+    await delay(call.platform.scheduler, WATCH_INTERVAL_MS, done);
+    done.throwIfAborted();
+    if (wasGone) {
+      throw unknownOutcome(call);
+    }
+    wasGone = isGone();
+    if (count % CHECKS_PER_PROGRESS_LINE === 0) {
+      call.printProgress(`waiting for the member: ${durationText(count * WATCH_INTERVAL_MS)}`);
+    }
+  }
+}
+
+export function unknownOutcome({ directory }: ClusterToolCall): Error {
+  return new DriverTimeoutError(`the member has ended or hangs, so the outcome is not known: path=${directory}`);
+}
+
+function connect(call: ClusterToolCall, header: MarkFileHeaderFields, signal: AbortSignal): Promise<Aeron> {
+  const { platform, properties } = call;
+  return Aeron.connect({
     platform,
     properties,
     signal,
@@ -34,20 +87,7 @@ export async function withNode<Result>(
     // The default handler prints a stack. A fatal error closes the client, and the command then says what that means.
     errorHandler: (error) =>
       (isAeronError(error) && error.isFatal) || call.print(`warning: ${error.message}`, { warning: error.message }),
-  }).catch((error: unknown) => {
-    // Replace the client's error, which advises starting aeronmd. A node has its own driver, so it is the node that
-    // must be started.
-    if (error instanceof DriverTimeoutError && isStopped(call)) {
-      const text = `this command needs a running node: path=${call.directory}; start it, or use the directory of another member`;
-      throw new DriverTimeoutError(text, { cause: error });
-    }
-    throw error;
   });
-  try {
-    return await act({ aeron, header });
-  } finally {
-    await aeron.close();
-  }
 }
 
 /** Like `withNode`, with a client of the node's archive. */
@@ -55,7 +95,7 @@ export function withNodeArchive<Result>(
   call: ClusterToolCall,
   act: (archive: AeronArchive) => Promise<Result>,
 ): Promise<Result> {
-  return withNode(call, async ({ aeron, header }) => {
+  const actOnArchive = async ({ aeron, header }: LiveNode): Promise<Result> => {
     // The tool may have the member's settings, whose control channel and stream id are those for remote clients.
     const archive = await AeronArchive.connect({
       aeron,
@@ -71,7 +111,19 @@ export function withNodeArchive<Result>(
     } finally {
       await archive.close();
     }
-  });
+  };
+  // An archive in another process can outlive its consensus module.
+  return withNode(call, actOnArchive, (_, header) => hasEnded(call, header) && !hasDriver(call, header));
+}
+
+function hasDriver({ platform }: ClusterToolCall, { aeronDirectory }: MarkFileHeaderFields): boolean {
+  const path = cncFilePath(aeronDirectory);
+  const cnc = platform.files.kind(path) === 'file' ? mapCncFile(platform, path) : undefined;
+  try {
+    return cnc !== undefined && isDriverRunning(platform, cnc, DRIVER_TIMEOUT_MS);
+  } finally {
+    cnc?.close();
+  }
 }
 
 /** The release of the node's consensus module, if the label of its error counter names it. */
@@ -136,9 +188,7 @@ export async function askModule<Name extends ClusterMessageName, Answer>(
     isSent = false;
     return waitFor(waiter, waitMs, () => {
       if (aeron.isClosed) {
-        throw new DriverTimeoutError(
-          `the member has ended or hangs, so the outcome is not known: path=${call.directory}`,
-        );
+        throw unknownOutcome(call);
       }
       if (!isSent && subscription.isConnected && writer.send(publication, name, message)) {
         isSent = true;

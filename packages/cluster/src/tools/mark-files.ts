@@ -8,6 +8,9 @@ import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 import { type ClusterComponent, clusterMarkFileName, existingLayout } from '../files/cluster-mark-file.ts';
 import { type ClusterToolCall, limitMs, waitFor } from './tool-call.ts';
 
+/** A running node updates the time in its mark file each second. */
+const MISSED_ACTIVITY_MS = 1500;
+
 export interface Mark {
   readonly path: string;
   readonly header: MarkFileHeaderFields;
@@ -73,6 +76,19 @@ export function isStopped(call: ClusterToolCall): boolean {
   const unlock = lockUnusedMarkFile(call.platform, markPath(call), existingLayout);
   unlock?.();
   return unlock !== undefined;
+}
+
+/**
+ * Whether the node's process is gone. A Java node does not lock its mark file, so `isStopped` notices its death only
+ * after 10 s. This function is quicker, but can be wrong about a paused node in another container. So it must not
+ * permit a change of files.
+ */
+export function hasEnded(call: ClusterToolCall, { pid }: MarkFileHeaderFields): boolean {
+  const { clock, host } = call.platform;
+  return (
+    isStopped(call) ||
+    (!host.isProcessAlive(pid) && clock.epochMs() - readMark(call).header.activityTimestamp > MISSED_ACTIVITY_MS)
+  );
 }
 
 /** Runs an action while no node uses the directory. @throws AeronError ACTIVE_MARK_FILE if one does. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `members`, `list-members` and `is-leader`. */
 import type { OperatorResponseFields } from '@aeron/codecs/cluster';
-import { EXIT_SUCCESS, NS_PER_MS, readCounters } from '@aeron/core/internal';
+import { columns, durationText, EXIT_SUCCESS, NS_PER_MS, readCounters, sizeText } from '@aeron/core/internal';
 import { addressOf, memberWith } from '../config/cluster-members.ts';
 import { ELECTION_STATES, ROLES } from '../consensus/states.ts';
 import { type ClusterMemberInfo, memberRequestFields } from '../protocol/member-request.ts';
@@ -9,6 +9,7 @@ import { SERVICE_METRIC_TYPE_ID } from '../status/service-metrics.ts';
 import { askModule, isJavaMember, type LiveNode, nodeCounter, withNode } from './live-node.ts';
 import { type ClusterToolCall, fail, fieldsText } from './tool-call.ts';
 
+const HEADING = ['ID', 'ADDRESS', 'ROLE', 'STATE', 'BEHIND', 'LAST HEARD', 'BUILD', 'NEWEST LEVEL'];
 const QUERY_TIMEOUT_MS = 5000;
 /**
  * A Java member counts as unreachable after this much silence. It is five of Java Aeron's default heartbeat intervals.
@@ -98,7 +99,10 @@ export async function showMembers(call: ClusterToolCall): Promise<number> {
   }
   const { askedId, members, featureLevel } = shown;
   const leaderId = members.find((member) => member.isLeader)?.id ?? null;
-  const lines = [...members.map(readableLine), ...(leaderId === null ? [`member ${askedId} knows no leader`] : [])];
+  const lines = [
+    ...columns([HEADING, ...members.map(cellsOf)]),
+    ...(leaderId === null ? [`member ${askedId} knows no leader`] : []),
+  ];
   if (featureLevel !== undefined) {
     lines.push(`the cluster has feature level ${featureLevel.level}${featureLevel.isHeld ? ', which is held' : ''}`);
   }
@@ -168,30 +172,25 @@ function rowOf(member: KnownMember): MemberRow {
 }
 
 /** Formats one member for people to read. The address is printed in the form that the other commands accept. */
-function readableLine({
-  id,
-  address,
-  role,
-  isLeader,
-  isReachable,
-  isInStep,
-  silentMs,
-  behindBytes,
-  build,
-  newestLevel,
-}: MemberRow): string {
-  const title = isLeader ? 'leads' : `is a ${role ?? 'standby or a learner'}`;
-  const isBehind = (behindBytes ?? 0) > 0 && isInStep !== true;
-  const remark = isReachable === false ? ', and is not reachable' : isBehind ? ', and is behind' : '';
-  const details = Object.entries({
+function cellsOf(member: MemberRow): unknown[] {
+  const { id, address, role, isLeader, silentMs, behindBytes, build, newestLevel } = member;
+  return [
+    id,
     address,
-    isReachable: isReachable ?? 'unknown',
-    silentMs: isReachable === false ? silentMs : null,
-    behindBytes: isLeader ? null : behindBytes,
-    build,
-    newestLevel,
-  }).filter(([, value]) => value !== null);
-  return `member ${id} ${title}${remark}: ${fieldsText(Object.fromEntries(details), ' ')}`;
+    isLeader ? 'leader' : (role ?? 'standby or learner'),
+    stateText(member),
+    isLeader || behindBytes === null ? '-' : sizeText(behindBytes),
+    isLeader || silentMs === null ? '-' : `${durationText(silentMs)} ago`,
+    build ?? '-',
+    newestLevel ?? '-',
+  ];
+}
+
+function stateText({ isReachable, isInStep, behindBytes }: MemberRow): string {
+  if (isReachable !== true) {
+    return isReachable === null ? 'unknown' : 'not reachable';
+  }
+  return (behindBytes ?? 0) > 0 && isInStep !== true ? 'behind' : 'reachable';
 }
 
 function javaLine(membership: ClusterMembership): string {

@@ -97,6 +97,7 @@ export function replaceEntries(
 export function describeIncarnation(
   { print }: ClusterToolCall,
   { configuration, isElsewhere, logPosition }: NewIncarnation,
+  mayBeTyped = true,
 ): void {
   const addresses = configuration.members.flatMap((each) => (each.role === 'voter' ? addressOf(memberWith(each)) : []));
   const start =
@@ -107,7 +108,9 @@ export function describeIncarnation(
   print(
     `Calls that were answered after logPosition=${logPosition} may be lost. Calls that were never answered may take effect.`,
   );
-  print('Consumers that have read lost events get INCARNATION_CHANGED.');
+  if (mayBeTyped) {
+    print('In a typed service, consumers that have read lost events get INCARNATION_CHANGED.');
+  }
   const stop = isElsewhere ? 'If this cluster is to replace the old one, stop' : 'Stop';
   print(
     `${stop} all members of the old incarnation first, and never start their directories again: they could go on serving.`,

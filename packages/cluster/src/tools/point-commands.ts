@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands `list-points` and `prune-points`, and what all commands on restore points share. */
 import { delay } from '@aeron/client/internal';
-import { ConfigurationError, EXIT_SUCCESS, type Task } from '@aeron/core/internal';
+import { ConfigurationError, EXIT_SUCCESS, Progress, type Task } from '@aeron/core/internal';
 import { DISK_STEP } from '../files/file-block-reader.ts';
 import { BackupDirectory, isMirror } from '../points/backup-directory.ts';
 import { choosePoint, earlierIncarnations, expiredIds, type RestoreTarget } from '../points/choose-points.ts';
 import { importMirror } from '../points/import-mirror.ts';
 import { lengthOf, partsOf, positionsText, timeText } from '../points/manifest.ts';
-import { Progress } from '../points/progress.ts';
 import { restoredBytesOf } from '../points/write-point.ts';
 import { whileStopped } from './mark-files.ts';
 import { scratchDirectoryOf } from './own-archive.ts';

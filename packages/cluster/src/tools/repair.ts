@@ -6,7 +6,7 @@
 
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { AeronError, EXIT_SUCCESS, type Task } from '@aeron/core/internal';
+import { AeronError, EXIT_SUCCESS, Progress, type Task } from '@aeron/core/internal';
 import { incarnationText, NO_INCARNATION } from '../consensus/plan-rejoin.ts';
 import { type ByteRange, lengthOfRanges, partsOutside, rangesText } from '../files/byte-ranges.ts';
 import { readCopies } from '../files/member-record.ts';
@@ -22,6 +22,7 @@ import {
   serviceFilesDirectory,
 } from '../files/service-file-list.ts';
 import { backupFileSources } from '../points/backup-directory.ts';
+import { namesTopicFile } from '../points/service-kind.ts';
 import { problemsText, SourcePool } from '../recordings/fetch-file.ts';
 import type { FileSource } from '../recordings/file-sources.ts';
 import { repairBlocks } from '../recordings/repair-blocks.ts';
@@ -48,10 +49,18 @@ export async function repair(call: ClusterToolCall, [backup = '']: readonly stri
   const groups = sourceGroups(call, call.platform.files.canonical(backup));
   const root = await servicesDirectory(call);
   const total = { fileCount: 0, repairedBytes: 0, damagedBytes: 0 };
+  const progress = new Progress(call.platform.clock, call.printProgress);
+  progress.begin(
+    'checking files',
+    lists.flat().reduce((sum, { length }) => sum + length, 0),
+  );
+  let isTopicDamaged = false;
   for (const [serviceId, list] of lists.entries()) {
     for (const file of list) {
       const target = { serviceId, directory: serviceFilesDirectory(root, serviceId), file };
       const { repaired, left } = await runDiskTask(call, repairFile(call, target, groups));
+      progress.advance(file.length);
+      isTopicDamaged ||= left.length > 0 && namesTopicFile(file.name);
       total.fileCount++;
       total.repairedBytes += lengthOfRanges(repaired);
       total.damagedBytes += lengthOfRanges(left);
@@ -61,13 +70,10 @@ export async function repair(call: ClusterToolCall, [backup = '']: readonly stri
   if (total.repairedBytes > 0) {
     call.print('While this member runs, the others that have found the same damage get the blocks within about 15 s.');
   }
+  const lastResort = isTopicDamaged ? ' To give up messages of a topic, run aeron-topics accept-loss TOPIC' : '';
   return total.damagedBytes === 0
     ? EXIT_SUCCESS
-    : fail(
-        call,
-        'Damage is left. Start the members that are down, or try another backup. ' +
-          'To give up messages of a topic, run aeron-topics accept-loss TOPIC',
-      );
+    : fail(call, `Damage is left. Start the members that are down, or try another backup.${lastResort}`);
 }
 
 function* repairFile(

@@ -118,8 +118,10 @@ async function writeMember(
   }
   const details = `point=${call.settings.pointId ?? point.id} lastEntryTime=${timeText(reader.timeMs)}`;
   call.print(`member is restored: ${positionsText(point)} ${details}`);
-  describeIncarnation(call, incarnation);
-  call.print('Grants and limits are those of that time too: repeat each later revoke, remove-caller and set-limit.');
+  describeIncarnation(call, incarnation, reader.isTyped);
+  if (reader.isTyped) {
+    call.print('Grants and limits are those of that time too: repeat each later revoke, remove-caller and set-limit.');
+  }
 }
 
 /**

@@ -12,7 +12,7 @@ import {
   type StoredFrame,
   storedRecordings,
 } from '@aeron/archive/internal';
-import { AeronError, EXIT_SUCCESS, type Task } from '@aeron/core/internal';
+import { AeronError, EXIT_SUCCESS, Progress, type Task } from '@aeron/core/internal';
 import { votersOf } from '../consensus/configuration.ts';
 import { isSeed } from '../consensus/plan-recovery.ts';
 import { REMEDIES } from '../consensus/refusals.ts';
@@ -45,10 +45,11 @@ class Wreck {
   readonly log: ArchivedRecording;
   /** One sentence for each instance of damage that reading has found. */
   readonly findings = new Set<string>();
+  readonly #progress: Progress;
   readonly #recordings: ReadonlyMap<number, ArchivedRecording>;
 
   constructor(
-    { directory, platform: { files }, settings }: ClusterToolCall,
+    { directory, platform: { clock, files }, printProgress, settings }: ClusterToolCall,
     { recordingLog, logOrigin }: MemberRecord,
   ) {
     const elsewhere = 'If its archive is elsewhere, name it with --archive-dir';
@@ -74,6 +75,7 @@ class Wreck {
       refuse(`a commit file is damaged: recordingIds=${unverified}. Start the member once, which writes it again`);
     }
     this.log = log;
+    this.#progress = new Progress(clock, printProgress);
   }
 
   /**
@@ -88,12 +90,18 @@ class Wreck {
     return [...this.#recordings.values()].filter((each) => origins.has(originOf(each))).map((each) => each.recordingId);
   }
 
-  framesOf({ frames, recordingId }: ArchivedRecording, from: number, to: number): Generator<StoredFrame> {
-    return frames(from, to, (position) =>
+  *framesOf({ frames, recordingId }: ArchivedRecording, from: number, to: number): Generator<StoredFrame> {
+    const onCorrected = (position: number) =>
       this.findings.add(
         `A single wrong bit is corrected by its checksum: recordingId=${recordingId} position=${position}`,
-      ),
-    );
+      );
+    let position = from;
+    this.#progress.begin(`reading recording ${recordingId}`, to - from);
+    for (const frame of frames(from, to, onCorrected)) {
+      this.#progress.advance(frame.endPosition - position);
+      position = frame.endPosition;
+      yield frame;
+    }
   }
 
   /** Reads all of a snapshot. @throws Error if it is missing or damaged. */
@@ -138,7 +146,7 @@ export function salvage(call: ClusterToolCall): Promise<number> {
     }
     const incarnation = incarnationOfOne(call, { ...record, configuration }, logPosition);
     describeRemains(call, wreck, remains, record.commitPosition);
-    describeIncarnation(call, incarnation);
+    describeIncarnation(call, incarnation, remains.reader.isTyped);
     if (settings.isDryRun) {
       print('This was a dry run: nothing was changed.');
       return EXIT_SUCCESS;
@@ -207,9 +215,8 @@ function describeRemains(
     return;
   }
   print(`given up: lostBytes=${lostBytes} endPosition=${endPosition}`);
-  print(
-    `That is each call after ${lastEntryTime}: commands, messages, progress of consumers, deletions and revoked grants.`,
-  );
+  const examples = ': commands, messages, progress of consumers, deletions and revoked grants';
+  print(`That is each call after ${lastEntryTime}${reader.isTyped ? examples : ''}.`);
   print(`A backup whose newest point is beyond logPosition=${logPosition} loses less. list-points shows that.`);
 }
 

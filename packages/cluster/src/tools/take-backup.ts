@@ -21,6 +21,7 @@ import { BackupDirectory } from '../points/backup-directory.ts';
 import { positionsText, type RestorePoint } from '../points/manifest.ts';
 import { BackupDiskError } from '../points/part-store.ts';
 import { OtherIncarnationError } from '../points/point-incarnation.ts';
+import { namesTopicFile } from '../points/service-kind.ts';
 import { PointTaker, type RunMemory, type TakerDependencies } from '../points/take-point.ts';
 import { restoredBytesOf } from '../points/write-point.ts';
 import { ownDriverOptions, toolLogger } from './own-archive.ts';
@@ -232,7 +233,11 @@ function adviceFor(error: unknown): string {
     return [
       'Start the members that are down',
       'If an earlier backup has the bytes, run on the machine of a member: cluster-tool CLUSTER_DIR repair BACKUP_DIR',
-      'If none has, aeron-topics verify names the messages, and aeron-topics accept-loss TOPIC gives them up for good',
+      ...(namesTopicFile(error.message)
+        ? [
+            'If none has, aeron-topics verify names the messages, and aeron-topics accept-loss TOPIC gives them up for good',
+          ]
+        : []),
       'Then back up again',
     ].join('. ');
   }

@@ -4,15 +4,15 @@
  *
  * @source aeron-cluster/ClusterToolOperator, aeron-cluster/ClusterControl, aeron-cluster/NodeControl
  */
-import { EXIT_SUCCESS } from '@aeron/core/internal';
-import { MODULE_STATES, type ModuleState } from '../consensus/states.ts';
+import { EXIT_SUCCESS, NS_PER_MS } from '@aeron/core/internal';
+import { ELECTION_STATES, MODULE_STATES, type ModuleState } from '../consensus/states.ts';
 import { readRecordingLog } from '../files/recording-log.ts';
 import { latestSnapshots } from '../files/recording-log-entry.ts';
 import { CLUSTER_TOGGLE } from '../module/base/control-toggle.ts';
 import { NODE_TOGGLE } from '../module/operating/node-control.ts';
 import { enumNames } from '../protocol/enum-names.ts';
-import { type LiveNode, nodeCounter, nodeVersion, withNode } from './live-node.ts';
-import { isStopped } from './mark-files.ts';
+import { type LiveNode, nodeCounter, nodeVersion, unknownOutcome, withNode } from './live-node.ts';
+import { hasEnded } from './mark-files.ts';
 import { queryMembers } from './members.ts';
 import { type ClusterToolCall, fail, limitMs, waitFor } from './tool-call.ts';
 
@@ -30,11 +30,15 @@ export interface ToggleRow {
 
 export function applyToggle(call: ClusterToolCall, row: ToggleRow): Promise<number> {
   return withNode(call, async (node) => {
+    const deadlineMs = call.platform.clock.nanoTime() / NS_PER_MS + limitMs(call, COMPLETION_TIMEOUT_MS);
+    await waitOut(call, node, row, deadlineMs);
     const membership = await queryMembers(call, node);
     if (membership === undefined) {
       return fail(call, 'Timed out querying cluster.');
     }
     const { memberId, leaderMemberId } = membership;
+    // A snapshot may have begun during the query.
+    await waitOut(call, node, row, deadlineMs);
     const problem =
       row.action in CLUSTER_TOGGLE && memberId !== leaderMemberId
         ? `Current node is not the leader (leaderMemberId = ${leaderMemberId}), unable to ${row.action}`
@@ -50,6 +54,46 @@ export function applyToggle(call: ClusterToolCall, row: ToggleRow): Promise<numb
     call.print(`Member [${memberId}]: ${row.action} ${result}`, { memberId, action: row.action });
     return EXIT_SUCCESS;
   });
+}
+
+/** Waits until the member is in no passing state. If the time is up, the checks that follow name the state. */
+async function waitOut(
+  call: ClusterToolCall,
+  node: LiveNode,
+  { action }: ToggleRow,
+  deadlineMs: number,
+): Promise<void> {
+  let shown: string | undefined;
+  await waitFor(call, deadlineMs - call.platform.clock.nanoTime() / NS_PER_MS, () => {
+    if (node.aeron.isClosed) {
+      throw unknownOutcome(call);
+    }
+    const state = passingState(node, action in CLUSTER_TOGGLE);
+    if (state !== undefined && state !== shown) {
+      call.printProgress(`${action} waits for the end of ${state}`);
+    }
+    shown = state;
+    return state === undefined || undefined;
+  });
+}
+
+/** Names the state that keeps the member from taking a request now, if that state ends by itself. */
+function passingState(node: LiveNode, isForCluster: boolean): string | undefined {
+  const state = nodeCounter(node, 'CONSENSUS_MODULE_STATE')?.get();
+  const election = nodeCounter(node, 'ELECTION_STATE')?.get() ?? ELECTION_STATES.CLOSED;
+  const requested = nodeCounter(node, isForCluster ? 'CONTROL_TOGGLE' : 'NODE_CONTROL_TOGGLE')?.get();
+  if (state === MODULE_STATES.INIT || election !== ELECTION_STATES.CLOSED) {
+    return state === MODULE_STATES.INIT ? 'the start' : 'an election';
+  }
+  if (isForCluster && requested === VALUES.INACTIVE) {
+    return undefined; // waiting does not make a follower the leader
+  }
+  if (state === MODULE_STATES.SNAPSHOT || (isForCluster && requested === VALUES.SNAPSHOT)) {
+    return 'a snapshot';
+  }
+  const isBusy =
+    state === MODULE_STATES.ACTIVE ? requested !== VALUES.NEUTRAL : isForCluster && requested === VALUES.RESUME;
+  return isBusy ? 'another request' : undefined;
 }
 
 function versionProblem(node: LiveNode, { action }: ToggleRow): string | undefined {
@@ -88,7 +132,7 @@ async function toggle(call: ClusterToolCall, node: LiveNode, { action }: ToggleR
   const state = nodeCounter(node, 'CONSENSUS_MODULE_STATE');
   const isEnding = action === 'SHUTDOWN' || action === 'ABORT';
   const outcomeNow = (): 'done' | 'gone' | undefined => {
-    if (isStopped(call)) {
+    if (hasEnded(call, node.header)) {
       return 'gone';
     }
     const isDone =

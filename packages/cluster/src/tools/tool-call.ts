@@ -33,6 +33,8 @@ export interface ClusterToolCall {
   readonly print: Print;
   /** Takes the reason why a command was refused. */
   readonly printRefusal: (line: string) => void;
+  /** Takes lines that only a waiting person needs. */
+  readonly printProgress: (line: string) => void;
   readonly signal: AbortSignal;
 }
 
@@ -126,7 +128,7 @@ export const clusterToolSettings = settingsTable({
   timeoutNs: duration({
     property: 'aeron.cluster.tool.timeout',
     default: '0',
-    doc: 'How long to wait for the mark file of a node that is starting. It also extends the waits for the answers of a node.',
+    doc: 'How long to wait for the mark file of a node that is starting. It also extends the waits for the answers of a node, and for the end of an election or a snapshot.',
   }),
   isDryRun: boolean({ default: false, doc: 'Only print what the command would do.' }),
   follow: boolean({ default: false, doc: 'Go on copying until the tool is stopped.' }),

@@ -123,3 +123,20 @@ describe('parseCommandLine', () => {
     });
   });
 });
+
+it.each([
+  ['verify /data', '/data verify'],
+  ['verify 7 /data', '/data verify 7'],
+  ['verify', '<directory> verify'],
+])('a command before its directory gets a hint: %s', (line, right) => {
+  const write = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const definition = {
+    ...DEFINITION,
+    arguments: ['<directory>', '<command>', '[arguments...]'].map((usage) => ({ usage, doc: '' })),
+    commands: { verify: { group: '', doc: '' } },
+  };
+  expect(() => parseCommandLine(definition, line.split(' '))).toThrow(ProgramExit);
+  expect(write.mock.lastCall?.[0]).toContain(`Did you mean: tester ${right}\n`);
+  write.mockRestore();
+  expect(parseCommandLine(definition, ['verify', 'verify']).arguments).toHaveLength(2);
+});

@@ -107,6 +107,10 @@ export function parseCommandLine<T extends SettingsTable>(
       args.map((argument) => (HELP_ALIASES.has(argument) ? '--help' : argument)),
       { from: 'user' },
     );
+    const hint = orderHint(definition, command.args);
+    if (hint !== undefined) {
+      command.error(hint);
+    }
     rejectExcessArguments(command);
     rejectForeignOptions(definition, { command, options });
   } catch (error) {
@@ -171,7 +175,9 @@ function createCommand(definition: CommandLineDefinition, sources: ProgramSettin
             );
       },
     })
-    .configureOutput({ outputError: (text, write) => write(usageErrorText(name, text)) })
+    .configureOutput({
+      outputError: (text, write) => write(usageErrorText(name, orderHint(definition, command.args) ?? text)),
+    })
     .allowExcessArguments()
     .exitOverride();
   for (const { usage, doc, choices } of definition.arguments ?? []) {
@@ -280,6 +286,22 @@ function chosenCommand({ arguments: rows = [], commands = {} }: CommandLineDefin
   ];
   const name = names.find((each) => each !== undefined && Object.hasOwn(commands, each));
   return name === undefined ? undefined : { name, row: commands[name] as CommandInfo };
+}
+
+/** Most programs take their command first. So users also try that with those that take a directory first. */
+function orderHint(definition: CommandLineDefinition, args: readonly string[]): string | undefined {
+  const { name, arguments: rows = [], commands = {} } = definition;
+  const [first = '', ...rest] = args;
+  if (
+    rows[1]?.usage !== '<command>' ||
+    !Object.hasOwn(commands, first) ||
+    chosenCommand(definition, args) !== undefined
+  ) {
+    return undefined;
+  }
+  const directory = rest.find((word) => !/^\d+$|:\d/.test(word)) ?? rows[0]?.usage;
+  const words = [name, directory, first, ...rest.filter((word) => word !== directory)];
+  return `the directory comes before the command. Did you mean: ${words.join(' ')}`;
 }
 
 function foreignOptions(row: CommandInfo, { command, options }: CreatedCommand): Option[] {

@@ -2,7 +2,7 @@
 /** The commands of aeron-topics that are clients of a server. */
 
 import { ConfigurationError } from '@aeron/core';
-import type { CommandInfo } from '@aeron/core/internal';
+import { type CommandInfo, sizeText } from '@aeron/core/internal';
 import {
   CallError,
   settingsOf as checkedSettingsOf,
@@ -25,7 +25,6 @@ import {
   parseRights,
   partText,
   settingsOf,
-  sizeText,
   toJson,
   topicTable,
 } from './texts.ts';

@@ -2,6 +2,7 @@
 /** Parses the command-line values of aeron-topics, and formats topics, consumers and messages for its output. */
 
 import { ConfigurationError, parseDurationNs } from '@aeron/core';
+import { columns, durationText, printable, sizeText } from '@aeron/core/internal';
 import { offsetsText, TOPIC_RIGHTS } from '@aeron/services/internal';
 import type {
   CallerInfo,
@@ -25,11 +26,6 @@ export const RIGHTS = `the word "all", or a list such as read,consume. The right
 const SENT_BACK = 'dead:';
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-/**
- * These characters must not be printed as they are, because any producer can send them, and a terminal would act on
- * them.
- */
-const CONTROL_CHARACTERS = /[\p{Cc}\p{Cf}]/gu;
 
 /** @throws ConfigurationError. */
 export function parsePlace(text: string, nowMs: number): Position {
@@ -222,31 +218,4 @@ export function callerTable(callers: readonly CallerInfo[]): string[] {
     ...[each.topicBytes, each.deadLetterBytes, each.heldBytes].map(sizeText),
   ]);
   return columns([['CALLER', 'TOPICS', 'CONSUMERS', 'PUBLISHED', 'DEAD LETTER SIZE', 'HELD MEMORY'], ...rows]);
-}
-
-function columns(rows: readonly (readonly unknown[])[]): string[] {
-  const cells = rows.map((row) => row.map((cell) => printable(String(cell))));
-  const widthOf = (column: number): number =>
-    cells.reduce((width, row) => Math.max(width, row[column]?.length ?? 0), 0);
-  const widths = (cells[0] ?? []).map((_, column) => widthOf(column));
-  return cells.map((row) =>
-    row
-      .map((cell, column) => cell.padEnd(widths[column] ?? 0))
-      .join('  ')
-      .trimEnd(),
-  );
-}
-
-function printable(text: string): string {
-  return text.replace(CONTROL_CHARACTERS, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
-}
-
-export const sizeText = (length: number): string =>
-  inUnits(length, { GiB: 1024 ** 3, MiB: 1024 ** 2, KiB: 1024, B: 1 });
-const durationText = (durationMs: number): string =>
-  inUnits(durationMs, { d: 864e5, h: 36e5, min: 6e4, s: 1000, ms: 1 });
-
-function inUnits(amount: number, units: Readonly<Record<string, number>>): string {
-  const [unit, factor] = Object.entries(units).find(([, each]) => amount >= each || each === 1) as [string, number];
-  return `${Number((amount / factor).toFixed(1))} ${unit}`;
 }

@@ -172,9 +172,9 @@ describe('cluster-tool', () => {
         await archive.truncateRecording(0, messageStart + MTU);
         await archive.close();
         await server.close();
-        expect(await stage.tool(VAULT, BACKUP, ['restore', '/new/cluster', '/new/archive'])).toContain(
-          `logPosition=${messageStart}`,
-        );
+        const output = await stage.tool(VAULT, BACKUP, ['restore', '/new/cluster', '/new/archive']);
+        expect(output).toContain(`logPosition=${messageStart}`);
+        expect(output).not.toMatch(/set-limit|consumers/i); // the service is not a typed one
         expect(Buffer.from(platform.files.read('/new/archive/0-0.rec')).includes('2 xxxx')).toBe(false);
       }),
     LIMIT_MS,

@@ -149,7 +149,9 @@ it('a run finds the leader, takes each block from a member that has it, and take
     leader.disk.flip(pathOf('a'), 99);
     expect(await backUpFrom(BACKUP, followers[0].id)).toMatch(/^0 /);
     cluster.nodes.map(({ disk }) => disk.flip(pathOf('a1'), 99));
-    expect(await backUpFrom('/other', leader.id)).toMatch(/^1 .*incomplete: no intact copy.*name=a1.*accept-loss/s);
+    expect(await backUpFrom('/other', leader.id)).toMatch(
+      /^1 .*incomplete: no intact copy.*name=a1.*repair BACKUP_DIR/s,
+    );
     followers.map((node) => node.kill());
     site.call('append a 50 1').catch(() => undefined);
     expect(await backUpFrom(BACKUP, leader.id)).toMatch(/^1 /);
@@ -237,7 +239,7 @@ it('damage without a copy fails a run, and the advice leads to a point with all 
     const { cluster, leader } = site;
     await writeAndPurge(site);
     leader.disk.flip(pathOf('a2'), 15_000);
-    expect(await vault.run('backup')).toMatch(/^1 .*name=a2.*CLUSTER_DIR repair BACKUP_DIR.*accept-loss TOPIC/s);
+    expect(await vault.run('backup')).toMatch(/^1 .*name=a2.*CLUSTER_DIR repair BACKUP_DIR\. Then back up again/s);
     await site.call('give-up a2 10000 20000');
     expect(await vault.stage.tool(leader.host.name, '/data/cluster', ['snapshot'])).toMatch(/^0 /);
     await site.fillLog();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Clock } from '@aeron/core/internal';
+import type { Clock } from '../platform/platform.ts';
 import { Progress } from './progress.ts';
 
 const MIB = 1024 * 1024;

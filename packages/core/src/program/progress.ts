@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Prints the progress of a long command. A short command prints nothing. */
-import type { Clock } from '@aeron/core/internal';
+import type { Clock } from '../platform/platform.ts';
 
 const INTERVAL_NS = 2e9;
 const BYTES_PER_MIB = 1024 * 1024;
@@ -45,9 +45,17 @@ export class Progress {
     if (stage.doneLength < stage.totalLength && this.#clock.nanoTime() >= this.#dueNs) {
       this.#dueNs = this.#clock.nanoTime() + INTERVAL_NS;
       const [done, total] = [stage.doneLength / BYTES_PER_MIB, stage.totalLength / BYTES_PER_MIB];
-      this.#print(
-        `${stage.name}: ${done.toFixed(1)} of ${total.toFixed(1)} MiB (${Math.floor((100 * done) / total)}%)`,
-      );
+      const share = Number.isFinite(total)
+        ? `of ${total.toFixed(1)} MiB (${Math.floor((100 * done) / total)}%)`
+        : 'MiB';
+      this.#print(`${stage.name}: ${done.toFixed(1)} ${share}`);
     }
   };
+}
+
+/** Shows a line of progress to a person, and keeps it out of what scripts read. */
+export function printOnTerminal(line: string): void {
+  if (process.stderr.isTTY) {
+    process.stderr.write(`${line}\n`);
+  }
 }

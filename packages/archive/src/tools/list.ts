@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+/** `list`: a table of the recordings. It changes nothing, so it also works on a running archive. */
+import { RecordingState } from '@aeron/codecs/archive';
+import { columns, durationText, sizeText } from '@aeron/core/internal';
+import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
+import { findIntactEnd } from '../storage/recording-end.ts';
+import { readCatalog } from './catalog-view.ts';
+import { descriptorInfo, printCatalogProblems } from './describe.ts';
+import { type ArchiveToolCall, isArchiveRunning, segmentsOf } from './tool-call.ts';
+
+const HEADING = ['ID', 'STREAM', 'STATE', 'SIZE', 'STARTED', 'STOPPED', 'CHANNEL'];
+
+/** Prints each recording that is not deleted, with its size and its age. */
+export function list(call: ArchiveToolCall): void {
+  const { recordings, problems } = readCatalog(call);
+  const store = segmentsOf(call);
+  const segments = store.list();
+  const isRunning = recordings.some(isActive) && isArchiveRunning(call);
+  const nowMs = call.platform.clock.epochMs();
+  const ago = (timeMs: number): string =>
+    timeMs < 0 ? '-' : `${durationText(Math.max(0, Math.round(nowMs - timeMs)))} ago`;
+  const rows: unknown[][] = [];
+  const infos: object[] = [];
+  for (const recording of recordings.filter(({ state }) => state !== RecordingState.DELETED)) {
+    const { recordingId, streamId, startPosition, startTimestamp, stopTimestamp, originalChannel } = recording;
+    const status = statusOf(recording, isRunning);
+    // The catalog does not have the end of an active recording.
+    const endPosition =
+      isActive(recording) && status !== 'damaged'
+        ? findIntactEnd(store, recording, segments.get(recordingId)?.at(-1) ?? 0).position
+        : recording.stopPosition;
+    const bytes = Math.max(0, endPosition - startPosition);
+    infos.push({ ...descriptorInfo(recording), status, bytes });
+    rows.push([
+      recordingId,
+      streamId,
+      status,
+      sizeText(bytes),
+      ago(startTimestamp),
+      ago(stopTimestamp),
+      originalChannel,
+    ]);
+  }
+  const [heading, ...lines] = columns([HEADING, ...rows]);
+  for (const [index, line] of lines.entries()) {
+    call.print(index === 0 ? `${heading}\n${line}` : line, infos[index]);
+  }
+  if (lines.length === 0) {
+    call.print('the archive has no recordings');
+  }
+  printCatalogProblems(call, problems);
+}
+
+function isActive({ stopPosition }: RecordingDescriptor): boolean {
+  return stopPosition === NULL_POSITION;
+}
+
+function statusOf(recording: RecordingDescriptor, isRunning: boolean): string {
+  if (descriptorProblem(recording) !== undefined) {
+    return 'damaged';
+  }
+  if (recording.state !== RecordingState.VALID) {
+    return 'hidden';
+  }
+  return isActive(recording) ? (isRunning ? 'recording' : 'interrupted') : 'stopped';
+}

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Recognises the data of a typed service, so that tools advise only commands that the service has. Nothing but advice
+ * may depend on it, because another service is free to write the same bytes. See docs/reference/FORMATS.md.
+ */
+import { FORMATS, skipPackedValues } from '@aeron/core/internal';
+
+/** The MessagePack marker of an array with the seven fields of a first version. */
+const FIRST_VERSION_MARKER = 0x97;
+const MAGIC_END_MAX = 32;
+
+/** @param message the first message of the body of a service's snapshot. */
+export function isTypedSnapshot(message: Uint8Array): boolean {
+  return Buffer.from(message.subarray(0, MAGIC_END_MAX)).includes(FORMATS.typedSnapshot.magic);
+}
+
+/** Whether a message of a service is the one with which a typed service begins its log. */
+export function isFirstVersion(message: Uint8Array): boolean {
+  return message[0] === FIRST_VERSION_MARKER && skipPackedValues(message, 0, message.length, 1) === message.length;
+}
+
+export function namesTopicFile(text: string): boolean {
+  return /\btopic-\d+-\d+\.seg\b/.test(text);
+}
