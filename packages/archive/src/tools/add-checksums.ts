@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `checksum`: computes the checksums of frames and descriptions, and stores them. */
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_SESSION_ID_OFFSET } from '@aeron/codecs/internal';
-import { type OpenFile, type Progress } from '@aeron/core/internal';
+import type { OpenFile, Progress } from '@aeron/core/internal';
 import { type Checksum, isBuiltIn, loadChecksum } from '../checksum/checksum.ts';
 import { FrameCursor } from '../storage/frame-cursor.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';

@@ -4,12 +4,12 @@
  * without errors becomes VALID again. Missing or wrong stop positions are repaired.
  */
 import { RecordingState } from '@aeron/codecs/archive';
-import { readCommitFile } from '../storage/commit-file.ts';
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
 import { AtomicBuffer, type Progress } from '@aeron/core/internal';
 import { type Checksum, loadChecksum } from '../checksum/checksum.ts';
 import { segmentBasePosition } from '../common/segment-files.ts';
 import { CATALOG_FILE_NAME, ENTRY_HEADER_LENGTH, scanCatalog } from '../storage/catalog-layout.ts';
+import { readCommitFile } from '../storage/commit-file.ts';
 import { createFrameBuffer, FrameCursor } from '../storage/frame-cursor.ts';
 import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { findIntactEnd } from '../storage/recording-end.ts';
@@ -54,7 +54,12 @@ class Verifier {
   readonly #progress: Progress;
   readonly #buffer = createFrameBuffer();
 
-  constructor(call: ArchiveToolCall, { isComplete = false }: VerifyOptions, checksum: Checksum | undefined, progress: Progress) {
+  constructor(
+    call: ArchiveToolCall,
+    { isComplete = false }: VerifyOptions,
+    checksum: Checksum | undefined,
+    progress: Progress,
+  ) {
     this.#progress = progress;
     this.#call = call;
     this.#isComplete = isComplete;

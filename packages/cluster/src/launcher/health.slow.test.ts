@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { Aeron } from '@aeron/client';
 import { testLogger } from '@aeron/core/testing';
-import { memberAt } from '../config/cluster-members.ts';
 import { MediaDriver } from '@aeron/driver';
 import { HealthReader } from '@aeron/driver/health';
+import { memberAt } from '../config/cluster-members.ts';
 import { serviceCounter } from '../status/cluster-counter-details.ts';
 import { Readiness } from '../status/readiness.ts';
 import { simulate } from '../testing/kit/simulate.ts';
@@ -101,7 +101,10 @@ it('a leader is not ready while another program has its port for clients', () =>
     const place = { platform, aeronDirectoryName: '/dev/shm/other' };
     await using _driver = await MediaDriver.launch({ ...place, threadingMode: 'SHARED', callingThread: 'guest' });
     await using aeron = await Aeron.connect(place);
-    const squatter = await aeron.addSubscription(`aeron:udp?endpoint=${memberAt(0, leader.address).ingressEndpoint}`, 1);
+    const squatter = await aeron.addSubscription(
+      `aeron:udp?endpoint=${memberAt(0, leader.address).ingressEndpoint}`,
+      1,
+    );
     leader.start();
     await cluster.until(() => reader.read().problem?.includes("can't listen for clients") === true);
     squatter.close();
