@@ -187,7 +187,7 @@ export interface DriverState {
 // A problem in plain words.
 
 /** The most urgent comes first. */
-export const SEVERITIES = ['critical', 'warning', 'logger'] as const;
+export const SEVERITIES = ['critical', 'warning', 'notice'] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
 /** A condition is reported only after it has lasted this long. Shorter ones are part of normal operation. */

@@ -108,7 +108,7 @@ function* diagnoseRunning({ counters, agents, errors, freeBytes }: DriverState):
   for (const { name, slowCycles, maxCycleNs } of agents.filter((agent) => agent.slowCycles.recent > 0)) {
     yield {
       code: 'SLOW_CYCLE',
-      severity: maxCycleNs >= 1e9 ? 'warning' : 'logger',
+      severity: maxCycleNs >= 1e9 ? 'warning' : 'notice',
       text: `The ${name} had ${countText(slowCycles.recent, 'slow duty cycle')}. Its longest so far took ${durationText(maxCycleNs / 1e6)}.`,
       advice: 'This causes latency peaks. Run fewer spinning threads, or give it a core of its own.',
     };
@@ -197,7 +197,7 @@ function* diagnoseFlow(flow: Flow, drivers: readonly DriverState[]): Generator<D
     } else if (stalledMs >= LASTING_MS) {
       yield {
         code: 'SUBSCRIBER_STALLED',
-        severity: backlogBytes < SMALL_BACKLOG_BYTES ? 'logger' : 'warning',
+        severity: backlogBytes < SMALL_BACKLOG_BYTES ? 'notice' : 'warning',
         text: `${subscriberText(flow, reader)} has not read for ${durationText(stalledMs)}, with ${bytesText(backlogBytes)} waiting.`,
         advice: POLL_ADVICE,
       };
@@ -207,7 +207,7 @@ function* diagnoseFlow(flow: Flow, drivers: readonly DriverState[]): Generator<D
   if (publication !== undefined && publication.unconnectedMs >= LASTING_MS && !onlyHoldsSocket) {
     yield {
       code: 'NOT_CONNECTED',
-      severity: 'logger',
+      severity: 'notice',
       text: `The publisher of stream ${source.streamId} in ${clientText(publication.client)} has no subscriber.`,
       advice: `Check that the subscriber of ${source.channel} runs. If it does, compare channel and stream id on both sides, and over UDP check the firewall.`,
     };
