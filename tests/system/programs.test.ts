@@ -85,7 +85,7 @@ const ROWS: Record<string, Row> = {
   'archive-tool': {
     badValue: 'ARCHIVE retain --max-age soon',
     failures: ['MISSING describe', 'DAMAGED describe'],
-    reports: ['ARCHIVE describe-all', 'ARCHIVE dump', 'ARCHIVE errors', 'ARCHIVE retain --max-age 7d'],
+    reports: ['ARCHIVE list', 'ARCHIVE describe-all', 'ARCHIVE dump', 'ARCHIVE errors', 'ARCHIVE retain --max-age 7d'],
   },
   'cluster-tool': {
     badValue: 'DAMAGED members --timeout soon',

@@ -13,6 +13,7 @@ import {
 import { Card, channelText, Empty, Info, rateText, sizeText, Table, useFirst } from './parts.tsx';
 import { Plot } from './plot.tsx';
 import type { Scene } from './scene.ts';
+import { CLUSTER_STREAMS } from './streams/purpose.ts';
 
 export function Archives({ scene }: { scene: Scene }) {
   const [archives, more] = useFirst(
@@ -79,7 +80,10 @@ function Archive({ scene, driver, archive }: { scene: Scene; driver: DriverState
         rows={archive.recordings}
         columns={{
           Id: ({ id }) => id,
-          Stream: ({ streamId }) => streamId,
+          Stream: ({ streamId }) =>
+            driver.members.length > 0 && streamId in CLUSTER_STREAMS
+              ? `${CLUSTER_STREAMS[streamId]} · ${streamId}`
+              : streamId,
           Channel: ({ channel }) => <span title={channel}>{channelText(channel)}</span>,
           State: ({ recorded }) =>
             recorded && isRunning ? <span class="badge good">recording</span> : <span class="badge idle">stopped</span>,

@@ -10,7 +10,7 @@ import {
   LASTING_MS,
 } from '@aeron/driver/findings';
 import type { Scene } from '../scene.ts';
-import { purposeOf } from './purpose.ts';
+import { purposeOf, relevanceOf } from './purpose.ts';
 
 const STATE_WORDS: Readonly<Record<string, string>> = {
   SUBSCRIBER_BLOCKS: 'blocked',
@@ -60,13 +60,13 @@ export function rankedFlows(scene: Scene, filter: string): Flow[] {
     .map((flow) => ({
       flow,
       urgency: PROBLEM_TONES.indexOf(stateOf(scene, flow).tone),
-      ofUser: Number(purposeOf(flow) === undefined),
+      relevance: relevanceOf(flow),
       traffic: Math.ceil(Math.log2(1 + flow.source.position.rate)),
     }))
     .sort(
       (a, b) =>
         b.urgency - a.urgency ||
-        b.ofUser - a.ofUser ||
+        b.relevance - a.relevance ||
         b.traffic - a.traffic ||
         a.flow.source.streamId - b.flow.source.streamId,
     )

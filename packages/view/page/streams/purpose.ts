@@ -3,7 +3,7 @@
 import { channelParameter, type Flow } from '@aeron/driver/findings';
 
 /** The default stream ids. A user may choose the same ids, so they count only if such a server is at one end. */
-const CLUSTER_STREAMS: Readonly<Record<number, string>> = {
+export const CLUSTER_STREAMS: Readonly<Record<number, string>> = {
   100: 'Cluster log',
   101: 'Cluster ingress',
   102: 'Cluster egress',
@@ -14,6 +14,8 @@ const CLUSTER_STREAMS: Readonly<Record<number, string>> = {
   107: 'Module snapshot',
   108: 'Consensus',
 };
+/** The cluster's streams that a service uses without its module. Its other streams are the user's. */
+const SERVICE_STREAM_IDS = [102, 103, 106];
 const ARCHIVE_REQUEST_STREAM_ID = 10;
 const RECORDING_EVENTS_STREAM_ID = 30;
 /** A client that shares its driver picks a random egress stream id from here on. */
@@ -29,7 +31,8 @@ export function purposeOf(flow: Flow): string | undefined {
   const { publication, readers, source } = flow;
   const names = [publication?.client.name ?? '', ...readers.map(({ subscriber }) => subscriber.client.name)];
   const hasModule = names.some((name) => MODULE.test(name));
-  const hasMember = hasModule || names.some((name) => SERVICE.test(name));
+  const hasMember =
+    hasModule || (SERVICE_STREAM_IDS.includes(source.streamId) && names.some((name) => SERVICE.test(name)));
   const known = archivePurposeOf(flow) ?? (hasMember ? CLUSTER_STREAMS[source.streamId] : undefined);
   if (known !== undefined || !hasModule) {
     return known;
@@ -38,6 +41,12 @@ export function purposeOf(flow: Flow): string | undefined {
     return 'Cluster reply port';
   }
   return source.streamId >= FIRST_RANDOM_STREAM_ID ? 'Cluster egress' : 'Cluster stream';
+}
+
+/** 2 for a stream of the user, 1 for a cluster's stream that carries the user's messages, and otherwise 0. */
+export function relevanceOf(flow: Flow): number {
+  const purpose = purposeOf(flow);
+  return purpose === undefined ? 2 : Number(/^Cluster (log|ingress|egress)$/.test(purpose));
 }
 
 /** The streams that an archive records or replays have no such purpose. */
