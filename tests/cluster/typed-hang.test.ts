@@ -51,3 +51,21 @@ it('a member names the entry, and skips it, but not one that it has applied', as
   expect(await hanging).toMatchObject({ code: 'HANDLER_FAILED', outcome: 'not-applied' });
   expect(await client.add(undefined, wait)).toBe(2);
 });
+
+it('pino gets the records of all threads, and a hang that blocks it is reported on standard error', async () => {
+  await using nodes = await ClusterNodes.plan({ count: 1 });
+  const member = nodes.serve(0, join(__dirname, 'programs', 'logging-member.mjs'));
+  await nodes.until(() => member.stderr.includes('[SERVICE_HANGS]'), 'the report of the hang');
+  const records = member.stdout
+    .trimEnd()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+  const stops = records.filter(({ code, memberId }) => code === 'STOPPED' && memberId === 0);
+  expect(stops.map(({ component }) => component).sort()).toEqual(['archive', 'consensus', 'driver', 'service']);
+  const failures = records.filter(({ code }) => code === 'CLUSTER_SERVICE');
+  expect(failures).toMatchObject([
+    { level: 50, fields: { isReplay: false, logPosition: expect.any(Number) }, stack: expect.stringContaining('.mjs') },
+    { level: 40, fields: { isReplay: true, logPosition: failures[0]?.fields.logPosition } },
+  ]);
+  expect(member.stderr).not.toContain(' INFO ');
+});

@@ -85,7 +85,11 @@ afterEach(() => loopback.close());
 const pairs = variants(PAIRS, (_, index) => index === 0);
 it.each(pairs)('drivers deliver all messages while a key is rotated: %j and %j', async (aOptions, bOptions) => {
   const notices: string[] = [];
-  const a = await loopback.node({ ...aOptions, ...keysOf('a'), logger: testLogger((text) => notices.push(text)) });
+  const a = await loopback.node({
+    ...aOptions,
+    ...keysOf('a'),
+    logger: testLogger((_, { code, message }) => code.startsWith('KEY') && notices.push(message)),
+  });
   const b = await loopback.node({ ...bOptions, ...keysOf('b'), logger: testLogger() });
   const trust = (count: number) => () =>
     [a, b].every((node) => securityCounter(node, 'Security: trusted keys') === count);

@@ -7,6 +7,7 @@ import {
   ConfigurationError,
   ERROR_CODES,
 } from '../../packages/base/src/values/aeron-error.ts';
+import { INFO_CODES } from '../../packages/base/src/values/info-codes.ts';
 import { WARNING_CODES } from '../../packages/base/src/values/warning-codes.ts';
 import { OFFER_RESULTS } from '../../packages/client/src/publication/offer-result.ts';
 import {
@@ -34,7 +35,7 @@ Wrong types, and states that can't be, are no \`AeronError\`: they are mistakes 
 
 const WARNINGS = `## Warnings
 
-A warning is an \`AeronError\` too. A member prints its code in brackets, also with each reason why it is not ready.`;
+A warning is an \`AeronError\` too. Its code stands in [the log](../guides/operating/monitoring.md#the-log), also with each reason why a member is not ready.`;
 
 const DRIVER_ERRORS = `## Reasons of the driver
 
@@ -70,6 +71,8 @@ export function errorsPage(): string {
     markdownTable(['code', 'category', 'meaning', 'class'], codes.map(codeRow)),
     WARNINGS,
     conditionsTable(WARNING_CODES),
+    '## Changes of state\n\nThese log records have the level `info`.',
+    conditionsTable(INFO_CODES),
     '## Findings\n\n`aeron-stat --explain` and [`aeron-view`](../guides/operating/monitoring.md) report these.',
     conditionsTable(FINDING_CODES),
     DRIVER_ERRORS,

@@ -9,6 +9,7 @@ import { clusterBackupSettings } from '../../packages/cluster/src/backup/backup-
 import { clusterClientSettings } from '../../packages/cluster/src/client/cluster-client-settings.ts';
 import { consensusModuleSettings } from '../../packages/cluster/src/config/consensus-module-config.ts';
 import { containerSettings } from '../../packages/cluster/src/service/container-settings.ts';
+import { logSettings } from '../../packages/core/src/config/log-settings.ts';
 import type { SettingRows, SettingsGroup, SettingsTable } from '../../packages/core/src/config/settings.ts';
 import { settingsMarkdown } from '../../packages/core/src/config/settings-text.ts';
 import { driverSettings } from '../../packages/driver/src/config/driver-config.ts';
@@ -111,7 +112,7 @@ export const PARTS: readonly Part[] = [
 /** The basic settings by their owner. One that several parts read, such as `aeron.dir`, is listed with the first. */
 export function basicSettings(): Record<string, SettingRows> {
   const owners = {
-    'Drivers and keys': [driverSettings, healthSettings],
+    'Drivers and keys': [driverSettings, healthSettings, logSettings],
     Archives: [archiveSettings],
     'Members of a cluster': [consensusModuleSettings, containerSettings],
     'Topic servers': [toolSettings],

@@ -15,7 +15,11 @@ it.each<[string, Point['measure'], (minute: number) => number, boolean]>([
 it('only a kill excuses the warnings that follow it, but no stack', () => {
   const line = (minute: number, text: string) => ({ name: 'a', minute, text });
   const alarming = [line(9.9, 'WARNING: early'), line(10.1, '    at main (a.js:1)'), line(12, 'a peer is silent')];
-  const lines = [line(1, 'member 0 leads'), line(10.1, 'election started'), ...alarming];
+  const lines = [
+    line(1, '2027-01-02T12:00:00.000Z INFO  consensus[0]: member 0 leads'),
+    line(10.1, 'election started'),
+    ...alarming,
+  ];
   expect(alarmingLines(lines, [{ name: 'a', minute: 10, isKill: true }])).toEqual(alarming);
   expect(alarmingLines(lines, [{ name: 'a', minute: 10, isKill: false }])).toEqual(lines.slice(1));
 });

@@ -29,24 +29,14 @@ export interface Restart {
   readonly isKill: boolean;
 }
 
-/** For so long, a kill is worth warnings. After a planned restart, the member may only say that it catches up. */
+/** For so long, a kill is worth warnings. A planned restart is not. */
 const RESTART_MINUTES = 0.75;
-const CATCHING_UP = /behind the committed log \[SERVICE_BEHIND\]$/;
-const STACK = /^\s+at /;
-const PAUSE = /^(member|service) \d has paused for /;
+const STACK = / {4}at /;
+const PAUSE = /(member|service) \d has paused for /;
 /** Eight processes share the machine, so a rare pause is real. Frequent ones are a fault, or a false alarm. */
 const MAX_PAUSES_PER_MINUTE = 1;
-/** What a healthy system says. Most warnings carry no label, so each other line counts as one. */
-const ROUTINE = [
-  /^key accepted: /,
-  /^member \d (belongs to the cluster|of the topic server is running|leads|follows)/,
-  /^member \d leaves its term: .*(transfers|has given up its) leadership/,
-  /^(not ready, because|this problem is over:) member \d has an empty directory and waits for other members/,
-  /^its gateway is at /,
-  /^retention deleted /,
-  /^the last run had no error/,
-  PAUSE,
-];
+/** Each other line counts as a warning, also one that is no log record. */
+const ROUTINE = [/^\S+ INFO /, PAUSE];
 
 /** The first third is left out, because caches, logs and retention fill up in it. */
 export function trendsOf(points: readonly Point[], minutes: number): { text: string; hasLevelled: boolean }[] {
@@ -70,17 +60,17 @@ export function trendsOf(points: readonly Point[], minutes: number): { text: str
 
 /** @returns each line of a stack, and each warning that no restart explains. */
 export function alarmingLines(lines: readonly Line[], restarts: readonly Restart[]): Line[] {
-  const explains = (restart: Restart, { name, minute, text }: Line): boolean =>
-    minute >= restart.minute &&
-    minute < restart.minute + RESTART_MINUTES &&
-    (restart.isKill || (name === restart.name && CATCHING_UP.test(text)));
+  const explains = (restart: Restart, { minute }: Line): boolean =>
+    minute >= restart.minute && minute < restart.minute + RESTART_MINUTES && restart.isKill;
   return lines
     .filter(({ text }) => !ROUTINE.some((pattern) => pattern.test(text)))
     .filter((line) => STACK.test(line.text) || !restarts.some((restart) => explains(restart, line)));
 }
 
-/** Counts the lines about pauses after the first minute, in which all processes start and compile at once. */
+/** Counts the pauses after the first minute, in which all processes start and compile at once. */
 export function pausesOf(lines: readonly Line[], minutes: number): { count: number; areRare: boolean } {
-  const count = lines.filter(({ minute, text }) => minute >= 1 && PAUSE.test(text)).length;
+  const count = lines
+    .filter(({ minute, text }) => minute >= 1 && PAUSE.test(text))
+    .reduce((sum, { text }) => sum + Number(/ count=(\d+)/.exec(text)?.[1] ?? 1), 0);
   return { count, areRare: count <= MAX_PAUSES_PER_MINUTE * minutes };
 }

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ArchivingMediaDriver } from '@aeron/archive';
 import { ClusterBackup, ClusterTool } from '@aeron/cluster';
-import { testLogger, warningLogger } from '@aeron/core/testing';
+import { testLogger } from '@aeron/core/testing';
 import { clusterTool } from '../../cluster/support/cluster-tool.ts';
 import { freePort } from '../../support/ports.ts';
 import { until } from '../../support/until.ts';
@@ -127,7 +127,7 @@ it(
         const errors: string[] = [];
         await using _stranger = await ClusterBackup.launch({
           ...options,
-          logger: warningLogger((text) => errors.push(text)),
+          errorHandler: ({ message }) => errors.push(message),
         });
         await until(() => errors.join().includes('failed authentication'), 'the refusal');
       }

@@ -12,6 +12,7 @@ import { createWriteList } from '../cluster-nodes/operator/writes.ts';
 import { giveKeys } from '../cluster-nodes/swarm/keys.ts';
 import type { SimulatedRun } from '../scenarios.ts';
 import type { RunSummary } from '../simulation.ts';
+import { verdictsOnEdges } from './edges.ts';
 import { EPISODES, type Episode, type Expectation, hinder } from './episodes.ts';
 import { expectNoVerdict, verdictsOn } from './judge.ts';
 import { claimsOf } from './truth.ts';
@@ -33,7 +34,7 @@ export class DiagnosesRun implements SimulatedRun {
   readonly #episode: readonly [name: string, Episode];
   readonly #nodeCount: number;
   readonly #hasKeys: boolean;
-  readonly #unreported: string[] = [];
+  readonly #verdicts: string[] = [];
 
   constructor(seed: number) {
     this.#seed = seed;
@@ -72,7 +73,7 @@ export class DiagnosesRun implements SimulatedRun {
     }).catch((error) => {
       throw error instanceof SimulationFailure ? error.cause : error;
     });
-    expectNoVerdict([...this.#unreported, ...verdictsOn(this.trace, 'all')]);
+    expectNoVerdict([...this.#verdicts, ...verdictsOn(this.trace, 'all'), ...verdictsOnEdges(this.trace)]);
     return {
       steps: entryCount,
       virtualMs,
@@ -108,12 +109,18 @@ export class DiagnosesRun implements SimulatedRun {
       const claims = claimsOf(this.trace.slice(firstLine));
       for (const [nodes, code] of isLasting ? expectations : []) {
         if (!claims.some((claim) => claim.code === code && nodes.some(({ host }) => host.name === claim.host))) {
-          this.#unreported.push(`never reported: code=${code} memberIds=${nodes.map(({ id }) => id)}: ${name}`);
+          this.#verdicts.push(`never reported: code=${code} memberIds=${nodes.map(({ id }) => id)}: ${name}`);
         }
       }
     };
     cluster.note(`the episode: ${name}`);
     await episode.run({ cluster, node, others, majority: others.slice(0, others.length / 2 + 1), last });
+    for (const { host, isWarning, text } of episode.isHealthy ? claimsOf(this.trace.slice(firstLine)) : []) {
+      // The hindered bootstrap may have left errors, which the next start rightly mentions.
+      if (isWarning && !text.endsWith('[EARLIER_ERRORS]')) {
+        this.#verdicts.push(`false alarm: host=${host}: ${text}`);
+      }
+    }
     endFaults(cluster);
   }
 }

@@ -2,6 +2,7 @@
 /** The judge of diagnoses can fail, and the seeds at which it has found misleading texts stay right. */
 import { REMEDIES } from '@aeron/cluster/consensus/refusals';
 import { DiagnosesRun } from './diagnoses-run.ts';
+import { verdictsOnEdges } from './edges.ts';
 import { verdictsOn } from './judge.ts';
 
 const KILL = '1.000 node1 is killed';
@@ -15,6 +16,19 @@ it.each([
   ['no condition', [KILL, '2.000 clients reports: anything [CLUSTER]']],
 ])('the verdict is %s for %j', (verdict, trace) => {
   expect(verdictsOn(trace, 'all')[0]?.split(':')[0]).toBe(verdict);
+});
+
+const SILENT = '5.000 node0: member 1 is silent: peerId=1 [MEMBER_SILENT]';
+const BACK = '9.000 node0: member 1 is heard again: peerId=1 [MEMBER_BACK]';
+
+it.each([
+  [undefined, [KILL, SILENT, BACK]],
+  ['false claim', [SILENT, BACK]],
+  ['logged twice', [KILL, SILENT, SILENT, BACK]],
+  ['no end', [KILL, `2.000 ${WAITS}`]],
+  ['end without a beginning', [BACK]],
+])('the verdict on changes of state is %s for %j', (verdict, trace) => {
+  expect([...verdictsOn(trace, 'all'), ...verdictsOnEdges(trace)][0]?.split(':')[0]).toBe(verdict);
 });
 
 it.each([

@@ -2,7 +2,7 @@
 /** The faults of the scenario `diagnoses`, and what must be reported if they last. Each ends without lost data. */
 import { memberAt } from '@aeron/cluster/config/cluster-members';
 import { TimeKeeper } from '@aeron/cluster/module/peers/time-keeper';
-import type { SimulatedNode } from '@aeron/cluster/testing';
+import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import type { AeronErrorCode } from '@aeron/core';
 import { testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { VAULT } from '../cluster-nodes/backup/backup-stage.ts';
@@ -26,6 +26,8 @@ export interface Scene {
 export interface Episode {
   /** Whether the episode needs keys, or can't have them. */
   readonly hasKeys?: boolean;
+  /** Whether nothing goes wrong, so that nobody may warn. */
+  readonly isHealthy?: boolean;
   run(scene: Scene): Promise<unknown>;
 }
 
@@ -42,8 +44,30 @@ export function hinder(cluster: Cluster, node: SimulatedNode): void {
   ])();
 }
 
+/** Restarts the members in turn. Then it stops all of them, and starts them again, with long gaps. */
+export async function restartInOrder(cluster: SimulatedCluster): Promise<void> {
+  const shuffled = () => cluster.random.shuffle([...cluster.nodes]);
+  const allReady = () => cluster.until(() => cluster.nodes.every(({ isReady }) => isReady));
+  for (const node of shuffled()) {
+    await node.stop();
+    await cluster.advance(cluster.random.nextInt(6000));
+    node.start();
+    await allReady();
+  }
+  for (const step of ['stop', 'start'] as const) {
+    for (const node of shuffled()) {
+      await node[step]();
+      await cluster.advance(24_000 / cluster.nodes.length);
+    }
+  }
+  await allReady();
+}
+
 export const EPISODES: Readonly<Record<string, Episode>> = {
-  idle: { run: ({ last }) => last() },
+  'idling, and restarts in order': {
+    isHealthy: true,
+    run: ({ cluster, last }) => last().then(() => restartInOrder(cluster)),
+  },
   'a slow or silent member': {
     run({ cluster, node, last }) {
       hinder(cluster, node);
@@ -58,9 +82,9 @@ export const EPISODES: Readonly<Record<string, Episode>> = {
   },
   'a partition': {
     hasKeys: true,
-    run({ cluster, node, last }) {
+    run({ cluster, node, others, last }) {
       cluster.partition(node);
-      return last([[node], 'NO_QUORUM_HEARD']);
+      return last([[node], 'NO_QUORUM_HEARD'], [others, 'MEMBER_SILENT']);
     },
   },
   'a start that hears nobody': {

@@ -44,6 +44,11 @@ export class Claim {
     this.#faults = faults;
   }
 
+  /** False for a wait that is logged as `info`. */
+  get isWarning(): boolean {
+    return !this.text.endsWith('[WAITING]');
+  }
+
   /** Whether any fault lasted at the time of the claim, or had just ended. */
   get hasAnyFault(): boolean {
     return this.has(Object.keys(BEGINNINGS) as FaultKind[]);
@@ -80,10 +85,11 @@ export function claimsOf(trace: readonly string[]): Claim[] {
         faults.push({ kind, hosts: event.match(/\bnode\d/g) ?? [], beginMs: atMs, endMs: Number.POSITIVE_INFINITY });
       }
     }
-    const [, host, text = ''] = /^(\w+)(?: reports:|: not ready, because) (.*)/s.exec(event) ?? [];
-    const code = / \[(\w+)\]$/.exec(text)?.[1] ?? '';
+    const [, host, text = ''] = /^(\w+)(?: reports:|: not ready, because|:) (.*)/s.exec(event) ?? [];
+    const code = (/problem=(\w+)\) \[WAITING\]$/.exec(text) ?? / \[(\w+)\]$/.exec(text))?.[1] ?? '';
     const isKnown = code in ERROR_CODES || code in WARNING_CODES;
-    return host === undefined ? [] : new Claim({ atMs, host, code: isKnown ? code : 'NONE', text }, faults);
+    const isClaim = isKnown || event.startsWith(`${host} reports:`);
+    return host === undefined || !isClaim ? [] : new Claim({ atMs, host, code: isKnown ? code : 'NONE', text }, faults);
   });
 }
 

@@ -195,7 +195,7 @@ describe.each(keyModes)('with hasKeys=%s', (hasKeys) => {
 });
 
 it('an archive that stalls or pings rarely keeps its session, and a lost one is reported', async () => {
-  const { stage, vault, client, reports } = await open({ sessionLivenessCheckIntervalNs: '4s' });
+  const { stage, start, vault, client, reports } = await open({ sessionLivenessCheckIntervalNs: '4s' });
   const { session } = client;
   await stage.advance(4000, 5);
   vault.state.isRunning = false;
@@ -204,9 +204,11 @@ it('an archive that stalls or pings rarely keeps its session, and a lost one is 
   await stage.throughout(2000, () => expect(client.session).toBe(session), 5);
   expect(reports).toEqual([]);
   await vault.kill();
-  await stage.until(() => reports.length >= 2, 30_000, 20);
-  expect(reports.join()).toMatch(/lost the connection to the archive. The client connects again/);
-  expect(reports.join()).toMatch(/no archive accepts requests/);
+  await stage.until(() => reports.length > 0, 30_000, 20);
+  await stage.throughout(15_000, () => expect(reports).toHaveLength(1), 20);
+  await start('vault', true);
+  await stage.until(() => reports.length > 1, 30_000, 20);
+  expect(reports.join()).toMatch(/lost the connection to the archive.*the archive is back: outageMs=\d+$/);
 });
 
 it('one request confirms all waiting positions, and a far position holds up no other', async () => {

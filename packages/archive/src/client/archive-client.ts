@@ -90,6 +90,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   readonly #recorded = new RecordedWaits(this);
   #connectError: Error | undefined;
   #hasConnected = false;
+  /** When the connection was lost, if the error handler was told of that. */
+  #lostAtNs: number | undefined;
   #archiveId = -1n;
   #closing: Promise<unknown> | undefined;
   #isClosed = false;
@@ -102,7 +104,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
       onConnectError: (error) => {
         this.#connectError = error;
         // If the very first attempt fails, `connect` rejects with the error, so the error handler is not told.
-        if (!this.emit('connectError', error) && this.#hasConnected) {
+        // A later timeout only says that the archive is still away, and its advice about channels would mislead.
+        if (!this.emit('connectError', error) && this.#hasConnected && !isAeronError(error, 'TIMEOUT')) {
           config.errorHandler(error);
         }
       },
@@ -425,11 +428,17 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
       onDisconnected: () => this.emit('disconnected') || this.#reportDisconnected(),
     };
     this.emit('connected', session);
+    if (this.#lostAtNs !== undefined) {
+      const outageMs = Math.round((this.config.platform.clock.nanoTime() - this.#lostAtNs) / 1e6);
+      this.#lostAtNs = undefined;
+      this.config.errorHandler(new AeronError('ARCHIVE_REACHABLE', `the archive is back: outageMs=${outageMs}`));
+    }
   }
 
   #reportDisconnected(): void {
     // A closed Aeron client has already reported why it closed, so a second error would only repeat that.
     if (!this.aeron.isClosed) {
+      this.#lostAtNs = this.config.platform.clock.nanoTime();
       const text = 'lost the connection to the archive. The client connects again, and repeats its pending queries';
       const details = `controlRequestChannel=${this.config.settings.controlRequestChannel}`;
       this.config.errorHandler(new AeronError('ARCHIVE_DISCONNECTED', `${text}: ${details}`, { category: 'WARN' }));

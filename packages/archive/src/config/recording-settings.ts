@@ -226,6 +226,7 @@ export const directorySettings = settingsTable(
     maxCatalogEntries: ignored(
       text({ property: 'aeron.archive.max.catalog.entries', doc: 'Number of entries in the catalog.' }),
       'the catalog grows',
+      '8192',
     ),
     catalogCapacity: size({
       property: 'aeron.archive.catalog.capacity',

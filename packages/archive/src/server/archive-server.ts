@@ -173,7 +173,7 @@ type NewDependencies = Pick<ConductorDependencies, 'archiveId' | 'counters' | 'r
 };
 
 function newDependencies(
-  { platform, config, authenticator, authorisationService }: ArchiveSetup,
+  { platform, config, authenticator, authorisationService, hooks }: ArchiveSetup,
   { markFile, errors, events, storage, aeron }: Resources,
   { archiveId, counters, queues, recordingEvents }: NewDependencies,
 ): ConductorDependencies {
@@ -205,6 +205,7 @@ function newDependencies(
     events,
     nextSessionId: () => nextSessionId++,
     onError,
+    logger: hooks.logger,
     warn: peerWarner(new PeerQuotas('ARCHIVE_WARNINGS', counters.limits.ARCHIVE_WARNINGS), platform.clock, onError),
   });
 }
@@ -231,7 +232,7 @@ function release({ markFile, errors, servedDirectory, storage, aeron }: Resource
  * @throws AeronError DRIVER_TIMEOUT.
  */
 function connectToDriver(
-  { platform, config, driverAgentInvoker, signal }: ArchiveSetup,
+  { platform, config, driverAgentInvoker, hooks, signal }: ArchiveSetup,
   errorHandler: ErrorHandler,
 ): Promise<Aeron> {
   const { aeronDirectoryName, archiveId, driverTimeoutMs } = config;
@@ -242,6 +243,7 @@ function connectToDriver(
     clientName: archiveId === undefined ? 'archive' : `archive archiveId=${archiveId}`,
     useConductorAgentInvoker: true,
     errorHandler,
+    logger: hooks.logger,
     subscriberErrorHandler: (error) => {
       throw error;
     },

@@ -23,7 +23,8 @@ export const INFO_CODES = /* @__PURE__ */ widenTexts({
   // The archive.
   RECORDING_STARTED: 'An archive has begun or extended a recording.',
   RECORDING_ENDED: 'An archive has ended a recording.',
-  RECORDING_CHANGED: 'A client has truncated, purged or replicated a recording, or has moved its segments.',
+  RECORDING_CHANGED:
+    'An archive has accepted a request to truncate, purge or replicate a recording, or to move segments.',
   RECOVERED: 'An archive has finished at its start what its last run had left unfinished.',
   RETENTION: 'Old recordings, snapshots or parts of the log were deleted, or would be in a dry run.',
 
@@ -33,15 +34,17 @@ export const INFO_CODES = /* @__PURE__ */ widenTexts({
   MEMBER_STOPPED: 'Another member has closed its connection, as it does when it stops in order.',
   MEMBER_BACK: 'A member that had stopped or was silent is heard again.',
   MEMBERSHIP: 'A member has joined a cluster, or the list of members changes.',
-  OPERATOR_COMMAND: 'A tool or a program has asked a member for an action.',
+  OPERATOR_COMMAND: 'A tool has asked a member for an action.',
   SUSPENDED: 'The cluster takes no messages, because an operator has suspended it.',
   RESUMED: 'The suspension has ended.',
   SNAPSHOT_STARTED: 'A member has begun a snapshot. SNAPSHOT_TAKEN or SNAPSHOT_FAILED follows.',
   SNAPSHOT_TAKEN: 'A member has stored a snapshot.',
   STATE_LOADED: 'A starting member has read its disk. The message has its snapshot and the end of its log.',
+  EMPTY_START: 'A member starts without data, because it is new or has lost its disk.',
   RESTORED: 'A member starts for the first time with data that a tool has put into its directory.',
   REPAIR_PROGRESS: 'A member has finished a step of its repair.',
   BACKUP_PROGRESS: 'A backup has asked a member for its data, or has copied some.',
+  BACKUP_STATE: 'A backup has begun to follow the log, or asks the members again.',
   PAUSES: 'A member or a service had pauses of less than 1 s. They are summed up once a minute.',
   FEATURE_LEVEL: 'The feature level of a typed service has risen.',
 });

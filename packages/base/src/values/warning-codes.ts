@@ -49,6 +49,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   SECURITY_SEND_FAILED: 'The operating system has refused to send a handshake or a keepalive.',
 
   // The archive and its client.
+  ARCHIVE_REACHABLE: 'The outage that ARCHIVE_DISCONNECTED has reported is over.',
   LIVE_NOT_JOINED:
     'A reader has caught up with a recording, but its live channel has not delivered the recorded stream.',
   NO_FILE_LOCKS: 'The file system that holds the checkpoint of a consumer does not support locks.',

@@ -80,6 +80,7 @@ export const clientSettings = settingsTable(
         doc: 'Allows the experimental features of Java Aeron.',
       }),
       'no feature depends on it',
+      'false',
     ),
     fallbackLogger: choice(['stderr', 'stdout', 'no_op'], {
       property: 'aeron.fallback.logger',

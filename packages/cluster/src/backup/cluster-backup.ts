@@ -142,13 +142,19 @@ function assembleBackup(plan: BackupPlan, emit: BackupDependencies['emit']): Pro
         clientName,
         useConductorAgentInvoker: true,
         errorHandler: onError,
+        logger,
       });
       errors.counter = await addCounter(aeron, plan, 'BACKUP_ERRORS');
       const agent = await createAgent({ ...plan, aeron, emit, onError, memberFiles, recordingLog }, markFile);
       servedDirectory.open(clusterDirectoryName);
+      const logStop = logger.logStart(
+        'the backup',
+        `directory=${clusterDirectoryName} members=${config.clusterConsensusEndpoints}`,
+      );
       const close = (): void => {
         release();
         markFile.close();
+        logStop();
       };
       return { agent, idleStrategy: createIdleStrategy('sleep-ms', { initArgs: '1ms' }), onError, close };
     } catch (error) {
@@ -185,6 +191,10 @@ async function createAgent(
     events.refresh();
     if (events.isOn.CLUSTER_BACKUP_STATE_CHANGE) {
       events.log('CLUSTER_BACKUP_STATE_CHANGE', { memberId: NULL_VALUE, oldState, newState, reason: '' });
+    }
+    if (newState !== oldState && (newState === 'BACKING_UP' || oldState === 'BACKING_UP')) {
+      const text = newState === 'BACKING_UP' ? 'has the snapshots, and follows the log' : 'asks the members again';
+      dependencies.logger.log('BACKUP_STATE', `the backup ${text}: state=${newState}`);
     }
     oldState = newState;
     if (!counters.state.isClosed) {

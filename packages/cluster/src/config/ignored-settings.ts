@@ -9,6 +9,7 @@ export const ignoredSettings = settingsTable(
     fileSyncLevel: ignored(
       text({ property: 'aeron.cluster.file.sync.level', doc: 'Sync level of the files of a member.' }),
       'a member always syncs its files',
+      '0',
     ),
     replicationProgressInterval: ignored(
       text({ property: 'aeron.cluster.replication.progress.interval', doc: 'Interval for checking a replication.' }),
@@ -17,6 +18,7 @@ export const ignoredSettings = settingsTable(
     replicationProgressTimeout: ignored(
       text({ property: 'aeron.cluster.replication.progress.timeout', doc: 'Timeout of a stalled replication.' }),
       'a member waits for twice aeron.archive.message.timeout',
+      '10s',
     ),
     consensusEndpoints: ignored(
       text({ property: 'aeron.cluster.consensus.endpoints', doc: 'Members to contact.' }),
@@ -25,14 +27,17 @@ export const ignoredSettings = settingsTable(
     dynamicJoinInterval: ignored(
       text({ property: 'aeron.cluster.dynamic.join.interval', doc: 'Interval of requests to join.' }),
       NO_DYNAMIC_JOIN,
+      '1s',
     ),
     membersIgnoreSnapshot: ignored(
       text({ property: 'aeron.cluster.members.ignore.snapshot', doc: 'Ignores the members in a snapshot.' }),
       NO_DYNAMIC_JOIN,
+      'false',
     ),
     standbySnapshotEnabled: ignored(
       text({ property: 'aeron.cluster.standby.snapshot.enabled', doc: 'Lets a service take standby snapshots.' }),
       'it belongs to the standby of Aeron Premium',
+      'false',
     ),
   },
   'Without effect',

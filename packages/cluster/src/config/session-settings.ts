@@ -103,6 +103,7 @@ export const sessionSettings = settingsTable(
         doc: 'How Java Aeron keeps timers.',
       }),
       ALWAYS_HEAP,
+      'io.aeron.cluster.WheelTimerServiceSupplier',
     ),
     wheelTickResolutionNs: ignored(
       duration({
@@ -111,6 +112,7 @@ export const sessionSettings = settingsTable(
         doc: "Resolution of Java Aeron's timer wheel.",
       }),
       ALWAYS_HEAP,
+      '8ms',
     ),
     ticksPerWheel: ignored(
       integer({
@@ -120,6 +122,7 @@ export const sessionSettings = settingsTable(
         doc: "Ticks of a turn of Java Aeron's timer wheel.",
       }),
       ALWAYS_HEAP,
+      '128',
     ),
     idleStrategy: idleStrategySetting('aeron.cluster.idle.strategy', 'wake', 'the consensus module'),
     idleStrategyInitArgs: idleStrategyArgsSetting('aeron.cluster.idle.strategy'),

@@ -19,6 +19,7 @@ import {
   type MappedFile,
   NS_PER_MS,
   nodePlatform,
+  type Platform,
   preferArenas,
   resolveSettings,
   runAgent,
@@ -31,6 +32,7 @@ import { MediaDriver, platformOptions, resolveDriverConfig } from '@aeron/driver
 import { resolveConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { directorySettings } from '../config/directory-settings.ts';
 import { socketDefaults } from '../config/socket-defaults.ts';
+import { storedMembers } from '../files/member-record.ts';
 import { ConsensusModule } from '../module/consensus-module.ts';
 import {
   type NodeSources,
@@ -40,7 +42,14 @@ import {
   withNodeDefaults,
 } from './node-defaults.ts';
 import { startServiceThread } from './service-thread.ts';
-import { closeInReverse, endingOnlyByFailure, type Part, startParts, startRestartable } from './start-parts.ts';
+import {
+  closeInReverse,
+  endingItsStreams,
+  endingOnlyByFailure,
+  type Part,
+  startParts,
+  startRestartable,
+} from './start-parts.ts';
 
 export const NODE_PARTS = ['driver', 'archive', 'module', 'service'] as const;
 
@@ -125,6 +134,17 @@ export function alignTimers({ clock, watches }: ThreadPlatform, epochMs: number)
   watches.timerPhaseNs = Math.round((zeroMs % 1000) * NS_PER_MS);
 }
 
+/** The member id for the records that come before the consensus module has confirmed it. */
+function expectedMemberId(sources: NodeSources, platform: Platform): number | undefined {
+  const { clusterDirectoryName, clusterMemberId, join } = resolveConsensusModuleConfig(sources, platform);
+  try {
+    return storedMembers(platform.files, clusterDirectoryName).memberId;
+  } catch {
+    // The directory is new or damaged, which is for the module to handle.
+    return join.length === 0 ? clusterMemberId : undefined;
+  }
+}
+
 class NodeLauncher {
   readonly #options: ClusterNodeOptions;
   readonly #sources: NodeSources;
@@ -157,6 +177,9 @@ class NodeLauncher {
     const platform = nodePlatform({ ...(driver && platformOptions(driver)), fileAccess });
     if (this.#has('archive')) {
       refuseNewerNode(platform.files, this.#sources);
+    }
+    if (this.#has('module')) {
+      options.logger.memberId = expectedMemberId(this.#sources, platform);
     }
     const mapper = this.#invokesDriver ? sharedLogMapper(platform.mapper) : platform.mapper;
     this.#platform = threadPlatform({ ...platform, mapper });
@@ -197,7 +220,11 @@ class NodeLauncher {
   transferLeadership(): Promise<void> | undefined {
     const module = this.#module;
     if (module?.isLeader === true && module.config.leadershipTransferOnSignal && module.hasTransferee) {
-      return module.transferLeadership().then(() => sleep(FOLLOW_AFTER_TRANSFER_MS), this.#onError);
+      return module.transferLeadership().then(
+        () => sleep(FOLLOW_AFTER_TRANSFER_MS),
+        (error: Error) =>
+          this.#options.logger.log('STOPPING', `the leader stops without a successor: ${error.message}`),
+      );
     }
     return undefined;
   }
@@ -226,7 +253,7 @@ class NodeLauncher {
     }
     const driver = await MediaDriver.launch({ ...options, platform: this.#platform });
     this.#agent.add('driver', driver.invoker);
-    return driver;
+    return endingItsStreams(driver, driver.invoker);
   }
 
   async #startArchive(): Promise<Part> {

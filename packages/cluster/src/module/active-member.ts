@@ -156,7 +156,7 @@ export class ActiveMember {
 
     // The following objects drive the parts above. They handle the effects of the rules, the periodic work, and the
     // messages of members and services.
-    const status = new StatusDisplay(log, view);
+    const status = new StatusDisplay(log, view, inbox);
     const nodeControl = new NodeControl(shared, started.archive);
     const { maintenance } = this;
     const targets = { state, links, clients, toggle, nodeControl, status, maintenance, divergence: this.#divergence };

@@ -67,7 +67,7 @@ export class ConsensusModuleAgent implements Agent {
     aeron.waits.anything.wakes(this.schedule.add({ doWork: () => this.#onSignal() }));
     this.#slowJob = this.schedule.add({ doWork: ({ ns }) => this.#slowWork(ns) });
     this.#startJob = this.schedule.add({ doWork: () => this.#start() }, { stage: 1 });
-    this.#toolHandlers = this.operator.toolHandlers(serviceLink);
+    this.#toolHandlers = this.operator.toolHandlers(serviceLink, shared.logger);
     const handlers = serviceRequestHandlers({ ...shared, ...dependencies, view: undefined });
     this.#startRouter = serviceLink.createRouter({ ...handlers, ...this.#toolHandlers });
   }

@@ -297,11 +297,13 @@ export class EffectActions {
    * background. If the cluster shuts down, the log stays paused until the set is stored.
    */
   *#takeSnapshot(effect: TakeSnapshot): Task<void> {
-    const { onError, submit } = this.#dependencies;
+    const { logger, onError, submit } = this.#dependencies;
     const { divergence, state, toggle } = this.#targets;
     const isLast = (): boolean => effect.isLast || this.#tasks.has('terminateServices');
     let isInBackground = false;
     this.#snapshotCount++;
+    const elapsedMs = logger.startTimer();
+    logger.log('SNAPSHOT_STARTED', `a snapshot has begun: logPosition=${effect.logPosition}`);
     try {
       const storing = freezeSnapshotSet(this.#dependencies, { state, divergence, isLast }, effect);
       if (!effect.isLast) {
@@ -310,6 +312,10 @@ export class EffectActions {
         submit({ type: 'snapshotEnded' });
       }
       yield* storing;
+      logger.log(
+        'SNAPSHOT_TAKEN',
+        `the snapshot is stored: logPosition=${effect.logPosition} durationMs=${elapsedMs()}`,
+      );
     } catch (cause) {
       if (isAeronError(cause, 'TERMINATED')) {
         throw cause;
@@ -336,7 +342,8 @@ export class EffectActions {
   }
 
   *#terminate({ leadershipTermId, logPosition }: Terminate): Task<void> {
-    const { recording, recordingLog } = this.#dependencies;
+    const { logger, recording, recordingLog } = this.#dependencies;
+    logger.log('STOPPING', `the member stops, because the cluster was shut down: logPosition=${logPosition}`);
     this.#targets.clients.close();
     yield* recording.stop();
     recordingLog.commitLogPosition(leadershipTermId, logPosition);

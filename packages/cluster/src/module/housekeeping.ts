@@ -3,6 +3,7 @@
 
 import { AgentTerminationError, NS_PER_MS } from '@aeron/core/internal';
 import type { ConsensusView } from '../consensus/consensus-rules.ts';
+import { logCommand } from './base/module-dependencies.ts';
 import type { EffectActions, EffectTargets } from './effect-actions.ts';
 import type { LogDependencies } from './log/log-dependencies.ts';
 import type { LogWatch } from './log/log-watch.ts';
@@ -100,6 +101,9 @@ export class Housekeeping {
       nodeControl.poll();
     }
     const action = toggle.requested;
+    if (action !== undefined && toggle.takeOperatorRequest() !== undefined) {
+      logCommand(this.#dependencies, action);
+    }
     // A new leader may still be storing a snapshot of the previous term. A second snapshot would pause the log, so the
     // request is postponed.
     if (action !== undefined && !(action === 'SNAPSHOT' && actions.isStoringSnapshot)) {

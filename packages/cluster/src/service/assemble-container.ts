@@ -41,6 +41,7 @@ import type { TimedWork } from '../status/pauses.ts';
 import { Readiness } from '../status/readiness.ts';
 import { ClientSessions } from './client-sessions.ts';
 import { Cluster } from './cluster.ts';
+import { nowMsOf } from './cluster-time.ts';
 import type { ContainerPlan } from './container-options.ts';
 import type { ContainerConfig } from './container-settings.ts';
 import { CostMeter } from './cost-meter.ts';
@@ -156,7 +157,8 @@ async function assemble(
       counters.errors.increment();
     }
   };
-  const failures = new ServiceFailures({ serviceId, clock: platform.clock, onError, count });
+  const entry = () => ({ logPosition: state.logPosition, timeMs: nowMsOf(state) });
+  const failures = new ServiceFailures({ serviceId, clock: platform.clock, onError, count, entry, past });
   const holdAnswers = (): void => {
     if (link.hasExtendedProtocol && state.role === 'LEADER') {
       link.hold.failedPosition = state.logPosition;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Makes a member not ready while its service is far behind the committed log. */
-import type { Readiness } from '../status/readiness.ts';
+import { type Readiness, USUAL_WAIT_MS } from '../status/readiness.ts';
 
 const SUBJECT = 'lag';
 const LAG_CHECK_INTERVAL_NS = 100_000_000;
@@ -20,6 +20,8 @@ export class LagWatch {
    */
   #markPosition = 0;
   #markNs = 0;
+  /** Until this time, the replay after the start explains a lag. */
+  #startEndNs: number | undefined;
 
   constructor(readiness: Readiness) {
     this.#readiness = readiness;
@@ -28,6 +30,7 @@ export class LagWatch {
   /** @param commitPosition undefined if the service has applied all that is committed. */
   check(nowNs: number, logPosition: number, commitPosition: number | undefined): void {
     this.checkAtNs = nowNs + LAG_CHECK_INTERVAL_NS;
+    this.#startEndNs ??= nowNs + USUAL_WAIT_MS * 1e6;
     const lagNs = nowNs - this.#markNs;
     if (commitPosition === undefined || logPosition >= this.#markPosition) {
       if (commitPosition === undefined || lagNs < CAUGHT_UP_NS) {
@@ -40,6 +43,7 @@ export class LagWatch {
         SUBJECT,
         'SERVICE_BEHIND',
         `its service is more than ${FAR_BEHIND_SECONDS} s behind the committed log`,
+        nowNs < this.#startEndNs,
       );
     }
   }

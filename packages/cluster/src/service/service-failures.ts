@@ -14,6 +14,9 @@ const LONGEST_TEXT = 1000;
 interface FailureTargets {
   readonly serviceId: number;
   readonly clock: Clock;
+  /** The entry that the service applies, or has applied last. */
+  readonly entry: () => { readonly logPosition: number; readonly timeMs: number };
+  readonly past: PastEntries;
   /** Logs and counts. */
   readonly onError: ErrorHandler;
   /** Only counts. */
@@ -22,11 +25,13 @@ interface FailureTargets {
 
 export class ServiceFailures {
   readonly #targets: FailureTargets;
+  readonly #startMs: number;
   #secondEndNs = Number.NEGATIVE_INFINITY;
   #reportCount = 0;
 
   constructor(targets: FailureTargets) {
     this.#targets = targets;
+    this.#startMs = targets.clock.epochMs();
   }
 
   /**
@@ -39,7 +44,7 @@ export class ServiceFailures {
   }
 
   report(place: string, cause: unknown): void {
-    const { clock, onError, count } = this.#targets;
+    const { clock, onError, count, entry, past } = this.#targets;
     const nowNs = clock.nanoTime();
     if (nowNs >= this.#secondEndNs) {
       this.#secondEndNs = nowNs + 1e9;
@@ -48,7 +53,14 @@ export class ServiceFailures {
     if (++this.#reportCount > REPORTS_PER_SECOND) {
       count();
     } else {
-      onError(new AeronError('CLUSTER_SERVICE', this.describe(place, cause), { cause: plainError(cause) }));
+      const { logPosition, timeMs } = entry();
+      // An earlier run has reported the failure of an entry that it has applied, so that needs nobody now.
+      const isRepeated = logPosition > 0 && logPosition <= past.appliedPosition;
+      const isReplay = isRepeated || (timeMs > 0 && timeMs < this.#startMs);
+      const text = `${this.describe(place, cause)} (logPosition=${logPosition} isReplay=${isReplay})`;
+      onError(
+        new AeronError('CLUSTER_SERVICE', text, { cause: plainError(cause), category: isRepeated ? 'WARN' : 'ERROR' }),
+      );
     }
   }
 }

@@ -81,6 +81,7 @@ const UNPRINTED_CODES: readonly LogCode[] = [
   'RECORDING_CHANGED',
   'SERVICE_BEHIND',
   'PAUSES',
+  'BACKUP_STATE',
   'LONG_PAUSE',
 ];
 

@@ -39,12 +39,12 @@ type Unless<S, V> = S extends { readonly default: infer D } ? (undefined extends
  * @param row the setting. It must have no default, so that any value is known to come from the user.
  * @param reason completes the sentence "It has no effect here, because …".
  */
-export function ignored<V, I>(row: Setting<V, I>, reason: string): Setting<V, I> {
+export function ignored<V, I>(row: Setting<V, I>, reason: string, aeronDefault?: string): Setting<V, I> {
   if (row.defaultValue !== undefined) {
     throw new TypeError(`an ignored setting must have no default: ${row.property}=${row.defaultText}`);
   }
   const doc = `${row.doc} It has no effect here, because ${reason}.`;
-  return Object.freeze({ ...row, doc, ignoredBecause: reason });
+  return Object.freeze({ ...row, doc, ignoredBecause: reason, aeronDefault });
 }
 
 /** A duration setting in ns. An option can give it as a number of ns, or as a text such as `'500ms'`. */

@@ -46,6 +46,7 @@ export function ignoredSettingNotices(table: SettingsTable, config: object): str
   const values = config as Readonly<Record<string, unknown>>;
   return Object.entries(table.rows)
     .filter(([key, row]) => row.ignoredBecause !== undefined && values[key] !== undefined)
+    .filter(([key, row]) => row.format(values[key])?.toLowerCase() !== row.aeronDefault?.toLowerCase())
     .map(
       ([key, row]) =>
         `${row.property ?? key}=${row.format(values[key])} has no effect here, because ${row.ignoredBecause}`,

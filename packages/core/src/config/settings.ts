@@ -48,6 +48,8 @@ export interface Setting<V, I = V> extends SettingInfo {
   readonly defaultValue: V;
   /** Why the setting has no effect here. It is present only for those of Aeron's settings that are ignored. */
   readonly ignoredBecause?: string;
+  /** For an ignored setting, its default in Aeron. That value asks for nothing, so it gets no warning. */
+  readonly aeronDefault?: string | undefined;
   /** Converts a text to a value. */
   parse(text: string): Parsed<V>;
   /** Converts an option, which can be a text, to a value. */

@@ -138,3 +138,23 @@ export class ComponentLogger implements Logger {
     }
   }
 }
+
+/** The problems of one owner that were reported and have not ended, by any key. */
+export class OpenProblems<Key> {
+  readonly #ends = new Map<Key, (message: string) => void>();
+
+  has(key: Key): boolean {
+    return this.#ends.has(key);
+  }
+
+  /** Call it when the problem is reported. If it is open already, its duration goes on. */
+  begin(key: Key, logger: ComponentLogger, code: AeronErrorCode): void {
+    this.#ends.set(key, this.#ends.get(key) ?? logger.beginProblem(code));
+  }
+
+  /** Logs the end, if the problem is open. */
+  end(key: Key, message: string): void {
+    this.#ends.get(key)?.(message);
+    this.#ends.delete(key);
+  }
+}

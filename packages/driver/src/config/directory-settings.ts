@@ -59,7 +59,7 @@ export const directorySettings = settingsTable(
     fallbackLogger: choice(['stderr', 'stdout', 'no_op'], {
       property: 'aeron.fallback.logger',
       default: 'stderr',
-      doc: 'Where errors are printed if the error log is full.',
+      doc: 'With `no_op`, errors are dropped if the error log is full. Otherwise they are logged.',
     }),
     mappingProvider: choice(['auto', 'koffi', 'mmap-io'], {
       property: 'aeron.mapping.provider',

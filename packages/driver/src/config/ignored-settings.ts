@@ -13,23 +13,32 @@ export const ignoredSettings = settingsTable(
     conductorCpuAffinity: ignored(
       text({ property: 'aeron.conductor.cpu.affinity', doc: 'Core of the conductor.' }),
       NO_PINNING,
+      '-1',
     ),
-    senderCpuAffinity: ignored(text({ property: 'aeron.sender.cpu.affinity', doc: 'Core of the sender.' }), NO_PINNING),
+    senderCpuAffinity: ignored(
+      text({ property: 'aeron.sender.cpu.affinity', doc: 'Core of the sender.' }),
+      NO_PINNING,
+      '-1',
+    ),
     receiverCpuAffinity: ignored(
       text({ property: 'aeron.receiver.cpu.affinity', doc: 'Core of the receiver.' }),
       NO_PINNING,
+      '-1',
     ),
     nativeResourceAgentCpuAffinity: ignored(
       text({ property: 'aeron.driver.native.resource.agent.cpu.affinity', doc: 'Core of the native-resource agent.' }),
       NO_PINNING,
+      '-1',
     ),
     cpusetAffinity: ignored(
       text({ property: 'aeron.driver.cpuset.affinity', doc: 'Pins threads within a cpuset.' }),
       NO_PINNING,
+      'false',
     ),
     cpusetWarningsAsErrors: ignored(
       text({ property: 'aeron.driver.cpuset.warnings.as.errors', doc: 'Refuses a poor cpuset.' }),
       NO_PINNING,
+      'false',
     ),
     dynamicLibraries: ignored(
       text({ property: 'aeron.driver.dynamic.libraries', doc: 'C libraries to load.' }),
@@ -42,6 +51,7 @@ export const ignoredSettings = settingsTable(
     transportBindingsMedia: ignored(
       text({ property: 'aeron.udp.channel.transport.bindings.media', doc: 'C transport of channels.' }),
       NO_BINDINGS,
+      'default',
     ),
     conductorTransportBindingsMedia: ignored(
       text({
@@ -49,6 +59,7 @@ export const ignoredSettings = settingsTable(
         doc: 'C transport of the name resolver.',
       }),
       NO_BINDINGS,
+      'default',
     ),
     senderIoVectorCapacity: ignored(
       text({ property: 'aeron.sender.io.vector.capacity', doc: 'Datagrams per send call.' }),
@@ -61,10 +72,12 @@ export const ignoredSettings = settingsTable(
     asyncExecutorEnabled: ignored(
       text({ property: 'aeron.driver.async.executor.enabled', doc: 'Enables the executor of slow tasks.' }),
       NO_EXECUTOR,
+      'true',
     ),
     asyncExecutorThreads: ignored(
       text({ property: 'aeron.driver.async.executor.threads', doc: 'Threads for slow tasks.' }),
       NO_EXECUTOR,
+      '1',
     ),
     asyncExecutorIdleStrategy: ignored(
       text({ property: 'aeron.driver.async.executor.idle.strategy', doc: 'Idle strategy for slow tasks.' }),
@@ -77,6 +90,7 @@ export const ignoredSettings = settingsTable(
     enableExperimentalFeatures: ignored(
       text({ property: 'aeron.enable.experimental.features', doc: 'Enables experimental features.' }),
       'no feature depends on it',
+      'false',
     ),
     secureRandomAlgorithm: ignored(
       text({ property: 'aeron.secure.random.algorithm', doc: 'Source of random numbers.' }),
@@ -85,10 +99,12 @@ export const ignoredSettings = settingsTable(
     useWindowsHighResTimer: ignored(
       text({ property: 'aeron.use.windows.high.res.timer', doc: 'Finer timers on Windows.' }),
       ONLY_JVM,
+      'false',
     ),
     disableBoundsChecks: ignored(
       text({ property: 'agrona.disable.bounds.checks', doc: 'Skips the bounds checks of buffers.' }),
       ONLY_JVM,
+      'false',
     ),
   },
   'Without effect',

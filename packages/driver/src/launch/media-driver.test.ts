@@ -263,7 +263,7 @@ describe('a driver in INVOKER mode', () => {
       }
       expect(count).toBe(4);
       expect(told).toHaveLength(expected); // three find room in 4 MiB
-      expect(told.every((text) => text.startsWith(`${fallbackLogger} error log is full`))).toBe(true);
+      expect(told.every((text) => text.startsWith('error log is full'))).toBe(true);
     },
   );
 
@@ -307,8 +307,7 @@ describe('a driver in INVOKER mode', () => {
     const printed: string[] = [];
     await launch(platform, { printConfiguration: true, logger: testLogger((text) => printed.push(text)) });
     expect(printed).toHaveLength(2);
-    expect(printed[0]).toMatch(/^stdout aeron\.dir=\/dev\/shm\/aeron-sim\n/);
-    expect(printed[1]).toBe('stdout datagram transport in use: sim');
+    expect(printed[1]).toMatch(/\naeron\.dir=\/dev\/shm\/aeron-sim\n.*\ndatagram transport in use: sim/s);
   });
 
   it('shows in a counter how it sends and receives datagrams', async () => {

@@ -171,8 +171,8 @@ describe('preparing the directory', () => {
     await prepare(world.platform('host'), { dirWarnIfExists: true }, notices);
     expect(notices).toEqual([
       `${DIRECTORY} exists [DIRECTORY_EXISTS]`,
-      `INFO: Aeron CnC file exists: ${DIRECTORY}/cnc.dat`,
-      'INFO: Aeron toDriver consumer heartbeat age is (ms): 20000',
+      `Aeron CnC file exists: ${DIRECTORY}/cnc.dat [DIRECTORY_EXISTS]`,
+      'Aeron toDriver consumer heartbeat age is (ms): 20000 [DIRECTORY_EXISTS]',
     ]);
   });
 

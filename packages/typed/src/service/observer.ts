@@ -7,6 +7,7 @@ import type { Counter } from '@aeron/client';
 import type { Cluster } from '@aeron/cluster';
 import { SERVICE_METRIC_TYPE_ID } from '@aeron/cluster/internal';
 import { AeronError, AgentTerminationError } from '@aeron/core';
+import { OpenProblems } from '@aeron/core/internal';
 import {
   currentTracer,
   hasContext,
@@ -50,7 +51,7 @@ export class Observer {
   readonly #state: ServiceState;
   readonly #requests: Requests;
   readonly #tallies = new Map<string, Tally>();
-  readonly #warned = new Set<string>();
+  readonly #warned = new OpenProblems<string>();
   /** The counters, by label. The value is undefined if the driver has refused to add the counter. */
   readonly #counters = new Map<string, Counter | undefined>();
   #topicQueryCount = 0;
@@ -243,11 +244,11 @@ export class Observer {
     this.#checkedRules = rules;
     const problem = heapProblem(rules, aeron.platform.host.heapBytes);
     if (problem !== undefined) {
-      this.#warned.add(HEAP_WARNING);
+      this.#warned.begin(HEAP_WARNING, context.logger, 'SERVICE_HEAP_SMALL');
       context.onError(new AeronError('SERVICE_HEAP_SMALL', problem));
-    } else if (this.#warned.delete(HEAP_WARNING)) {
-      context.logger.log(
-        'PROBLEM_OVER',
+    } else if (this.#warned.has(HEAP_WARNING)) {
+      this.#warned.end(
+        HEAP_WARNING,
         'the limits of the service have been lowered, and now fit the heap of this member',
       );
     }
@@ -319,14 +320,14 @@ export class Observer {
     const { context } = this.#cluster;
     const { used, limit } = usage;
     if (used < RELIEF_FRACTION * limit) {
-      if (this.#warned.delete(resource)) {
-        context.logger.log(
-          'PROBLEM_OVER',
+      if (this.#warned.has(resource)) {
+        this.#warned.end(
+          resource,
           `a limit of the service is no longer near: name=${resource} used=${used} limit=${limit}`,
         );
       }
     } else if (used >= WARNING_FRACTION * limit && !this.#warned.has(resource)) {
-      this.#warned.add(resource);
+      this.#warned.begin(resource, context.logger, 'SERVICE_NEAR_LIMIT');
       const text = `a limit of the service is near: ${usageText(resource, usage)}`;
       context.onError(new AeronError('SERVICE_NEAR_LIMIT', text));
     }

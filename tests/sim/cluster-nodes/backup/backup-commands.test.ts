@@ -6,7 +6,6 @@ import { AeronArchive } from '@aeron/archive/low-level';
 import { readCopies } from '@aeron/cluster/files/member-record';
 import type { SimulatedNode } from '@aeron/cluster/testing';
 import { AtomicBuffer } from '@aeron/core';
-import { testLogger } from '@aeron/core/testing';
 import { hasReported } from '../counter-service.ts';
 import { BACKUP, onStage, PROPERTIES, VAULT } from './backup-stage.ts';
 
@@ -144,7 +143,7 @@ describe('cluster-tool', () => {
         files.write(LOG_SEGMENT, bytes);
         const { server } = await stage.startArchive();
         const notes: string[] = [];
-        const { backup } = await stage.startBackup({ logger: testLogger((text) => notes.push(text)) });
+        const { backup } = await stage.startBackup({ errorHandler: ({ message }) => notes.push(message) });
         await stage.cluster.until(() => notes.join().includes('logs of the member and the backup differ'));
         await backup.close();
         await server.close();

@@ -131,6 +131,7 @@ export class BackupStage {
       clusterConsensusEndpoints: this.endpoints,
       catchupEndpoint: `${VAULT}:0`,
       logger: testLogger((text) => this.cluster.note(text)),
+      errorHandler: ({ message }) => this.cluster.note(`cluster backup: ${message}`),
       ...options,
     });
     return { platform, backup };

@@ -5,7 +5,7 @@ import type { Aeron } from '@aeron/client';
 import type { PeerWarner } from '@aeron/client/internal';
 import type { Authenticator, AuthorisationService } from '@aeron/client/low-level';
 import type { ErrorHandler } from '@aeron/core';
-import type { AgentOutbox, MarkFile, Platform } from '@aeron/core/internal';
+import type { AgentOutbox, ComponentLogger, MarkFile, Platform } from '@aeron/core/internal';
 import type { ArchiveEvents } from '../../common/archive-events.ts';
 import type { ArchiveConfig } from '../../config/archive-config.ts';
 import type { RecorderCommand } from '../../recorder/recorder-commands.ts';
@@ -46,4 +46,5 @@ export interface ConductorDependencies {
   readonly onError: ErrorHandler;
   /** Like `onError`, but for errors that a client can cause at will. The warnings of each client are limited. */
   readonly warn: PeerWarner;
+  readonly logger: ComponentLogger;
 }

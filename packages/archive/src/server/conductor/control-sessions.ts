@@ -51,6 +51,8 @@ const NO_RESULT = 0;
  * request, or if it tries to exhaust the archive.
  */
 const MAX_SESSIONS_PER_IMAGE = 10;
+/** The requests that delete, move or copy recorded data. They are logged. */
+const CHANGE_REQUESTS = /Truncate|Purge|Segments|Replicate|Retention/;
 /** A client that is over a session limit gets a session just to be told so. A peer may have this many such sessions. */
 const REFUSED_SESSIONS_MAX = 16;
 
@@ -230,6 +232,9 @@ export class ControlSessions {
       session.activate();
       checkRights(NEEDS[name], message, request.rights, this.#archive.dependencies.catalog);
       const result = handle(message, this.#archive, request);
+      if (CHANGE_REQUESTS.test(name)) {
+        this.#logChange(name, message, image);
+      }
       if (result !== ANSWERED_LATER) {
         request.ok((result as number | bigint | undefined) ?? NO_RESULT);
       }
@@ -245,6 +250,11 @@ export class ControlSessions {
       }
     }
     return ControlledAction.CONTINUE;
+  }
+
+  #logChange(name: RequestName, { recordingId }: SessionMessage, { sourceIdentity }: Image): void {
+    const details = `request=${name}${recordingId === undefined ? '' : ` recordingId=${recordingId}`} source=${sourceIdentity}`;
+    this.#archive.dependencies.logger.log('RECORDING_CHANGED', `a client changes recordings: ${details}`);
   }
 
   /** A request counts only if it arrives on the image that opened the session. */

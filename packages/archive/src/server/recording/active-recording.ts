@@ -57,6 +57,7 @@ export class ActiveRecording implements Session {
   /** Position in the last progress event. */
   #announcedPosition: number;
   #reason = '';
+  #elapsedMs = (): number => 0;
   #isStopWanted = false;
 
   constructor(dependencies: ConductorDependencies, request: ControlRequest, info: ActiveRecordingInfo) {
@@ -166,12 +167,14 @@ export class ActiveRecording implements Session {
   }
 
   #announceStop(stopPosition: number): void {
-    const { aeron, recordingEvents, replayer } = this.#dependencies;
+    const { aeron, logger, recordingEvents, replayer } = this.#dependencies;
     if (this.#counter !== undefined) {
       // Tell the replayer before the counter is closed. Replays that follow the recording need to know where it ends.
       const recordingPosition = counterReference(aeron.countersReader, this.#counter.id);
       replayer.send({ type: 'recordingEnded', recordingPosition, stopPosition });
       this.#signal('STOP', stopPosition);
+      const details = `recordingId=${this.recordingId} stopPosition=${stopPosition} durationMs=${this.#elapsedMs()}`;
+      logger.log('RECORDING_ENDED', `a recording has ended: ${details}${this.#reason && `: ${this.#reason}`}`);
       recordingEvents?.stopped(this.recordingId, this.#info.image.joinPosition, stopPosition);
     }
     this.#pendingCounter?.cancel();
@@ -227,9 +230,15 @@ export class ActiveRecording implements Session {
   #start(counter: Counter, policy: SyncPolicy): void {
     const { image, recording } = this.#info;
     const { joinPosition, subscriberPositionId } = image;
-    const { aeron, durability, recorder, recordingEvents, sessions } = this.#dependencies;
+    const { aeron, durability, logger, recorder, recordingEvents, sessions } = this.#dependencies;
     counter.set(joinPosition);
     this.#signal(this.#info.startSignal, joinPosition);
+    this.#elapsedMs = logger.startTimer();
+    const details = `recordingId=${this.recordingId} position=${joinPosition} streamId=${recording.streamId} channel=${recording.strippedChannel}`;
+    logger.log(
+      'RECORDING_STARTED',
+      `a recording ${this.#info.startSignal === 'START' ? 'has begun' : 'goes on'}: ${details}`,
+    );
     recordingEvents?.started(recording, image);
     this.#state.transition('RECORDING');
     recorder.send({

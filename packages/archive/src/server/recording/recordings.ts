@@ -3,10 +3,11 @@
 
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
 import { ChannelUri, type Identity, PeerQuotas, quotaBoundsOf } from '@aeron/codecs/internal';
+import { OpenProblems } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { losslessChannel } from '../../common/lossless-channel.ts';
 import type { StorageSpace } from '../../common/storage-space.ts';
-import { type RecorderReply, warningText } from '../../recorder/recorder-commands.ts';
+import { type RecorderReply, type RecordingWarning, warningText } from '../../recorder/recorder-commands.ts';
 import { damageText } from '../../storage/commit-file.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { ControlRequest } from '../control/control-request.ts';
@@ -39,6 +40,7 @@ export interface RequestedRecording {
 export class Recordings {
   /** The state of the disk. Each change makes a new object. Undefined as long as there has always been enough space. */
   storageSpace: StorageSpace | undefined;
+  readonly #problems = new OpenProblems<'lowSpace'>();
   readonly #dependencies: ConductorDependencies;
   readonly #owners = new WeakMap<RecordingSubscription, Identity>();
   readonly #quotas: PeerQuotas;
@@ -214,8 +216,20 @@ export class Recordings {
       if (reply.warning.kind === 'lowSpace') {
         this.#updateSpace({ isLow: reply.warning.isLow, usableBytes: reply.warning.usableBytes });
       }
-      const code = reply.warning.kind === 'lowSpace' ? 'STORAGE_SPACE' : 'GENERIC';
-      this.#dependencies.onError(new ArchiveError(code, warningText(reply.warning), { category: 'WARN' }));
+      this.#report(reply.warning);
+    }
+  }
+
+  #report(warning: RecordingWarning): void {
+    const { logger, onError } = this.#dependencies;
+    const text = warningText(warning);
+    if (warning.kind !== 'lowSpace') {
+      onError(new ArchiveError('GENERIC', text, { category: 'WARN' }));
+    } else if (warning.isLow) {
+      this.#problems.begin(warning.kind, logger, 'ARCHIVE');
+      onError(new ArchiveError('STORAGE_SPACE', text, { category: 'WARN' }));
+    } else {
+      this.#problems.end(warning.kind, text);
     }
   }
 

@@ -31,6 +31,8 @@ export class ControlToggle {
   readonly #counter: Pick<Counter, 'get' | 'set' | 'compareAndSet'>;
 
   #isHeld = false;
+  /** The present request, if it is the member's own, or was returned by `takeOperatorRequest`. */
+  #known: ControlAction | undefined;
 
   constructor(counter: Pick<Counter, 'get' | 'set' | 'compareAndSet'>) {
     this.#counter = counter;
@@ -41,11 +43,19 @@ export class ControlToggle {
     return this.#isHeld ? undefined : NAMES.get(this.#counter.get());
   }
 
+  /** Returns each request of a tool once. */
+  takeOperatorRequest(): ControlAction | undefined {
+    const action = this.requested === this.#known ? undefined : this.requested;
+    this.#known = action ?? this.#known;
+    return action;
+  }
+
   /**
    * Makes the counter ready for the next request. Call it when the member begins to lead, and when a request is done.
    */
   reset(): void {
     if (!this.#isHeld) {
+      this.#known = undefined;
       this.#counter.set(NEUTRAL);
     }
   }
@@ -73,6 +83,8 @@ export class ControlToggle {
    * @returns false if the member does not lead, or is busy with another request.
    */
   tryRequest(action: ControlAction): boolean {
-    return this.#counter.compareAndSet(NEUTRAL, ACTIONS[action]);
+    const isAccepted = this.#counter.compareAndSet(NEUTRAL, ACTIONS[action]);
+    this.#known = isAccepted ? action : this.#known;
+    return isAccepted;
   }
 }

@@ -46,3 +46,11 @@ export function usableBytesOf({ config, platform: { files } }: ModuleDependencie
     files.kind(filesRoot) === 'none' ? Number.POSITIVE_INFINITY : files.usableSpace(filesRoot),
   );
 }
+
+export function logCommand(
+  { logger }: Pick<ModuleDependencies, 'logger'>,
+  command: string,
+  ...details: string[]
+): void {
+  logger.log('OPERATOR_COMMAND', [`an operator has sent a command: command=${command}`, ...details].join(' '));
+}

@@ -2,13 +2,23 @@
 /** The work of a running member beside consensus: it ends its term on request, and purges old data. */
 
 import { settled } from '@aeron/archive/internal';
-import { AeronError, ConfigurationError, isAeronError, type Task, toError, until, within } from '@aeron/core/internal';
+import {
+  AeronError,
+  type ComponentLogger,
+  ConfigurationError,
+  isAeronError,
+  type Task,
+  toError,
+  until,
+  within,
+} from '@aeron/core/internal';
 import type { Configuration } from '../../consensus/configuration.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import { serviceFilesRoot } from '../../files/service-file-list.ts';
 import type { MemberAnswer, MemberRequest } from '../../protocol/member-request.ts';
 import { requestOf } from '../../protocol/member-request.ts';
 import { shareFiles } from '../../recordings/file-sources.ts';
+import { logCommand } from '../base/module-dependencies.ts';
 import type { ServiceLink, ToolRequestHandlers } from '../base/service-link.ts';
 import { type Outcome, TaskQueue } from '../base/task-queue.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
@@ -130,7 +140,12 @@ export class Maintenance {
     this.#transferFailure = undefined;
     submit({ type: 'transferLeadership', transfereeId, logPosition: streams.publication?.position ?? 0 });
     const hasNewLeader = (): boolean => view.leadershipTermId > leadershipTermId && view.electionState === 'CLOSED';
-    yield* until('AWAIT_LEADER', () => hasNewLeader() || this.#transferFailure);
+    yield* until('AWAIT_LEADER', () => {
+      if (this.#started.inbox.isQuorumStopped(view.voters)) {
+        this.#transferFailure ??= 'the other members have stopped';
+      }
+      return hasNewLeader() || this.#transferFailure;
+    });
     if (!hasNewLeader() || view.role === 'LEADER') {
       throw new AeronError(
         'CLUSTER',
@@ -240,13 +255,15 @@ export class Operator {
    * Returns the handlers for the requests of tools. They use no promises, because the module's thread may block its
    * event loop.
    */
-  toolHandlers(link: ServiceLink): ToolRequestHandlers {
+  toolHandlers(link: ServiceLink, logger: ComponentLogger): ToolRequestHandlers {
     return {
       TransferLeadershipRequest: ({ correlationId, transfereeMemberId }) => {
+        logCommand({ logger }, 'TRANSFER_LEADERSHIP', `to=${transfereeMemberId < 0 ? 'any' : transfereeMemberId}`);
         const outcome = answer(link, correlationId, (leaderId: number) => `member ${leaderId} leads`);
         this.#started(outcome.reject)?.transferLeadership(transfereeMemberId, outcome);
       },
       PurgeRequest: ({ correlationId, isDryRun, snapshotCount }) => {
+        logCommand({ logger }, 'PURGE', `isDryRun=${isDryRun}`);
         const outcome = answer(link, correlationId, (result: PurgeResult) => purgeLines(result, isDryRun).join('\n'));
         this.#started(outcome.reject)?.purge({ isDryRun, snapshotCount: snapshotCount || undefined }, outcome);
       },

@@ -9,7 +9,7 @@ import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { Task } from '@aeron/core/internal';
 import { describeRecording } from '../../recordings/archive-calls.ts';
 import { logEvent } from '../base/member-events.ts';
-import type { ModuleDependencies } from '../base/module-dependencies.ts';
+import { logCommand, type ModuleDependencies } from '../base/module-dependencies.ts';
 import { TaskQueue } from '../base/task-queue.ts';
 import { fetchStandbySnapshots } from '../recovery/standby-snapshots.ts';
 
@@ -45,11 +45,13 @@ export class NodeControl {
       return;
     }
     if (requested === VALIDATE_RECORDING_LOG) {
+      logCommand(this.#dependencies, 'VALIDATE_RECORDING_LOG');
       this.#tasks.add(this.#validate(), { reject: onError });
       return;
     }
     counters.nodeControlToggle.set(NEUTRAL);
     if (requested === REPLICATE_STANDBY_SNAPSHOT) {
+      logCommand(this.#dependencies, 'REPLICATE_STANDBY_SNAPSHOT');
       this.#tasks.add(fetchStandbySnapshots(this.#dependencies, this.#archive), { reject: onError });
     }
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Publishes the member's state in counters, and reports its pauses. */
+/** Publishes the member's state in counters, and logs its changes and pauses. */
 import { AeronError } from '@aeron/core';
 import { longestParkNs } from '../../config/consensus-module-config.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
@@ -8,6 +8,8 @@ import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
 import { ELECTION_STATES, MODULE_STATES, ROLES } from '../../consensus/states.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 import type { LogWatch } from '../log/log-watch.ts';
+import type { MemberInbox } from '../peers/member-inbox.ts';
+import { PeerWatch } from './peer-watch.ts';
 
 /**
  * Two fractions of the session limit. The leader warns when the sessions reach `NEARLY_FULL`. It can warn again only
@@ -22,18 +24,27 @@ const FAILING_NS = 1e9;
 export class StatusDisplay {
   readonly #dependencies: LogDependencies;
   readonly #view: ConsensusView;
+  readonly #inbox: MemberInbox;
+  readonly #peers: PeerWatch;
+  /** The leader of the last term in which this member took part. */
+  #leaderId = -1;
+  #electionMs: () => number;
+  #suspensionMs: (() => number) | undefined;
   #snapshotStartNs = 0;
   /** The position at which the archive is stuck although it has more to record, and since when it has been stuck. */
   #laggingPosition: number | undefined;
   #laggingSinceNs = 0;
   #shownAtNs: number | undefined;
   #catchupPosition: number | undefined;
-  #hasWarnedOfSessions = false;
+  #endSessionWarning: ((message: string) => void) | undefined;
   #failures: { readonly message: string; readonly firstNs: number; readonly lastNs: number } | undefined;
 
-  constructor(dependencies: LogDependencies, view: ConsensusView) {
+  constructor(dependencies: LogDependencies, view: ConsensusView, inbox: MemberInbox) {
     this.#dependencies = dependencies;
     this.#view = view;
+    this.#inbox = inbox;
+    this.#peers = new PeerWatch(dependencies, view, inbox);
+    this.#electionMs = dependencies.logger.startTimer();
     dependencies.counters.electionCount.increment(); // a member starts with an election
   }
 
@@ -82,6 +93,7 @@ export class StatusDisplay {
   }
 
   showProblem(nowNs: number): void {
+    this.#peers.poll(nowNs);
     if (this.#failures !== undefined && nowNs - this.#failures.lastNs > FAILURE_GAP_NS) {
       this.#failures = undefined;
     }
@@ -98,18 +110,22 @@ export class StatusDisplay {
     } else if (problem === undefined) {
       this.#dependencies.readiness.clear('consensus');
     } else {
-      this.#dependencies.readiness.report('consensus', problem.code, problem.text);
+      const needsQuorum = problem.code === 'NO_QUORUM_HEARD' || problem.code === 'LOG_STALLED';
+      const isUsual = needsQuorum && this.#isExplainedByStops() && this.#inbox.isQuorumStopped(this.#view.voters);
+      this.#dependencies.readiness.report('consensus', problem.code, problem.text, isUsual);
     }
   }
 
   showSessionCount(sessionCount: number, relayedCount: number): void {
-    const { config, counters, onError } = this.#dependencies;
+    const { config, counters, logger, onError } = this.#dependencies;
     const fraction = sessionCount / config.maxConcurrentSessions;
     counters.openSessions.set(sessionCount);
     counters.relayedSessions.set(relayedCount);
-    this.#hasWarnedOfSessions &&= fraction >= RELAXED;
-    if (fraction >= NEARLY_FULL && !this.#hasWarnedOfSessions && this.#view.isAppending) {
-      this.#hasWarnedOfSessions = true;
+    if (fraction < RELAXED) {
+      this.#endSessionWarning?.(`the cluster has room for sessions again: sessionCount=${sessionCount}`);
+      this.#endSessionWarning = undefined;
+    } else if (fraction >= NEARLY_FULL && this.#endSessionWarning === undefined && this.#view.isAppending) {
+      this.#endSessionWarning = logger.beginProblem('SESSIONS_NEAR_LIMIT');
       const details = `sessionCount=${sessionCount} aeron.cluster.max.sessions=${config.maxConcurrentSessions}`;
       onError(new AeronError('SESSIONS_NEAR_LIMIT', `the cluster is near its limit of sessions: ${details}`));
     }
@@ -128,27 +144,61 @@ export class StatusDisplay {
   }
 
   onChange(effect: ElectionStarted | ElectionStateChanged | ModuleStateChanged, nowNs: number): void {
-    const { config, counters, logger, onError, pauses } = this.#dependencies;
     this.showStates();
     if (effect.type === 'electionStarted') {
-      counters.electionCount.increment();
-      if (effect.isPlanned === true) {
-        logger.log('TERM_LEFT', `member ${config.clusterMemberId} leaves its term: ${effect.reason}`);
-      } else {
-        onError(new AeronError('CLUSTER_ELECTION', `election started: ${effect.reason}`, { category: 'WARN' }));
-      }
-      return;
+      this.#onElectionStarted(effect);
+    } else if (effect.type === 'electionStateChanged') {
+      this.#onElectionState(effect);
+    } else {
+      this.#logModuleState(effect);
+      this.#onModuleState(effect, nowNs);
     }
-    if (effect.type === 'electionStateChanged') {
-      counters.electionState.set(ELECTION_STATES[effect.to]);
-      if (effect.to === 'CLOSED') {
-        logger.log(
-          'TERM_JOINED',
-          `member ${config.clusterMemberId} ${effect.reason}: leadershipTermId=${this.#view.leadershipTermId}`,
-        );
-      }
-      return;
+  }
+
+  /** Whether the members that this one has relied on have stopped in order: its leader, or else a majority. */
+  #isExplainedByStops(): boolean {
+    return this.#inbox.imageOf(this.#leaderId)?.isEndOfStream ?? this.#inbox.isQuorumStopped(this.#view.voters);
+  }
+
+  #onElectionStarted({ isPlanned, reason }: ElectionStarted): void {
+    const { config, counters, logger, onError } = this.#dependencies;
+    counters.electionCount.increment();
+    if (counters.electionState.get() === ELECTION_STATES.CLOSED) {
+      this.#electionMs = logger.startTimer();
     }
+    const text = this.#leaderId < 0 ? reason : `${reason} (lastLeaderId=${this.#leaderId})`;
+    if (isPlanned || (this.#leaderId >= 0 && this.#isExplainedByStops())) {
+      logger.log('TERM_LEFT', `member ${config.clusterMemberId} leaves its term: ${text}`);
+    } else {
+      onError(new AeronError('CLUSTER_ELECTION', `election started: ${text}`, { category: 'WARN' }));
+    }
+  }
+
+  #onElectionState({ to, reason }: ElectionStateChanged): void {
+    const { config, counters, logger } = this.#dependencies;
+    counters.electionState.set(ELECTION_STATES[to]);
+    if (to === 'CLOSED') {
+      const { commitPosition, leaderMemberId, leadershipTermId } = this.#view;
+      const details = `leadershipTermId=${leadershipTermId} leaderId=${leaderMemberId} logPosition=${commitPosition} durationMs=${this.#electionMs()}`;
+      this.#leaderId = leaderMemberId;
+      logger.log('TERM_JOINED', `member ${config.clusterMemberId} ${reason}: ${details}`);
+    }
+  }
+
+  #logModuleState({ to }: ModuleStateChanged): void {
+    const { logger } = this.#dependencies;
+    // During an election, the member replays suspensions that are long over.
+    if (to === 'SUSPENDED' && this.#suspensionMs === undefined && this.#view.electionState === 'CLOSED') {
+      this.#suspensionMs = logger.startTimer();
+      logger.log('SUSPENDED', 'the cluster is suspended, and takes no messages');
+    } else if (to === 'ACTIVE' && this.#suspensionMs !== undefined) {
+      logger.log('RESUMED', `the cluster takes messages again: durationMs=${this.#suspensionMs()}`);
+      this.#suspensionMs = undefined;
+    }
+  }
+
+  #onModuleState(effect: ModuleStateChanged, nowNs: number): void {
+    const { config, counters, pauses } = this.#dependencies;
     counters.moduleState.set(MODULE_STATES[effect.to]);
     if (effect.to === 'SNAPSHOT') {
       this.#snapshotStartNs = nowNs;

@@ -5,7 +5,7 @@
  * continues to run the calls that need no space. Any other service gets no messages meanwhile. See
  * docs/internals/recovery.md#low-disks.
  */
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, OpenProblems } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import {
   DISK_LEVEL_TIMER_IDS,
@@ -75,6 +75,7 @@ export class StorageReserve {
   readonly #label: string;
   /** When each member has last said in a recovery probe that it lacks room. */
   readonly #reportedNsById = new Map<number, number>();
+  readonly #problems = new OpenProblems<'member' | 'cluster'>();
   #usableBytes = Number.POSITIVE_INFINITY;
   #loggedLevel: DiskLevel = DISK_OK;
   #checkAtNs = Number.NEGATIVE_INFINITY;
@@ -167,9 +168,10 @@ export class StorageReserve {
       const details = `usableSpace=${usableBytes} aeron.cluster.storage.reserve.bytes=${config.storageReserveBytes}`;
       const category = level === DISK_OK ? 'WARN' : 'ERROR';
       onError(new AeronError('STORAGE_SPACE', `${problem}: memberId=${membership.memberId} ${details}`, { category }));
+      this.#problems.begin('member', logger, 'STORAGE_SPACE');
       this.#wantsSnapshot = true;
-    } else if (level === DISK_OK && this.ownLevel !== DISK_OK) {
-      logger.log('PROBLEM_OVER', `member ${membership.memberId} has disk space again: usableSpace=${usableBytes}`);
+    } else if (level === DISK_OK && (this.ownLevel !== DISK_OK || (this.isNear && !isNear))) {
+      this.#problems.end('member', `member ${membership.memberId} has disk space again: usableSpace=${usableBytes}`);
     }
     this.#usableBytes = usableBytes;
     this.ownLevel = level;
@@ -199,8 +201,9 @@ export class StorageReserve {
       const problem = `the disks are low, so the cluster ${isShut ? 'takes no messages' : typedEffect}`;
       const advice = isShut ? 'Give these members more space' : 'Delete data, or give these members more space';
       onError(new AeronError('STORAGE_SPACE', `${problem}: memberIds=${lowIds}. ${advice}`));
+      this.#problems.begin('cluster', logger, 'STORAGE_SPACE');
     } else if (level === DISK_OK && this.clusterLevel !== DISK_OK) {
-      logger.log('PROBLEM_OVER', 'a majority has disk space again, so the cluster takes all messages');
+      this.#problems.end('cluster', 'a majority has disk space again, so the cluster takes all messages');
     }
     this.#wantsSnapshot ||= level > this.clusterLevel || lowIds.length > this.lowMemberIds.length;
     this.#show(level, lowIds);

@@ -29,6 +29,7 @@ import {
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, isAeronError, type Job } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
+import type { Voters } from '../../consensus/configuration.ts';
 import type {
   DiskReport,
   MemberMessage,
@@ -201,6 +202,7 @@ export class MemberInbox {
   readonly #subscription: Subscription;
   readonly #reader: PeerReader;
   readonly #gate: PeerGate;
+  readonly #imagesByMemberId = new Map<number, Image>();
   /** The argument of the current `poll`. */
   #handlers!: InboxHandlers;
   /** This field and the next come from the trailer of the current message. */
@@ -257,6 +259,16 @@ export class MemberInbox {
     return this.#gate.stranger;
   }
 
+  /** The image on which a member was last heard. A member that stops in order ends that stream. */
+  imageOf(memberId: number): Image | undefined {
+    return this.#imagesByMemberId.get(memberId);
+  }
+
+  /** Whether so many voters have stopped in order, or have not been heard since the start, that the rest is no quorum. */
+  isQuorumStopped({ ids, otherIds, quorum }: Voters): boolean {
+    return ids.length - otherIds.filter((id) => this.imageOf(id)?.isEndOfStream ?? true).length < quorum;
+  }
+
   /** See `PeerReader.wakes`. */
   wakes(job: Job): void {
     this.#reader.wakes(job, this.#subscription);
@@ -283,6 +295,9 @@ export class MemberInbox {
         return;
       }
       this.hasJavaPeer ||= wallMs === undefined;
+      if (memberId !== undefined) {
+        this.#imagesByMemberId.set(memberId, header.context as Image);
+      }
     }
     if (wallMs === undefined && 'leaderMemberId' in message) {
       Object.assign(message, { isFromJava: true });

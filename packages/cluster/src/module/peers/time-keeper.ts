@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The two clocks of a member: cluster time, which the log records, and the time of the consensus rules. */
 
-import { AeronError, elapsedNs, NS_PER_MS } from '@aeron/core/internal';
+import { AeronError, elapsedNs, NS_PER_MS, OpenProblems } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Effect } from '../../consensus/effects.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
@@ -14,6 +14,7 @@ export class TimeKeeper {
   readonly #dependencies: ModuleDependencies;
   readonly #view: ConsensusView;
   readonly #hasJavaPeer: () => boolean;
+  readonly #problems = new OpenProblems<number>();
   readonly #clocks: WallClocks;
   #isStarting = true;
 
@@ -73,9 +74,10 @@ export class TimeKeeper {
       // A late message carries an old reading, which looks like a clock that is behind.
       const doubt = offsetMs < 0 && memberId !== config.clusterMemberId ? ', unless its messages only arrive late' : '';
       const text = `the wall clock of member ${memberId} differs from cluster time: offsetMs=${offsetMs}; check its time service${doubt}`;
+      this.#problems.begin(memberId, logger, 'CLUSTER_CLOCK');
       onError(new AeronError('CLUSTER_CLOCK', text, { category: 'WARN' }));
     } else {
-      logger.log('PROBLEM_OVER', `the wall clock of member ${memberId} agrees with cluster time again`);
+      this.#problems.end(memberId, `the wall clock of member ${memberId} agrees with cluster time again`);
     }
   }
 }

@@ -30,6 +30,12 @@ export function* findIncarnation(dependencies: ModuleDependencies, member: Start
   const { record } = dependencies.memberFiles;
   const { origin } = record;
   const isAwaited = awaitsIncarnation(record);
+  if (isAwaited && origin !== undefined) {
+    dependencies.logger.log(
+      'RESTORED',
+      `the member starts from restored data, and begins a new incarnation of the cluster: sourceId=${origin.sourceId}`,
+    );
+  }
   const nextProbe = member.beginProbes({ isBootstrapping: record.incarnationId === undefined }, undefined);
   let decision = member.decide(NO_PROBE_RESULT, undefined);
   while (decision === undefined) {

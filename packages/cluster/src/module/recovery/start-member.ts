@@ -148,6 +148,10 @@ export function* startMember(
     hasAwaitedMembers: member.hasAwaitedMembers,
     isRejoining: config.rejoinEnabled && memberFiles.record.isRejoining,
   };
+  dependencies.logger.log(
+    'STATE_LOADED',
+    `the member starts from its disk: snapshotPosition=${snapshots?.logPosition ?? 'none'} logPosition=${recording.position}`,
+  );
   const started = { archive, syncLevel, recording, recovered, ...peers };
   counters.commitPosition.set(recovered.commitPosition);
   if (snapshots !== undefined) {
@@ -207,6 +211,11 @@ function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
       if (repairCause.kind !== 'EMPTY') {
         onError(new AeronError('REPAIR_NEEDED', `this member needs a repair: ${repairCause.reason}`));
         readiness.report(REPAIR_SUBJECT, 'REPAIR_NEEDED', `it is being repaired: ${repairCause.reason}`);
+      } else {
+        disk.logger.log(
+          'EMPTY_START',
+          'the member has an empty directory, and asks the others whether the cluster has data',
+        );
       }
       if (verdict.row === 'LOG_DAMAGED' && repairCause.kind === 'LOST') {
         // The cause is stored because the next start may not find it again: the log may look intact by now, and its

@@ -35,11 +35,15 @@ export class WaitReporter {
     const { code, text } = explainWait({ ...info, memberId, sourceId, voters });
     this.#probeCount = code === this.#code ? this.#probeCount + 1 : 1;
     this.#code = code;
-    if (this.#probeCount < PROBE_COUNT || text === this.#reportedText) {
+    if (this.#probeCount < PROBE_COUNT) {
+      return;
+    }
+    const isIntact = info.repairCause === undefined || info.repairCause.kind === 'EMPTY';
+    readiness.report(SUBJECT, code, text, code === 'WAITING_FOR_MEMBERS' && isIntact);
+    if (text === this.#reportedText) {
       return;
     }
     this.#reportedText = text;
-    readiness.report(SUBJECT, code, text);
     const advice = this.#adviceFor(code, info.repairCause);
     if (advice.length > 0) {
       const category = code === 'WAITING_FOR_RESTORE' ? 'WARN' : 'ERROR';

@@ -51,6 +51,8 @@ export class BackupRequests {
    * authenticator can't confuse two senders.
    */
   #nextSessionId = -2;
+  /** A backup repeats its query, and is logged only once. */
+  #lastBackupChannel: string | undefined;
 
   constructor(dependencies: SessionDependencies) {
     this.#dependencies = dependencies;
@@ -61,7 +63,10 @@ export class BackupRequests {
     switch (message.type) {
       case 'BackupQuery': {
         const logPosition = message.logPosition >= 0 ? message.logPosition : Number.POSITIVE_INFINITY;
-        this.#add(message, origin, (client) => this.#answerQuery(client, logPosition));
+        this.#add(message, origin, (client) => {
+          this.#logBackup(message.responseChannel);
+          return this.#answerQuery(client, logPosition);
+        });
         break;
       }
       case 'HeartbeatRequest':
@@ -159,6 +164,17 @@ export class BackupRequests {
     }
     // The answer waits for the end of an election, because the last term of this member may still be replaced.
     return view.electionState === 'CLOSED' && serve(client);
+  }
+
+  #logBackup(responseChannel: string): void {
+    const { logger, view } = this.#dependencies;
+    if (responseChannel !== this.#lastBackupChannel) {
+      this.#lastBackupChannel = responseChannel;
+      logger.log(
+        'BACKUP_PROGRESS',
+        `a backup asks for the snapshots and the log: logPosition=${view.commitPosition} responseChannel=${responseChannel}`,
+      );
+    }
   }
 
   #answerQuery({ stream, correlationId }: ConnectingClient, logPosition: number): boolean {

@@ -19,7 +19,13 @@ import {
 import { type SimulatedPlatform, testLogger, wokenPlatform } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { refuseNewerNode, withNodeDefaults } from '../../launcher/node-defaults.ts';
-import { closeInReverse, endingOnlyByFailure, type Part, startRestartable } from '../../launcher/start-parts.ts';
+import {
+  closeInReverse,
+  endingItsStreams,
+  endingOnlyByFailure,
+  type Part,
+  startRestartable,
+} from '../../launcher/start-parts.ts';
 import { assembleModule } from '../../module/assemble-module.ts';
 import {
   type ConsensusModuleDependencies,
@@ -141,7 +147,7 @@ export class NodeProcess {
     const { member, aeronDirectoryName } = (await planConsensusModule({ ...common, ...firstCode.module })).config;
     refuseNewerNode(platform.files, { properties, environment: {} });
     const driver = await MediaDriver.launch({ ...common, threadingMode: 'INVOKER' });
-    this.#add(this.#invoked('driver', driver));
+    this.#add(endingItsStreams(this.#invoked('driver', driver), driver.invoker));
     const aeron = Aeron.connectNow({ platform, aeronDirectoryName, errorHandler, useConductorAgentInvoker: true });
     this.aeron = aeron;
     const cnc = mapCncFile(platform, cncFilePath(aeronDirectoryName));

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Logs when another member stops, goes silent, or returns. A member that stops in order ends its stream of consensus
+ * messages, which tells that from a crash. Only a leader can notice silence, because followers talk only to it.
+ */
+import type { Image } from '@aeron/client';
+import { NS_PER_MS } from '@aeron/core/internal';
+import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import { USUAL_WAIT_MS } from '../../status/readiness.ts';
+import type { ModuleDependencies } from '../base/module-dependencies.ts';
+import type { MemberInbox } from '../peers/member-inbox.ts';
+
+const POLL_INTERVAL_MS = 100;
+/** A longer time between two polls is a pause of this member, which must not count against the others. */
+const LONGEST_STEP_MS = 500;
+const MIN_SILENCE_MS = 3000;
+const MISSED_HEARTBEAT_COUNT = 10;
+
+class Peer {
+  image: Image | undefined;
+  position = 0;
+  /** For how long it should have been heard, and was not. */
+  silentMs = 0;
+  /** For how much longer its stop or its start explains silence. */
+  excusedMs = USUAL_WAIT_MS;
+  state: 'HEARD' | 'STOPPED' | 'SILENT' = 'HEARD';
+  awaySinceMs = 0;
+}
+
+export class PeerWatch {
+  readonly #dependencies: ModuleDependencies;
+  readonly #view: ConsensusView;
+  readonly #inbox: MemberInbox;
+  readonly #peers = new Map<number, Peer>();
+  #nowMs = Number.NEGATIVE_INFINITY;
+
+  constructor(dependencies: ModuleDependencies, view: ConsensusView, inbox: MemberInbox) {
+    this.#dependencies = dependencies;
+    this.#view = view;
+    this.#inbox = inbox;
+  }
+
+  poll(nowNs: number): void {
+    const stepMs = Math.min(nowNs / NS_PER_MS - this.#nowMs, LONGEST_STEP_MS);
+    if (stepMs < POLL_INTERVAL_MS) {
+      return;
+    }
+    this.#nowMs = nowNs / NS_PER_MS;
+    for (const { id } of this.#dependencies.membership.others) {
+      const peer = this.#peers.get(id) ?? new Peer();
+      this.#peers.set(id, peer);
+      peer.excusedMs -= stepMs;
+      const image = this.#inbox.imageOf(id);
+      if (image !== undefined && (image !== peer.image || image.position !== peer.position)) {
+        this.#onHeard(id, peer, image);
+      } else if (peer.state === 'HEARD' && image?.isEndOfStream) {
+        this.#onStopped(id, peer);
+      } else {
+        this.#onUnheard(id, peer, stepMs);
+      }
+    }
+  }
+
+  #onHeard(id: number, peer: Peer, image: Image): void {
+    const { followerIdsInStep, leaderMemberId } = this.#view;
+    if (peer.state !== 'HEARD') {
+      const details = `peerId=${id} durationMs=${Math.round(this.#nowMs - peer.awaySinceMs)}`;
+      this.#dependencies.logger.log('MEMBER_BACK', `member ${id} is heard again: ${details}`);
+    }
+    // A member that has just started is silent while it loads its snapshot.
+    if (image !== peer.image) {
+      peer.excusedMs = USUAL_WAIT_MS;
+    } else if (peer.excusedMs > 0 && (id === leaderMemberId || followerIdsInStep.includes(id))) {
+      peer.excusedMs = 0;
+    }
+    peer.image = image;
+    peer.position = image.position;
+    peer.silentMs = 0;
+    peer.state = 'HEARD';
+  }
+
+  #onStopped(id: number, peer: Peer): void {
+    peer.state = 'STOPPED';
+    peer.excusedMs = USUAL_WAIT_MS;
+    peer.awaySinceMs = this.#nowMs;
+    this.#dependencies.logger.log('MEMBER_STOPPED', `member ${id} has closed its connection: peerId=${id}`);
+  }
+
+  #onUnheard(id: number, peer: Peer, stepMs: number): void {
+    const { config, logger } = this.#dependencies;
+    const leads = this.#view.role === 'LEADER' && this.#view.electionState === 'CLOSED';
+    const limitMs = Math.max(MIN_SILENCE_MS, (MISSED_HEARTBEAT_COUNT * config.leaderHeartbeatIntervalNs) / NS_PER_MS);
+    peer.silentMs = leads ? peer.silentMs + stepMs : 0;
+    if (peer.state === 'SILENT' || peer.silentMs < limitMs || peer.excusedMs > 0) {
+      return;
+    }
+    const text =
+      peer.state === 'STOPPED' ? 'has not come back after its stop' : 'is silent. It may be down, paused or cut off';
+    if (peer.state === 'HEARD') {
+      peer.awaySinceMs = this.#nowMs - peer.silentMs;
+    }
+    peer.state = 'SILENT';
+    logger.log(
+      'MEMBER_SILENT',
+      `member ${id} ${text}: peerId=${id} silentMs=${Math.round(this.#nowMs - peer.awaySinceMs)}`,
+    );
+  }
+}

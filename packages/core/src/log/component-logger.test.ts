@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+import {
+  AeronError,
+  AgentTerminationError,
+  ConfigurationError,
+  errorRecord,
+  type LogRecord,
+  loggerOf,
+  recordText,
+} from '@aeron/base/internal';
+import { pino } from 'pino';
+import { ThreadLog } from '../threads/thread-log.ts';
+import type { FromThread } from '../threads/thread-messages.ts';
+import { ComponentLogger } from './component-logger.ts';
+
+it('pino fits, and gets the level of the code, the member id and the fields', () => {
+  const lines: string[] = [];
+  const node = new ComponentLogger('node', pino({}, { write: (line) => lines.push(line) }));
+  node.memberId = 2;
+  const msg = 'it is silent: peerId=1 silentIds=1 channel=aeron:udp?endpoint=a:1. It said peerId=7 (isReplay=true)';
+  new ComponentLogger('consensus', node).log('MEMBER_SILENT', msg);
+  const fields = { peerId: 1, silentIds: '1', channel: 'aeron:udp?endpoint=a:1', isReplay: true };
+  expect(lines.map((line) => JSON.parse(line))).toMatchObject([
+    { level: 40, code: 'MEMBER_SILENT', component: 'consensus', memberId: 2, msg, fields },
+  ]);
+});
+
+it.each([
+  ['throws', () => JSON.parse('')],
+  ['rejects', async () => JSON.parse('')],
+])('a logger that %s costs only records, which are counted', async (_, fail) => {
+  const records: LogRecord[] = [];
+  let isBroken = true;
+  const logger = new ComponentLogger(
+    'test',
+    loggerOf((record) => (isBroken ? fail() : records.push(record))),
+  );
+  for (let i = 0; i < 3; i++) {
+    logger.log('STARTED', 'lost');
+    await Promise.resolve();
+  }
+  isBroken = false;
+  logger.log('STOPPED', 'kept');
+  expect(records).toMatchObject([{ code: 'LOG_DROPPED', fields: { count: 3 } }, { message: 'kept' }]);
+});
+
+it('refuses a logger without the methods', () => {
+  expect(() => new ComponentLogger('test', console.log as never)).toThrow('needs the methods info, warn, error');
+});
+
+it('each line of a text has time and level, and no control character', () => {
+  expect(recordText(errorRecord(new AeronError('SECURITY', 'a\r\x1b\nb'), 'driver', 0)).split('\n')).toEqual([
+    '1970-01-01T00:00:00.000Z WARN  driver: a   [SECURITY]',
+    '1970-01-01T00:00:00.000Z WARN  driver| b',
+  ]);
+});
+
+it.each([
+  ['a bug', new TypeError('x is undefined'), true],
+  ['refused settings', new ConfigurationError('the port is missing'), false],
+  ['a deliberate end', new AgentTerminationError('this release is too old'), false],
+  ['data of a newer release', new AeronError('FORMAT_TOO_NEW', 'templateId=1999'), false],
+])('the end of a server has a stack only for a bug: %s', (_, cause, hasStack) => {
+  const { stack } = errorRecord(new AgentTerminationError("it can't start", { cause }), 'service', 0);
+  expect(stack).toBe(hasStack ? cause.stack : undefined);
+});
+
+it('a thread whose owner is blocked queues a bounded number of records, and its warnings get out', async () => {
+  const posted: FromThread[] = [];
+  const log = new ThreadLog((message) => posted.push(message));
+  const overdue = new Promise((resolve) => {
+    log.fallback = loggerOf(resolve);
+  });
+  const logger = new ComponentLogger('test', log.logger);
+  logger.log('SERVICE_HANGS', 'a service hangs');
+  for (let i = 0; i < 1500; i++) {
+    logger.log('STARTED', '');
+  }
+  expect(posted).toHaveLength(1000);
+  expect(await overdue).toMatchObject({ code: 'SERVICE_HANGS' });
+});

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What members log about changes of state. */
+import type { ClusteredService } from '@aeron/cluster';
+import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { ClusterTool } from '@aeron/cluster/tools/cluster-tool';
+import { verdictsOnEdges } from '../advice/edges.ts';
+import { restartInOrder } from '../advice/episodes.ts';
+import { claimsOf } from '../advice/truth.ts';
+
+jest.setTimeout(300_000);
+
+const service = (): ClusteredService => ({ onSessionMessage: () => undefined, onTakeSnapshot: () => [] });
+const PROPERTIES = { 'aeron.cluster.cycle.threshold': '1s', 'aeron.cluster.service.cycle.threshold': '1s' };
+let trace: string[];
+
+async function run(nodes: number, script: (cluster: SimulatedCluster, leader: SimulatedNode) => Promise<void>) {
+  trace = [];
+  const options = { service, nodes, stepMs: 16, properties: PROPERTIES, log: (line: string) => trace.push(line) };
+  await simulate(options, async (cluster) => {
+    cluster.setCalmStep(80);
+    await cluster.until(() => cluster.nodes.every(({ isReady }) => isReady));
+    await script(cluster, await cluster.awaitLeader());
+  });
+  expect(verdictsOnEdges(trace)).toEqual([]);
+}
+
+const logged = (code: string): string[] => trace.filter((line) => line.endsWith(`[${code}]`));
+const warnings = (): string[] => claimsOf(trace).flatMap(({ isWarning, text }) => (isWarning ? text : []));
+
+it('a start, a rolling restart, and a slow stop and start of all members log no warning', () =>
+  run(3, async (cluster) => {
+    await restartInOrder(cluster);
+    expect(warnings()).toEqual([]);
+    expect(logged('WAITING').join()).toContain('problem=NO_QUORUM_HEARD');
+  }));
+
+it.each([
+  ['kill', 'is silent', 5000],
+  ['stop', 'has not come back', 65_000],
+] as const)('after the %s of a follower, the leader warns once that it %s', (end, text, limitMs) =>
+  run(3, async (cluster, leader) => {
+    const follower = cluster.nodes.find((node) => node !== leader) as SimulatedNode;
+    await cluster.advance(1000);
+    await follower[end]();
+    await cluster.until(() => warnings().length > 0, limitMs);
+    await cluster.throughout(15_000, () => expect(logged('MEMBER_STOPPED').length > 0).toBe(end === 'stop'));
+    follower.start();
+    await cluster.until(() => follower.isReady && logged('MEMBER_BACK').length > 0);
+    expect(logged('MEMBER_SILENT')).toEqual([expect.stringContaining(`member ${follower.id} ${text}`)]);
+  }),
+);
+
+it('each command of an operator is logged once, and so is what it causes', () =>
+  run(1, async (cluster, { host }) => {
+    const tool = new ClusterTool('/data/cluster', { platform: cluster.world.platform(host.name), print() {} });
+    for (const command of ['snapshot', 'suspend', 'resume']) {
+      await tool.run(command);
+    }
+    await cluster.until(() => logged('RESUMED').length === 1);
+    expect(
+      logged('OPERATOR_COMMAND')
+        .join()
+        .match(/(?<=command=)\w+/g),
+    ).toEqual(['SNAPSHOT', 'SUSPEND', 'RESUME']);
+    const counts = ['SNAPSHOT_TAKEN', 'RECORDING_STARTED', 'RECORDING_ENDED'].map((code) => logged(code).length);
+    expect(counts).toEqual([1, 3, 2]);
+  }));
