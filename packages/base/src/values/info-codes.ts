@@ -31,7 +31,7 @@ export const INFO_CODES = /* @__PURE__ */ widenTexts({
   // A member.
   TERM_JOINED: 'An election has ended for this member, which now leads or follows.',
   TERM_LEFT: 'A member has left its term, because a member has transferred leadership or has stopped in order.',
-  MEMBER_STOPPED: 'Another member has closed its connection, as it does when it stops in order.',
+  MEMBER_STOPPED: 'Another member has announced that it stops in order.',
   MEMBER_BACK: 'A member that had stopped or was silent is heard again.',
   MEMBERSHIP: 'A member has joined a cluster, or the list of members changes.',
   OPERATOR_COMMAND: 'A tool has asked a member for an action.',
@@ -45,6 +45,6 @@ export const INFO_CODES = /* @__PURE__ */ widenTexts({
   REPAIR_PROGRESS: 'A member has finished a step of its repair.',
   BACKUP_PROGRESS: 'A backup has asked a member for its data, or has copied some.',
   BACKUP_STATE: 'A backup has begun to follow the log, or asks the members again.',
-  PAUSES: 'A member or a service had pauses of less than 1 s. They are summed up once a minute.',
+  PAUSES: 'A member or a service had pauses of less than 1 s, or of less than 5 s soon after a LONG_PAUSE. They are summed up once a minute.',
   FEATURE_LEVEL: 'The feature level of a typed service has risen.',
 });

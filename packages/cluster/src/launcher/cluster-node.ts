@@ -44,9 +44,9 @@ import {
 import { startServiceThread } from './service-thread.ts';
 import {
   closeInReverse,
-  endingItsStreams,
   endingOnlyByFailure,
   type Part,
+  sendingBeforeClose,
   startParts,
   startRestartable,
 } from './start-parts.ts';
@@ -253,7 +253,7 @@ class NodeLauncher {
     }
     const driver = await MediaDriver.launch({ ...options, platform: this.#platform });
     this.#agent.add('driver', driver.invoker);
-    return endingItsStreams(driver, driver.invoker);
+    return sendingBeforeClose(driver, driver.invoker);
   }
 
   async #startArchive(): Promise<Part> {

@@ -104,14 +104,11 @@ export function endingOnlyByFailure(part: Part): Part {
   return { closed: part.closed.then(() => new Promise(() => undefined)), close: () => part.close() };
 }
 
-/** Enough for a driver to send the last messages of a member, and to take the commands that close its streams. */
+/** Enough for a driver to work off the commands of the closed parts, and to send. */
 const LAST_CYCLE_COUNT = 32;
 
-/**
- * Wraps an invoked driver, so that it ends the streams of the closed parts before it closes. By that, the other members
- * tell a stop from a crash.
- */
-export function endingItsStreams(driver: Part, invoker: { invoke(): number }): Part {
+/** Wraps an invoked driver, so that the last message of its member gets out before it closes. */
+export function sendingBeforeClose(driver: Part, invoker: { invoke(): number }): Part {
   const close = async (): Promise<void> => {
     for (let i = 0; i < LAST_CYCLE_COUNT; i++) {
       invoker.invoke();

@@ -384,6 +384,14 @@ export class ActiveMember {
     }
   }
 
+  /** Tells the other members that the coming silence is no crash. A removed member is no longer missed. */
+  announceStop(): void {
+    const { memberId, members, others } = this.#logDependencies.membership;
+    for (const { id } of members.some(({ id }) => id === memberId) ? others : []) {
+      this.#links.send(id, { type: 'MemberStopping', memberId });
+    }
+  }
+
   /** Ends the member and its services without notifying the cluster. */
   close(): void {
     const { archive, catchupReplays, serviceLink, streams } = this.#logDependencies;

@@ -46,6 +46,7 @@ export class ConsensusModuleAgent implements Agent {
   readonly #startJob: Job;
   #nextSlowWorkNs = Number.NEGATIVE_INFINITY;
   #markFileAtNs = 0;
+  #hasFailed = false;
 
   constructor(dependencies: MemberDependencies, markFile: MarkFile, archiveConfig: ArchiveClientConfig) {
     const { agentRoleName, clusterId, clusterMemberId } = dependencies.shared.config;
@@ -79,6 +80,7 @@ export class ConsensusModuleAgent implements Agent {
       if (!isAeronError(error, 'TERMINATED')) {
         this.#member?.housekeeping.onFailure(toError(error));
       }
+      this.#hasFailed ||= error instanceof AgentTerminationError && !error.isExpected;
       throw error;
     }
   }
@@ -86,6 +88,9 @@ export class ConsensusModuleAgent implements Agent {
   onClose(): void {
     this.#starting?.return(undefined as never);
     this.#dependencies.shared.pauses.close();
+    if (!this.#hasFailed) {
+      this.#member?.announceStop();
+    }
     this.#member?.close();
   }
 

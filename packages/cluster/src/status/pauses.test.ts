@@ -51,15 +51,15 @@ it('counts each pause after the start, and sums up the short ones once a minute'
     world.step(200 * NS_PER_MS);
   }
   pauses.poll(platform.clock.nanoTime());
-  pauses.report(900 * NS_PER_MS, 'a cause');
   pauses.report(1000 * NS_PER_MS, 'a grave cause');
+pauses.report(1900 * NS_PER_MS, 'a cause');
   world.step(60e9);
   pauses.poll(platform.clock.nanoTime());
   expect(count).toBe(14);
   expect(lines).toEqual([
     'short pauses in the last minute: count=1 totalMs=150. In the longest, member 0 has paused for 150 ms: the cause is unknown [PAUSES]',
     'member 0 has paused for 1000 ms: a grave cause (durationMs=1000) [LONG_PAUSE]',
-    'short pauses in the last minute: count=12 totalMs=2550. In the longest, member 0 has paused for 900 ms: a cause [PAUSES]',
+    'short pauses in the last minute: count=12 totalMs=3550. In the longest, member 0 has paused for 1900 ms: a cause [PAUSES]',
   ]);
 });
 

@@ -24,6 +24,8 @@ const SAMPLE_INTERVAL_NS = 20 * NS_PER_MS;
 const REPORT_DELAY_NS = 100 * NS_PER_MS;
 /** Shorter pauses share one record in each period, so that a busy machine does not flood the log. */
 const LONG_PAUSE_NS = 1e9;
+/** After a long pause, this is the limit for one period. */
+const REPEATED_LONG_PAUSE_NS = 5e9;
 const PERIOD_NS = 60e9;
 /** A cause is named only if it took at least this fraction of the pause. */
 const MIN_FRACTION = 0.2;
@@ -108,6 +110,8 @@ export class Pauses {
   #earlierSample: ThreadTimes | undefined;
   #isWatching = false;
   #periodEndNs = Number.NEGATIVE_INFINITY;
+#longPauseAtNs = Number.NEGATIVE_INFINITY;
+#lastStallNs = 0;
   /** The short pauses that have no record yet. */
   #short = NO_PAUSES;
 
@@ -145,8 +149,9 @@ export class Pauses {
   readonly onStall = (durationNs: number): void => {
     const nowNs = this.#dependencies.platform.clock.nanoTime();
     // A stall that was just recorded is not recorded again. A module that shares its thread can run several times in
-    // one pass, and learns of the same stall each time.
-    if (!this.#isWatching || nowNs - this.stallEndNs < durationNs / 2) {
+    // one pass, and learns of the same stall each time. On a real clock, no two stalls are equally long.
+const isSame = this.#watch !== undefined && durationNs === this.#lastStallNs;
+    if (!this.#isWatching || isSame || nowNs - this.stallEndNs < durationNs / 2) {
       return;
     }
     const [before, after] = [this.#earlierSample ?? this.#sample, this.#watch?.times()];
@@ -159,6 +164,7 @@ export class Pauses {
     this.#sample = after;
     this.#earlierSample = undefined;
     this.stallEndNs = nowNs;
+this.#lastStallNs = durationNs;
     this.#stalls.push({ durationNs, endNs: this.stallEndNs, scheduler, syncingNs, work: this.takeWork?.() });
     this.#count();
   };
@@ -182,9 +188,11 @@ export class Pauses {
   }
 
   #log(durationNs: number, cause: string): void {
-    const { logger, subject } = this.#dependencies;
+    const { logger, platform, subject } = this.#dependencies;
+const nowNs = platform.clock.nanoTime();
     const text = `${subject} has paused for ${inMs(durationNs)} ms: ${cause}`;
-    if (durationNs >= LONG_PAUSE_NS) {
+    if (durationNs >= (nowNs < this.#longPauseAtNs + PERIOD_NS ? REPEATED_LONG_PAUSE_NS : LONG_PAUSE_NS)) {
+this.#longPauseAtNs = nowNs;
       logger.log('LONG_PAUSE', `${text} (durationMs=${inMs(durationNs)})`);
       return;
     }

@@ -104,3 +104,13 @@ export const memberBuild = message(
   { memberId: SENDER.at(0), newestLevel: NEWEST_LEVEL.at(4), build: BUILD },
   { doc: 'A member tells its leader which code it runs, so that an operator can see that. It decides nothing.' },
 );
+
+export const memberStopping = message(
+  cluster,
+  1015,
+  'MemberStopping',
+  { memberId: SENDER.at(0) },
+  {
+    doc: 'The last message of a member that stops in order, so that the others log no warning. It decides no election.',
+  },
+);

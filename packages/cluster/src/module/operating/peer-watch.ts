@@ -1,14 +1,8 @@
-// SPDX-License-Identifier: Apache-2.0
-/**
- * Logs when another member stops, goes silent, or returns. A member that stops in order ends its stream of consensus
- * messages, which tells that from a crash. Only a leader can notice silence, because followers talk only to it.
- */
-import type { Image } from '@aeron/client';
 import { NS_PER_MS } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import { USUAL_WAIT_MS } from '../../status/readiness.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
-import type { MemberInbox } from '../peers/member-inbox.ts';
+import type { Contact, MemberInbox } from '../peers/member-inbox.ts';
 
 const POLL_INTERVAL_MS = 100;
 /** A longer time between two polls is a pause of this member, which must not count against the others. */
@@ -17,8 +11,7 @@ const MIN_SILENCE_MS = 3000;
 const MISSED_HEARTBEAT_COUNT = 10;
 
 class Peer {
-  image: Image | undefined;
-  position = 0;
+  contact: Contact | undefined;
   /** For how long it should have been heard, and was not. */
   silentMs = 0;
   /** For how much longer its stop or its start explains silence. */
@@ -50,40 +43,41 @@ export class PeerWatch {
       const peer = this.#peers.get(id) ?? new Peer();
       this.#peers.set(id, peer);
       peer.excusedMs -= stepMs;
-      const image = this.#inbox.imageOf(id);
-      if (image !== undefined && (image !== peer.image || image.position !== peer.position)) {
-        this.#onHeard(id, peer, image);
-      } else if (peer.state === 'HEARD' && image?.isEndOfStream) {
+      const contact = this.#inbox.lastContact(id);
+      if (contact === undefined || contact === peer.contact) {
+        this.#onUnheard(id, peer, stepMs);
+      } else if (contact.hasStopped) {
         this.#onStopped(id, peer);
       } else {
-        this.#onUnheard(id, peer, stepMs);
+        this.#onHeard(id, peer, contact);
       }
+      peer.contact = contact;
     }
   }
 
-  #onHeard(id: number, peer: Peer, image: Image): void {
+  #onHeard(id: number, peer: Peer, { imageId }: Contact): void {
     const { followerIdsInStep, leaderMemberId } = this.#view;
     if (peer.state !== 'HEARD') {
       const details = `peerId=${id} durationMs=${Math.round(this.#nowMs - peer.awaySinceMs)}`;
       this.#dependencies.logger.log('MEMBER_BACK', `member ${id} is heard again: ${details}`);
     }
     // A member that has just started is silent while it loads its snapshot.
-    if (image !== peer.image) {
+    if (imageId !== peer.contact?.imageId) {
       peer.excusedMs = USUAL_WAIT_MS;
     } else if (peer.excusedMs > 0 && (id === leaderMemberId || followerIdsInStep.includes(id))) {
       peer.excusedMs = 0;
     }
-    peer.image = image;
-    peer.position = image.position;
     peer.silentMs = 0;
     peer.state = 'HEARD';
   }
 
   #onStopped(id: number, peer: Peer): void {
+    if (peer.state !== 'STOPPED') {
+      this.#dependencies.logger.log('MEMBER_STOPPED', `member ${id} stops in order: peerId=${id}`);
+    }
     peer.state = 'STOPPED';
     peer.excusedMs = USUAL_WAIT_MS;
     peer.awaySinceMs = this.#nowMs;
-    this.#dependencies.logger.log('MEMBER_STOPPED', `member ${id} has closed its connection: peerId=${id}`);
   }
 
   #onUnheard(id: number, peer: Peer, stepMs: number): void {

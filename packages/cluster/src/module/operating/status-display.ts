@@ -157,7 +157,7 @@ export class StatusDisplay {
 
   /** Whether the members that this one has relied on have stopped in order: its leader, or else a majority. */
   #isExplainedByStops(): boolean {
-    return this.#inbox.imageOf(this.#leaderId)?.isEndOfStream ?? this.#inbox.isQuorumStopped(this.#view.voters);
+    return this.#inbox.lastContact(this.#leaderId)?.hasStopped ?? this.#inbox.isQuorumStopped(this.#view.voters);
   }
 
   #onElectionStarted({ isPlanned, reason }: ElectionStarted): void {

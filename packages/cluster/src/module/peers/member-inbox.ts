@@ -69,6 +69,8 @@ interface OwnedMessages {
   readonly digests: DigestMessage;
   readonly configurations: ConfigurationMessage;
   readonly changes: ChangeMessage;
+  /** The inbox notes this message itself. */
+  readonly inbox: { readonly type: 'MemberStopping'; readonly memberId: number };
   readonly backups: BackupMessage;
 }
 
@@ -144,6 +146,7 @@ function routes(deliver: Deliver): Required<Pick<SbeHandlers<ClusterMessages, He
     NoServiceDigest: (m, header) => deliver(header, 'digests', decode('NoServiceDigest', m), m.memberId),
     MemberConfiguration: (m, header) => deliver(header, 'configurations', decode('MemberConfiguration', m)),
     MemberBuild: (m, header) => deliver(header, 'changes', decode('MemberBuild', m), m.memberId),
+    MemberStopping: (m, header) => deliver(header, 'inbox', decode('MemberStopping', m), m.memberId),
     MemberRequest: (m, header) => deliver(header, 'changes', decode('MemberRequest', m), m.memberId),
     MemberResponse: (m, header) => deliver(header, 'changes', decode('MemberResponse', m), m.memberId),
     BackupQuery: (m, header) => deliver(header, 'backups', decode('BackupQuery', m)),
@@ -195,6 +198,14 @@ function checkLogFormat({ memberId, mtuLength, snapshots, termBufferLength }: Di
   }
 }
 
+/** What was last heard from another member. */
+export interface Contact {
+  /** It changes with each start of that member. */
+  readonly imageId: number;
+  /** Whether the message has announced an orderly stop. */
+  readonly hasStopped: boolean;
+}
+
 export class MemberInbox {
   /** Whether a message from a Java member has arrived. */
   hasJavaPeer = false;
@@ -202,7 +213,7 @@ export class MemberInbox {
   readonly #subscription: Subscription;
   readonly #reader: PeerReader;
   readonly #gate: PeerGate;
-  readonly #imagesByMemberId = new Map<number, Image>();
+  readonly #contacts = new Map<number, Contact>();
   /** The argument of the current `poll`. */
   #handlers!: InboxHandlers;
   /** This field and the next come from the trailer of the current message. */
@@ -259,14 +270,14 @@ export class MemberInbox {
     return this.#gate.stranger;
   }
 
-  /** The image on which a member was last heard. A member that stops in order ends that stream. */
-  imageOf(memberId: number): Image | undefined {
-    return this.#imagesByMemberId.get(memberId);
+  /** Each message of the member makes a new object. Undefined if it has not been heard. */
+  lastContact(memberId: number): Contact | undefined {
+    return this.#contacts.get(memberId);
   }
 
   /** Whether so many voters have stopped in order, or have not been heard since the start, that the rest is no quorum. */
   isQuorumStopped({ ids, otherIds, quorum }: Voters): boolean {
-    return ids.length - otherIds.filter((id) => this.imageOf(id)?.isEndOfStream ?? true).length < quorum;
+    return ids.length - otherIds.filter((id) => this.lastContact(id)?.hasStopped ?? true).length < quorum;
   }
 
   /** See `PeerReader.wakes`. */
@@ -295,14 +306,14 @@ export class MemberInbox {
         return;
       }
       this.hasJavaPeer ||= wallMs === undefined;
-      if (memberId !== undefined) {
-        this.#imagesByMemberId.set(memberId, header.context as Image);
-      }
     }
     if (wallMs === undefined && 'leaderMemberId' in message) {
       Object.assign(message, { isFromJava: true });
     }
     const { correlationId: imageId, identity } = header.context as Image;
+    if (memberId !== undefined) {
+      this.#contacts.set(memberId, { imageId, hasStopped: message.type === 'MemberStopping' });
+    }
     owners[owner]?.(message, { imageId, identity, memberId, wallMs, hasIncarnation: this.#hasIncarnation });
   };
 }

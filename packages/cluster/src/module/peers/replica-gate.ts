@@ -37,6 +37,7 @@ const STANDBY_MESSAGES: ReadonlySet<string> = new Set([
   'NoServiceDigest',
   'MemberRequest',
   'MemberBuild',
+  'MemberStopping',
 ]);
 
 export class ReplicaGate {

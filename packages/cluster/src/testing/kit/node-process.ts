@@ -21,9 +21,9 @@ import { MediaDriver } from '@aeron/driver';
 import { refuseNewerNode, withNodeDefaults } from '../../launcher/node-defaults.ts';
 import {
   closeInReverse,
-  endingItsStreams,
   endingOnlyByFailure,
   type Part,
+  sendingBeforeClose,
   startRestartable,
 } from '../../launcher/start-parts.ts';
 import { assembleModule } from '../../module/assemble-module.ts';
@@ -147,7 +147,7 @@ export class NodeProcess {
     const { member, aeronDirectoryName } = (await planConsensusModule({ ...common, ...firstCode.module })).config;
     refuseNewerNode(platform.files, { properties, environment: {} });
     const driver = await MediaDriver.launch({ ...common, threadingMode: 'INVOKER' });
-    this.#add(endingItsStreams(this.#invoked('driver', driver), driver.invoker));
+    this.#add(sendingBeforeClose(this.#invoked('driver', driver), driver.invoker));
     const aeron = Aeron.connectNow({ platform, aeronDirectoryName, errorHandler, useConductorAgentInvoker: true });
     this.aeron = aeron;
     const cnc = mapCncFile(platform, cncFilePath(aeronDirectoryName));

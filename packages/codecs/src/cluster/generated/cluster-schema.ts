@@ -42,6 +42,7 @@ import { MemberConfigurationFlyweight } from './member-configuration.ts';
 import { MemberJoinRequestFlyweight } from './member-join-request.ts';
 import { MemberRequestFlyweight } from './member-request.ts';
 import { MemberResponseFlyweight } from './member-response.ts';
+import { MemberStoppingFlyweight } from './member-stopping.ts';
 import { MembershipChangeEventFlyweight } from './membership-change-event.ts';
 import { ModuleGreetingFlyweight } from './module-greeting.ts';
 import { NewLeaderEventFlyweight } from './new-leader-event.ts';
@@ -180,6 +181,7 @@ export const CLUSTER_SCHEMA = {
     MemberResponse: { templateId: 1012, sinceVersion: 0, Flyweight: MemberResponseFlyweight },
     MemberJoinRequest: { templateId: 1013, sinceVersion: 0, Flyweight: MemberJoinRequestFlyweight },
     MemberBuild: { templateId: 1014, sinceVersion: 0, Flyweight: MemberBuildFlyweight },
+    MemberStopping: { templateId: 1015, sinceVersion: 0, Flyweight: MemberStoppingFlyweight },
     ServiceDigest: { templateId: 1130, sinceVersion: 0, Flyweight: ServiceDigestFlyweight },
     NoServiceDigest: { templateId: 1131, sinceVersion: 0, Flyweight: NoServiceDigestFlyweight },
     ReleaseAnswers: { templateId: 1132, sinceVersion: 0, Flyweight: ReleaseAnswersFlyweight },

@@ -52,6 +52,7 @@ export * from './member-configuration.ts';
 export * from './member-join-request.ts';
 export * from './member-request.ts';
 export * from './member-response.ts';
+export * from './member-stopping.ts';
 export * from './membership-change-event.ts';
 export * from './module-greeting.ts';
 export * from './new-leader-event.ts';
