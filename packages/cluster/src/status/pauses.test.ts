@@ -52,7 +52,7 @@ it('counts each pause after the start, and sums up the short ones once a minute'
   }
   pauses.poll(platform.clock.nanoTime());
   pauses.report(1000 * NS_PER_MS, 'a grave cause');
-pauses.report(1900 * NS_PER_MS, 'a cause');
+  pauses.report(1900 * NS_PER_MS, 'a cause');
   world.step(60e9);
   pauses.poll(platform.clock.nanoTime());
   expect(count).toBe(14);

@@ -110,8 +110,8 @@ export class Pauses {
   #earlierSample: ThreadTimes | undefined;
   #isWatching = false;
   #periodEndNs = Number.NEGATIVE_INFINITY;
-#longPauseAtNs = Number.NEGATIVE_INFINITY;
-#lastStallNs = 0;
+  #longPauseAtNs = Number.NEGATIVE_INFINITY;
+  #lastStallNs = 0;
   /** The short pauses that have no record yet. */
   #short = NO_PAUSES;
 
@@ -150,7 +150,7 @@ export class Pauses {
     const nowNs = this.#dependencies.platform.clock.nanoTime();
     // A stall that was just recorded is not recorded again. A module that shares its thread can run several times in
     // one pass, and learns of the same stall each time. On a real clock, no two stalls are equally long.
-const isSame = this.#watch !== undefined && durationNs === this.#lastStallNs;
+    const isSame = this.#watch !== undefined && durationNs === this.#lastStallNs;
     if (!this.#isWatching || isSame || nowNs - this.stallEndNs < durationNs / 2) {
       return;
     }
@@ -164,7 +164,7 @@ const isSame = this.#watch !== undefined && durationNs === this.#lastStallNs;
     this.#sample = after;
     this.#earlierSample = undefined;
     this.stallEndNs = nowNs;
-this.#lastStallNs = durationNs;
+    this.#lastStallNs = durationNs;
     this.#stalls.push({ durationNs, endNs: this.stallEndNs, scheduler, syncingNs, work: this.takeWork?.() });
     this.#count();
   };
@@ -189,10 +189,10 @@ this.#lastStallNs = durationNs;
 
   #log(durationNs: number, cause: string): void {
     const { logger, platform, subject } = this.#dependencies;
-const nowNs = platform.clock.nanoTime();
+    const nowNs = platform.clock.nanoTime();
     const text = `${subject} has paused for ${inMs(durationNs)} ms: ${cause}`;
     if (durationNs >= (nowNs < this.#longPauseAtNs + PERIOD_NS ? REPEATED_LONG_PAUSE_NS : LONG_PAUSE_NS)) {
-this.#longPauseAtNs = nowNs;
+      this.#longPauseAtNs = nowNs;
       logger.log('LONG_PAUSE', `${text} (durationMs=${inMs(durationNs)})`);
       return;
     }
