@@ -24,7 +24,6 @@ export {
   isPowerOfTwo,
   kindOf,
   type LogCode,
-  type LogRecord,
   loggerOf,
   MAX_LIST_HEADER_LENGTH,
   mix,
@@ -42,7 +41,6 @@ export {
   TURN_BUDGET_NS,
   Turns,
   toError,
-  WARNING_CODES,
   widenTexts,
 } from '@aeron/base/internal';
 export * from './agent/agent-invoker.ts';

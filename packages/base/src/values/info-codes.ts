@@ -45,6 +45,7 @@ export const INFO_CODES = /* @__PURE__ */ widenTexts({
   REPAIR_PROGRESS: 'A member has finished a step of its repair.',
   BACKUP_PROGRESS: 'A backup has asked a member for its data, or has copied some.',
   BACKUP_STATE: 'A backup has begun to follow the log, or asks the members again.',
-  PAUSES: 'A member or a service had pauses of less than 1 s, or of less than 5 s soon after a LONG_PAUSE. They are summed up once a minute.',
+  PAUSES:
+    'A member or a service had pauses of less than 1 s, or of less than 5 s soon after a LONG_PAUSE. They are summed up once a minute.',
   FEATURE_LEVEL: 'The feature level of a typed service has risen.',
 });

@@ -1,3 +1,7 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Runs a service in a worker thread, so that the member keeps sending heartbeats and votes whatever the service does.
+ */
 import {
   type ComponentLogger,
   describeSettings,

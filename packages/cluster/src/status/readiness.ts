@@ -49,7 +49,8 @@ export class Readiness {
       elapsedMs: logger.startTimer(),
       ends: new Map(),
     };
-    const isWarned = problem.isWarned || !isUsual || problem.elapsedMs() >= USUAL_WAIT_MS;
+    // Only the first report of a code decides, because the signs of a start or a stop fade before the wait is over.
+    const isWarned = problem.isWarned || (!isUsual && !problem.ends.has(code)) || problem.elapsedMs() >= USUAL_WAIT_MS;
     if (problem.reason === reason && problem.isWarned === isWarned) {
       return;
     }

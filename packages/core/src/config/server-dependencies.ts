@@ -9,7 +9,7 @@ import type { Platform } from '../platform/platform.ts';
 export interface ServerDependencies {
   /** Called for errors and warnings. They are also recorded in the error log. */
   readonly errorHandler?: ErrorHandler;
-  /** Receives the log records. By default, warnings and errors go to standard error, and so do all records of a member. */
+  /** Receives the log records. By default, warnings and errors go to standard error, and also `info` of a member. */
   readonly logger?: Logger | undefined;
   /** Settings from a properties file. Options and the environment have priority. */
   readonly properties?: Readonly<Record<string, string | undefined>>;

@@ -39,7 +39,7 @@ export function standardOptionsOf(logger: Logger): StandardLogOptions | undefine
   return (logger as Partial<StandardLogger>).standardOptions;
 }
 
-/** The default of a server inside an application. It is silent while all is well, unless the settings were asked for. */
+/** The default of a server inside an application. It is silent while all is well, unless it prints its settings. */
 export function quietLogger({ printConfiguration = false } = {}): Logger {
   return standardLogger({ logLevel: printConfiguration ? 'info' : 'warn', usesStandardOutput: true });
 }

@@ -1,3 +1,8 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Logs when another member stops, goes silent, or returns. Only a leader can notice silence, because followers talk
+ * only to it.
+ */
 import { NS_PER_MS } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import { USUAL_WAIT_MS } from '../../status/readiness.ts';

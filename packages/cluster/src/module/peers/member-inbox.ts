@@ -275,7 +275,7 @@ export class MemberInbox {
     return this.#contacts.get(memberId);
   }
 
-  /** Whether so many voters have stopped in order, or have not been heard since the start, that the rest is no quorum. */
+  /** Whether so many voters have stopped in order, or have not been heard yet, that the rest is no quorum. */
   isQuorumStopped({ ids, otherIds, quorum }: Voters): boolean {
     return ids.length - otherIds.filter((id) => this.lastContact(id)?.hasStopped ?? true).length < quorum;
   }

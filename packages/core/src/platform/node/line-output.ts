@@ -17,7 +17,7 @@ interface QueuedText {
   readonly lineCount: number;
 }
 
-export class LineOutput {
+class LineOutput {
   readonly #descriptor: number;
   readonly #mayBlock: boolean;
   readonly #queue: QueuedText[] = [];
