@@ -111,7 +111,7 @@ export class StatusDisplay {
       this.#dependencies.readiness.clear('consensus');
     } else {
       const needsQuorum = problem.code === 'NO_QUORUM_HEARD' || problem.code === 'LOG_STALLED';
-      const isUsual = needsQuorum && this.#isExplainedByStops();
+      const isUsual = needsQuorum && this.#isExplainedByStops() && this.#inbox.isQuorumStopped(this.#view.voters);
       this.#dependencies.readiness.report('consensus', problem.code, problem.text, isUsual);
     }
   }
