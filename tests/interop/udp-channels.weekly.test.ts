@@ -32,7 +32,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
 
     beforeAll(async () => {
       publisher = await setting.client(clientOf(publisherDriver), await setting.driver(publisherDriver, SETTINGS));
-      const receiver = await setting.driver(subscriberDriver, { ...SETTINGS, [TERM_LIMIT]: '1g' });
+      const receiver = await setting.driver(subscriberDriver, SETTINGS);
       subscriber = await setting.client(clientOf(subscriberDriver), receiver);
       receiverView = DriverView.open(receiver.directory);
     }, 60 * SECONDS);
@@ -287,9 +287,9 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
     });
 
     if (publisherDriver === 'java') {
-      it('refuses a term beyond the default limit, and both drivers show that', async () => {
+      it('refuses a term beyond the limit, and both drivers show that', async () => {
         const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;
-        const strict = await setting.driver(subscriberDriver, SETTINGS);
+        const strict = await setting.driver(subscriberDriver, { ...SETTINGS, [TERM_LIMIT]: '128m' });
         const errorFrames = async () =>
           [...(await publisher.counters()).values()].find(({ label }) => /^error frames received/i.test(label))?.value;
         const countBefore = Number(await errorFrames());

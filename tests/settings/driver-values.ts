@@ -168,7 +168,7 @@ export const DRIVER_VALUES: Rows = {
   'aeron.security.published.ports': simulated(['40123:9002'], KEYS),
   'aeron.security.published.to.clients': simulated([true], KEYS),
   'aeron.security.aead': simulated(['portable'], KEYS),
-  'aeron.driver.peer.max.term.length': anywhere(['64m', '1g']),
+  'aeron.driver.peer.max.term.length': anywhere(['64m', '128m']),
   'aeron.driver.peer.max.memory.bytes': anywhere(['8g']),
   'aeron.driver.peer.max.streams': anywhere([200]),
   'aeron.driver.all.peers.max.streams': anywhere([600]),

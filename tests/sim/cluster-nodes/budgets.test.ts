@@ -76,23 +76,35 @@ it('each limit of driver, archive and consensus module has its counter', () =>
     expect(missing).toEqual([]);
   }));
 
-it('a publisher is told why its stream is refused, and a place is free again when a stream has gone', () =>
+it('a stream with a very long term counts as several streams', () =>
   onMember({ 'aeron.driver.peer.max.streams': '3' }, async ({ cluster, member, remote, errorFrames }) => {
     await member.addSubscription(CHANNEL, 1);
-    const long = await remote.addExclusivePublication(`${CHANNEL}|term-length=256m`, 1);
-    await cluster.until(() => errorFrames.length > 0);
-    expect(errorFrames[0]).toMatch(/bytes of a term .* limit=134217728 .* aeron.driver.peer.max.term.length/);
-    long.close();
-
-    // The session has two streams.
-    const third = await remote.addExclusivePublication(CHANNEL, 1);
-    await cluster.until(() => third.isConnected);
-    const fourth = await remote.addExclusivePublication(CHANNEL, 1);
+    await remote.addExclusivePublication(`${CHANNEL}|term-length=256m`, 1);
     await cluster.until(() => errorFrames.some((text) => text.includes('aeron.driver.peer.max.streams')));
-    expect([fourth.isConnected, refusals(member, 'STREAMS')]).toEqual([false, expect.any(Number)]);
-    third.close();
-    await cluster.until(() => fourth.isConnected);
   }));
+
+const TERM_LIMIT = { 'aeron.driver.peer.max.term.length': '128m' };
+
+it('a publisher is told why its stream is refused, and a place is free again when a stream has gone', () =>
+  onMember(
+    { ...TERM_LIMIT, 'aeron.driver.peer.max.streams': '3' },
+    async ({ cluster, member, remote, errorFrames }) => {
+      await member.addSubscription(CHANNEL, 1);
+      const long = await remote.addExclusivePublication(`${CHANNEL}|term-length=256m`, 1);
+      await cluster.until(() => errorFrames.length > 0);
+      expect(errorFrames[0]).toMatch(/bytes of a term .* limit=134217728 .* aeron.driver.peer.max.term.length/);
+      long.close();
+
+      // The session has two streams.
+      const third = await remote.addExclusivePublication(CHANNEL, 1);
+      await cluster.until(() => third.isConnected);
+      const fourth = await remote.addExclusivePublication(CHANNEL, 1);
+      await cluster.until(() => errorFrames.some((text) => text.includes('aeron.driver.peer.max.streams')));
+      expect([fourth.isConnected, refusals(member, 'STREAMS')]).toEqual([false, expect.any(Number)]);
+      third.close();
+      await cluster.until(() => fourth.isConnected);
+    },
+  ));
 
 it.each([
   ['an image', 'remote', 'member', CHANNEL],
@@ -164,7 +176,7 @@ it.each(keyModes)('a connect request makes a member send little to another addre
 );
 
 it("a client can't reserve memory with its response channel, and is told if its term is too long", () =>
-  onMember({}, async ({ cluster, member }) => {
+  onMember(TERM_LIMIT, async ({ cluster, member }) => {
     const egress = (parameters: string) => ({ egressChannel: `aeron:udp?endpoint=clients:0|${parameters}` });
     await expect(cluster.connect(egress('term-length=256m|sparse=false'))).rejects.toThrow(
       'aeron.driver.peer.max.term.length',

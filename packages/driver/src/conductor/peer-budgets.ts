@@ -28,6 +28,8 @@ const DEFAULT_MAX_MEMORY = 2 ** 30;
 const DEFAULT_FILE_SYSTEM_FRACTION = 1 / 4;
 /** A stream has five to nine counters. */
 const COUNTERS_LENGTH_PER_STREAM = 16 * 128;
+/** A stream with a longer term counts as several, which bounds the address space that the logs of a peer take. */
+const TERM_LENGTH_PER_STREAM = 128 * 1024 * 1024;
 /** Running streams may grow only up to these fractions of a limit. The rest is kept for new streams. */
 const GROWTH_FRACTION_OF_IDENTITY = 1 / 2;
 const GROWTH_FRACTION_OF_FREE_SPACE = 1 / 3;
@@ -106,14 +108,14 @@ export class PeerBudgets {
     const { streams, memory } = this;
     const logLength = computeLogLength(wish.termLength, this.#resources.config.filePageSize);
     const reservation = new LogReservation(this, identity, wish, logLength - TERM_COUNT * wish.termLength);
-    const { bookedLength } = reservation;
+    const { bookedLength, streamCount } = reservation;
     this.#refuseIf(
       this.#terms.refusal(identity, wish.termLength) ??
-        streams.refusal(identity, streams.heldBy(identity) + 1, streams.total + 1) ??
+        streams.refusal(identity, streams.heldBy(identity) + streamCount, streams.total + streamCount) ??
         memory.refusal(identity, memory.heldBy(identity) + bookedLength) ??
         (wish.isSparse ? this.#spaceRefusal(identity, bookedLength) : undefined),
     );
-    streams.take(identity);
+    streams.take(identity, streamCount);
     this.book(identity, bookedLength, wish.isSparse);
     return reservation;
   }
@@ -218,6 +220,8 @@ export class PeerBudgets {
 /** The memory that is booked for one log of a peer. */
 export class LogReservation {
   readonly identity: string;
+  /** The number of streams that the log counts as. */
+  readonly streamCount: number;
   /** The log may be written below this position. It never moves back. */
   end = Number.POSITIVE_INFINITY;
   /** Whether the stream has less room than it needs. It must then give back pages, even if it is a fast stream. */
@@ -243,6 +247,7 @@ export class LogReservation {
   constructor(budgets: PeerBudgets, identity: string, wish: LogWish, metadataLength: number) {
     const { pageLength } = budgets;
     this.identity = identity;
+    this.streamCount = Math.ceil(wish.termLength / TERM_LENGTH_PER_STREAM);
     this.#budgets = budgets;
     this.#isSparse = wish.isSparse;
     this.#ringLength = TERM_COUNT * wish.termLength;
@@ -308,7 +313,7 @@ export class LogReservation {
     if (!this.#isClosed) {
       this.#isClosed = true;
       this.#budgets.book(this.identity, -this.bookedLength, this.#isSparse);
-      this.#budgets.streams.release(this.identity);
+      this.#budgets.streams.release(this.identity, this.streamCount);
     }
   }
 

@@ -83,10 +83,10 @@ export const peerSettings = settingsTable(
   {
     peerMaxTermLength: size({
       property: 'aeron.driver.peer.max.term.length',
-      default: '128m',
+      default: '1g',
       min: '64k',
       max: '1g',
-      doc: 'Longest term of an image, and of a publication that a peer has asked for. The default allows the longest messages.',
+      doc: 'Longest term of an image, and of a publication that a peer has asked for. A stream counts against `peerMaxStreams` once for each 128 MiB of its term.',
     }),
     peerMaxMemoryBytes: size({
       property: 'aeron.driver.peer.max.memory.bytes',
