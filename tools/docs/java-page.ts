@@ -37,9 +37,14 @@ function packageSection({ title, same, other }: PackageMap): string {
   return `### ${title}\n\n${adviceTable([...rows, ...other])}`;
 }
 
-function classSection({ java, ours, same, other }: ClassMap): string {
+function classSection({ java, ours, same, other, differences = [] }: ClassMap): string {
   const opening = `${adviceText(`{${ours}}`)} ${same === '' ? 'takes its place' : `has ${codeList(same)}`}.`;
-  return [`### ${withoutPackage(java)}`, opening, ...(other.length > 0 ? [adviceTable(other)] : [])].join('\n\n');
+  const table = other.length > 0 ? [adviceTable(other)] : [];
+  const list =
+    differences.length > 0
+      ? ['It differs from Java in these ways:', differences.map((text) => `- ${text}`).join('\n')]
+      : [];
+  return [`### ${withoutPackage(java)}`, opening, ...table, ...list].join('\n\n');
 }
 
 function adviceTable(rows: readonly AdviceRow[]): string {

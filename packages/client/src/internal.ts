@@ -5,6 +5,8 @@ export { onAbort, type PendingCall, PendingCalls } from '@aeron/core/internal';
 export { MAX_CLIENT_NAME_LENGTH } from './conductor/client-settings.ts';
 export * from './index.ts';
 export * from './low-level.ts';
+export { vectorOf } from './publication/message-parts.ts';
+export { MessageText } from './publication/message-text.ts';
 export { OfferQueue } from './publication/offer-queue.ts';
 export * from './servers/authorisation-service.ts';
 export { resolveConnectOptions } from './servers/connect-dependencies.ts';

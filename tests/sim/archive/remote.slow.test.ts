@@ -149,30 +149,14 @@ describe.each(keyModes)('with hasKeys=%s', (hasKeys) => {
   const endings = variants(['stop', 'kill'] as const, (ending) => ending === 'kill');
 
   it.each(endings)(
-    'after a %s and a start, calls and loops go on within 3 s, and the crash recipe loses nothing',
+    'after a %s and a start, calls and loops go on within 3 s, and a publication with resume loses nothing',
     async (end) => {
       const { world, stage, start, vault, client, read } = await open({ hasKeys });
-      let recorded = await stage.settle(client.addRecordedPublication(ORDERS, 1001));
-      client.on('disconnected', () => recorded.publication.close());
-      const send = async (text: string): Promise<void> => {
-        for (let position = Number.POSITIVE_INFINITY; ; ) {
-          try {
-            if (position > recorded.publication.position) {
-              position = Number.POSITIVE_INFINITY;
-              position = await recorded.publication.offerAsync(text);
-            }
-            await client.awaitDurable(0, position);
-            return;
-          } catch {
-            recorded.publication.close();
-            recorded = await client.extendRecording(0);
-          }
-        }
-      };
+      const { publication } = await stage.settle(client.addRecordedPublication(ORDERS, 1001, { resume: true }));
       let sentCount = 0;
       const sending = async (): Promise<void> => {
         for (; sentCount < 60; sentCount++) {
-          await send(String(sentCount));
+          await client.awaitDurable(0, await publication.offerAsync(String(sentCount)));
           await delay(client.config.platform.scheduler, sentCount % 3);
         }
       };

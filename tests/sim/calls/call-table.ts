@@ -219,6 +219,13 @@ export const CALLS: Readonly<Record<string, Row>> = {
       ),
     ]),
   ),
+  'ResumingPublication.offerAsync': call(
+    async ({ stage, archive }) => {
+      const { publication } = await stage.settle(archive.addRecordedPublication(IPC, 79, { resume: true }));
+      return () => publication.offerAsync('x');
+    },
+    { resumes: 'covered by feed.slow.test.ts' },
+  ),
   'ArchiveClient.replay': call(
     ({ archive, recordingId }) =>
       () =>

@@ -33,6 +33,7 @@ async function openScene() {
         aeronDirectoryName: AERON_DIRECTORY,
         platform: stage.platform(),
         messageTimeoutNs: '1s',
+        reconnectTimeoutNs: '5s',
         errorHandler: () => undefined,
       }),
     );
@@ -149,6 +150,7 @@ function persistent({ stage }: Scene): Take {
     liveStreamId: STREAM_ID,
     replayChannel: 'aeron:ipc',
     replayStreamId: STREAM_ID + 1,
+    listener: { onError: () => undefined },
   });
   return async (count) => {
     const texts: string[] = [];

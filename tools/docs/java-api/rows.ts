@@ -26,6 +26,8 @@ export interface ClassMap {
   readonly same: string;
   /** The name `new` stands for the constructors. */
   readonly other: readonly AdviceRow[];
+  /** How the members with Java's name behave differently. */
+  readonly differences?: readonly string[];
 }
 
 export const REFERENCE = /\{(?:([\w/-]+):)?([\w.]+)\}/g;

@@ -204,6 +204,11 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
     java: 'io.aeron.archive.client.ReplayMerge',
     ours: 'archive/low-level:ReplayMerge',
     same: 'LIVE_ADD_MAX_WINDOW close() subscription doWork() poll() isMerged hasFailed image isLiveAdded',
+    differences: [
+      'The constructor refuses a replay channel without a `session-id`. In Java, such a merge never ends.',
+      'The merge fails if the live stream does not arrive within the progress timeout, or if the image does not begin at the start position. Java goes on replaying.',
+      'It merges once both streams arrive, also while the publisher is busy. Merges can share a session.',
+    ],
     other: [
       [
         'new',
@@ -216,6 +221,15 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
     ours: 'archive/low-level:PersistentSubscription',
     same: `FROM_START FROM_LIVE create() poll() controlledPoll() isLive isReplaying hasFailed failureReason
       close()`,
+    differences: [
+      '`poll` returns the number of fragments, and counts no other work. An error of the handler goes to the error handler, also if the subscription has its own Aeron client.',
+      '`failureReason` is always a `FollowError`, with any other error as its `cause`. Most messages have other words. Without `onError`, errors go to the error handler.',
+      'The live subscription names the recorded session, so it never joins another publisher, or a successor that is not recorded. If another publisher is at an earlier position, it fails after 2 s, and not at once.',
+      'If the live stream is ahead of a stopped recording, Java fails at once. Ours first waits for an extension: for 2 s, or for `reconnectTimeoutNs` once it has had to connect again.',
+      'Each further replay reads the last messages again, and fails with `RECORDING_REWRITTEN` if they differ. A replay is reliable, whatever the default of the driver is.',
+      'It tries again after `MAX_REPLAYS`, where Java fails. It fails if no replay of a connected archive arrives for `reconnectTimeoutNs`, or if three in a row break off before their first message, where Java tries again.',
+      'The state counter skips the states `SEND_…` and `ADD_…`. The counters get their values with the first polls.',
+    ],
     other: [],
   },
   {

@@ -27,15 +27,17 @@ import { SaveQueue } from './following/checkpoint.ts';
 import { type ConsumeOptions, Consumer } from './following/consumer.ts';
 import { type RecordingMessagesOptions, recordingMessages } from './following/recording-messages.ts';
 import { listRecordings } from './recording/list-recordings.ts';
-import { OwnPublications, type PositionWaitOptions } from './recording/own-publications.ts';
+import { OwnPublications, type PositionWaitOptions, type ResumeOptions } from './recording/own-publications.ts';
 import {
+  addExtendingPublication,
   addRecordedPublication,
+  awaitStopped,
   type ExtendOptions,
-  extendRecording,
   type RecordedPublication,
 } from './recording/recorded-publication.ts';
 import { RecordedWaits } from './recording/recorded-waits.ts';
 import { RecordingPos } from './recording/recording-pos.ts';
+import type { ResumingPublication } from './recording/resuming-publication.ts';
 import type { RecordOptions, SourceLocationName } from './recording/start-recording.ts';
 import { type StartedRecording, startRecording } from './recording/start-recording.ts';
 
@@ -86,8 +88,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   readonly #link: ArchiveLink;
   readonly #saves = new SaveQueue();
   readonly #runner: SessionRunner;
-  readonly #publications = new OwnPublications(this);
-  readonly #recorded = new RecordedWaits(this);
+  readonly #recorded = new RecordedWaits(this, () => this.#runner.wake());
+  readonly #publications = new OwnPublications(this, this.#recorded);
   #connectError: Error | undefined;
   #hasConnected = false;
   /** When the connection was lost, if the error handler was told of that. */
@@ -216,17 +218,26 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /**
-   * Adds a publication that is recorded from its first message on. Closing the publication ends the recording.
+   * Adds a publication that is recorded from its first message on. Closing the publication ends the recording. If the
+   * recording ends first, or the connection to the archive is lost, the publication closes itself. `offerAsync` then
+   * fails with NOT_RECORDED, and the error handler gets that error if accepted messages may be missing.
    *
    * @param channel the channel to publish to. If the archive uses another media driver, this is a UDP channel with an
    * endpoint on the archive's machine.
    */
-  async addRecordedPublication(
+  addRecordedPublication(
     channel: string,
     streamId: number,
-    options: ArchiveWaitOptions = {},
-  ): Promise<RecordedPublication> {
-    return this.#publications.add(await addRecordedPublication(this, channel, streamId, options));
+    options?: ArchiveWaitOptions & { readonly resume?: false },
+  ): Promise<RecordedPublication>;
+  /** Adds a recorded publication that continues its recording after a restart of the archive, and loses nothing. */
+  addRecordedPublication(
+    channel: string,
+    streamId: number,
+    options: ArchiveWaitOptions & ResumeOptions,
+  ): Promise<RecordedPublication<ResumingPublication>>;
+  addRecordedPublication(channel: string, streamId: number, options = {}): Promise<RecordedPublication<unknown>> {
+    return this.#publications.add(options, () => addRecordedPublication(this, channel, streamId, options));
   }
 
   /**
@@ -235,8 +246,18 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    *
    * @throws ArchiveError ACTIVE_RECORDING if the recording does not stop in time, UNKNOWN_RECORDING.
    */
-  async extendRecording(recordingId: number, options: ExtendOptions = {}): Promise<RecordedPublication> {
-    return this.#publications.add(await extendRecording(this, recordingId, options));
+  extendRecording(
+    recordingId: number,
+    options?: ExtendOptions & { readonly resume?: false },
+  ): Promise<RecordedPublication>;
+  /** Extends a recording with a publication that continues it after a restart of the archive, and loses nothing. */
+  extendRecording(
+    recordingId: number,
+    options: ExtendOptions & ResumeOptions,
+  ): Promise<RecordedPublication<ResumingPublication>>;
+  extendRecording(recordingId: number, options = {}): Promise<RecordedPublication<unknown>> {
+    const extend = async () => addExtendingPublication(this, await awaitStopped(this, recordingId, options), options);
+    return this.#publications.add(options, extend);
   }
 
   /**
@@ -245,12 +266,11 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * @param options without `timeoutMs`, the call may wait for as long as the recording is active.
    * @returns the recorded position.
    * @throws AeronError ARCHIVE if the recording stops before the position, or another publication has continued the
-   * recording; ARCHIVE_DISCONNECTED if the connection is lost meanwhile.
+   * recording; ARCHIVE_DISCONNECTED if the connection is lost meanwhile. For a `ResumingPublication`, the wait outlasts
+   * an interruption, and fails with NOT_RECORDED if the publication does.
    */
   awaitRecorded(recordingId: number, position: number, options: PositionWaitOptions = {}): Promise<number> {
-    this.#runner.wake();
-    const recorded = this.#link.aeron.waits.turns.pass(this.#recorded.wait('recorded', recordingId, position, options));
-    return this.#publications.checked(recordingId, recorded, options);
+    return this.aeron.waits.turns.pass(this.#publications.wait('recorded', recordingId, position, options));
   }
 
   /**
@@ -261,11 +281,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * positions, as is the case with a Java archive.
    */
   awaitDurable(recordingId: number, position: number, options: PositionWaitOptions = {}): Promise<number> {
-    return this.#publications.checked(
-      recordingId,
-      this.#recorded.wait('durable', recordingId, position, options),
-      options,
-    );
+    return this.aeron.waits.turns.pass(this.#publications.wait('durable', recordingId, position, options));
   }
 
   /**
@@ -300,19 +316,25 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /**
-   * Ends the connection. Also closes the Aeron client, unless the application has supplied it. Idempotent.
+   * Ends the connection, and closes the recorded publications. Also closes the Aeron client, unless the application has
+   * supplied it. Idempotent.
    *
    * Before closing, it waits until the archive has written all messages of this client's recorded publications, for at
    * most `closeTimeoutNs` of the Aeron client. The error handler gets NOT_DELIVERED for each publication that is not
-   * completely written by then.
+   * completely written by then, or NOT_RECORDED for a `ResumingPublication`.
    */
   async close(): Promise<void> {
     const ends = this.isConnected && this.#link.aeron.deliveries.closeTimeoutNs > 0 ? this.#publications.ends() : [];
-    if (ends.length > 0) {
-      this.#closing ??= Promise.all(ends.map((end) => this.#awaitEnd(end)));
+    const { resuming } = this.#publications;
+    if (ends.length + resuming.length > 0) {
+      this.#closing ??= Promise.all([
+        ...ends.map((end) => this.#awaitEnd(end)),
+        ...resuming.map((each) => each.finish()),
+      ]);
       await this.#closing;
     }
     this.#isClosed = true;
+    this.#publications.close();
     this.#link.close();
     this.#recorded.close();
     this.#runner.stop();

@@ -32,6 +32,10 @@ export const ERROR_CODES = /* @__PURE__ */ widenTexts({
     doc: 'A publisher has gone without ending its stream. Its last messages may be missing.',
   },
   ARCHIVE: { category: 'ERROR', doc: 'The archive rejected or failed a request. `errorCode` has the reason.' },
+  NOT_RECORDED: {
+    category: 'ERROR',
+    doc: 'A recorded publication has lost its recording, and is closed.',
+  },
   ARCHIVE_DISCONNECTED: {
     category: 'ERROR',
     doc: 'The connection to the archive was lost. It is unknown whether the request was carried out.',

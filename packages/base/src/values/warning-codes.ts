@@ -50,6 +50,8 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
 
   // The archive and its client.
   ARCHIVE_REACHABLE: 'The outage that ARCHIVE_DISCONNECTED has reported is over.',
+  RECORDING_INTERRUPTED:
+    'The recording of a publication with `resume` has ended, or the archive has failed to confirm it. Offers wait.',
   LIVE_NOT_JOINED:
     'A reader has caught up with a recording, but its live channel has not delivered the recorded stream.',
   NO_FILE_LOCKS: 'The file system that holds the checkpoint of a consumer does not support locks.',

@@ -69,7 +69,10 @@ export class Deliveries {
     let probe: Probe | undefined;
     const isDelivered = (): boolean => {
       if (publication.isClosed) {
-        throw closedError(`the publication is closed: ${streamOf(publication)}`, callbacks.guard.closeReason);
+        throw (
+          publication.failure ??
+          closedError(`the publication is closed: ${streamOf(publication)}`, callbacks.guard.closeReason)
+        );
       }
       probe ??= arePublished() ? this.#probeOf(publication) : undefined;
       const state = probe?.() ?? 'pending';
@@ -120,7 +123,10 @@ export class Deliveries {
    * effect. The log stays mapped until the delivery has ended.
    */
   onClose(publication: Publication): void {
-    if (this.#included.delete(publication) && !publication.isRevokeRequested) {
+    const wasIncluded = this.#included.delete(publication);
+    if (publication.failure !== undefined) {
+      new Receipts(publication.logBuffers.metadata).isDeliveredAtClose = false;
+    } else if (wasIncluded && !publication.isRevokeRequested) {
       this.#deliver(publication);
     }
   }

@@ -51,7 +51,8 @@ export interface Offering {
   readonly streamId: number;
 }
 
-type OfferQueuePlatform = Pick<ResourceConductor, 'clock' | 'scheduler' | 'closeReason'>;
+type OfferQueuePlatform = Pick<ResourceConductor, 'clock' | 'scheduler'> &
+  Partial<Pick<ResourceConductor, 'closeReason'>>;
 
 interface Entry {
   readonly sequence: number;
@@ -67,6 +68,8 @@ interface Entry {
 }
 
 export class OfferQueue {
+  /** If set, the offers to a closed publication fail with this error instead of CLOSED. */
+  failure: Error | undefined = undefined;
   readonly #publication: Offering;
   readonly #conductor: OfferQueuePlatform;
   readonly #entries: Entry[] = [];
@@ -118,8 +121,15 @@ export class OfferQueue {
     this.#waiter.runNow();
   }
 
-  /** Rejects all pending offers. @param reason by default an error of code CLOSED. */
-  close(reason?: Error): void {
+  /** Retries the pending offers, and waits on another source from now on, such as that of a new Aeron client. */
+  moveTo(window: WakeSource): void {
+    this.#waiter.cancel();
+    this.#waiter.source = window;
+    this.#run();
+  }
+
+  /** Rejects all pending offers. @param reason by default `failure`, or else an error of code CLOSED. */
+  close(reason = this.failure): void {
     this.#waiter.cancel();
     this.#deadlines.clear();
     for (const entry of this.#entries.splice(0)) {
@@ -264,10 +274,10 @@ export class OfferQueue {
     return new AeronError('TIMEOUT', `offer timed out: ${details}: ${offerAdvice(result)}${causes}`);
   }
 
-  #finalError(result: number): AeronError {
+  #finalError(result: number): Error {
     return result === MAX_POSITION_EXCEEDED
       ? new AeronError('MAX_POSITION_EXCEEDED', `the stream has reached its last possible position: ${this.#stream()}`)
-      : closedError(`the publication is closed: ${this.#stream()}`, this.#conductor.closeReason);
+      : (this.failure ?? closedError(`the publication is closed: ${this.#stream()}`, this.#conductor.closeReason));
   }
 
   #fail(entry: Entry, reason: unknown): void {

@@ -525,6 +525,19 @@ export abstract class Publication {
     }
   }
 
+  /** @internal See `fail`. */
+  get failure(): Error | undefined {
+    return this.#queue.failure;
+  }
+
+  /** Closes the publication without waiting for its receivers. Calls that wait on it fail with `reason`. @internal */
+  fail(reason: Error): void {
+    if (!this.closed) {
+      this.#queue.failure = reason;
+      this.close();
+    }
+  }
+
   /**
    * Adds a destination. The channel of the publication needs `control-mode=manual`.
    *
@@ -670,7 +683,10 @@ export abstract class Publication {
 
   #ensureOpen(): void {
     if (this.closed) {
-      throw closedError(`publication is closed: registrationId=${this.registrationId}`, this.conductor.closeReason);
+      throw (
+        this.failure ??
+        closedError(`publication is closed: registrationId=${this.registrationId}`, this.conductor.closeReason)
+      );
     }
   }
 }

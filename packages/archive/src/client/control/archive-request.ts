@@ -14,6 +14,8 @@ export interface RequestFollower {
   readonly onSignal?: ((signal: RecordingSignalEvent) => void) | undefined;
   /** The operation that the request started has failed. */
   readonly onLaterError?: ((error: ArchiveError) => void) | undefined;
+  /** The control session is lost, so no further signal or error will arrive. */
+  readonly onDisconnected?: (() => void) | undefined;
 }
 
 /** The options of a request. */

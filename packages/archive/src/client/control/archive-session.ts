@@ -160,7 +160,7 @@ export class ArchiveSession {
     const request = new ArchiveRequest<DescriptorOf<Name>>(name, correlationId, options.onDone);
     const allFields = { ...fields, correlationId } as unknown as ArchiveRequestFields<Name>;
     const remainingCount = maxDescriptorCount(name, allFields);
-    if (options.onLaterError !== undefined || options.onSignal !== undefined) {
+    if ((options.onLaterError ?? options.onSignal ?? options.onDisconnected) !== undefined) {
       this.#followers.set(correlationId, options);
     }
     if (this.#state !== 'CONNECTED') {
@@ -210,6 +210,9 @@ export class ArchiveSession {
   /** @internal The archive no longer has this session. */
   markLost(): void {
     this.#state = 'DISCONNECTED';
+    for (const follower of this.#followers.values()) {
+      follower.onDisconnected?.();
+    }
     this.#pending.failAll((request) => this.#disconnected(request));
     this.listener.onDisconnected?.();
   }

@@ -17,7 +17,8 @@ import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { type Checkpoint, CheckpointFile, isCheckpoint, type SaveQueue } from './checkpoint.ts';
 import { type Fingerprint, hashOfMessage, RunningFingerprint } from './fingerprint.ts';
 import { recordingNotFound, recordingRewritten } from './follow-error.ts';
-import { type FollowListener, type LiveChannel, RecordingFollower } from './follow-recording.ts';
+import { type FollowListener, RecordingFollower } from './follow-recording.ts';
+import type { LiveChannel } from './live-stream.ts';
 import { MessageStream, pullMessages } from './pull-messages.ts';
 import { FRAGMENT_LIMIT, type ReplayAddress, recordingMessages, replayAddress } from './recording-messages.ts';
 
@@ -211,6 +212,9 @@ export class Consumer implements AsyncIterable<Message> {
         processedPosition = stream.position;
         processedFingerprint.copyFrom(stream.fingerprint);
         return stream.read(mode);
+      },
+      get isLive() {
+        return stream.isLive;
       },
       get fragmentsRead() {
         return stream.fragmentsRead;

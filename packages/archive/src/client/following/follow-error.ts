@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { AeronError, type AeronErrorOptions, widenTexts } from '@aeron/core/internal';
+import { RegistrationError } from '@aeron/client';
+import { AeronError, type AeronErrorOptions, isAeronError, widenTexts } from '@aeron/core/internal';
 import { ArchiveError, type ArchiveErrorCode } from '../../common/archive-error.ts';
 
 /**
@@ -54,7 +55,7 @@ export function recordingRewritten(details: string, advice: string): FollowError
 export function recordingNotFound(recordingId: number, advice?: string): FollowError {
   const more =
     advice === undefined ? '' : `. Retention or a purge may have deleted it, also with unread messages. ${advice}`;
-  return new FollowError('RECORDING_NOT_FOUND', `no such recording: recordingId=${recordingId}${more}`);
+  return new FollowError('RECORDING_NOT_FOUND', `unknown recording id: ${recordingId}${more}`);
 }
 
 /**
@@ -66,6 +67,9 @@ export function recordingNotFound(recordingId: number, advice?: string): FollowE
 export function finalFailure(error: unknown, advice?: string): FollowError | undefined {
   if (error instanceof FollowError) {
     return error;
+  }
+  if (error instanceof RegistrationError || isAeronError(error, 'INVALID_URI')) {
+    return new FollowError('GENERIC', error.message, { cause: error });
   }
   if (!(error instanceof ArchiveError) || TEMPORARY.includes(error.errorCode)) {
     return undefined;

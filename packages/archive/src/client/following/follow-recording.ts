@@ -10,21 +10,21 @@
  *                 └──────────────── whatever was lost ◄───────────────────────┘
  * ```
  */
-import type { Aeron, Image, Subscription } from '@aeron/client';
-import { addSubscription, type PendingResource } from '@aeron/client/internal';
-import { connectionAdvice } from '@aeron/codecs/internal';
-import { AeronError, type Clock, NS_PER_MS, type Task, toError, until } from '@aeron/core/internal';
-import type { ArchiveError } from '../../common/archive-error.ts';
+import type { Image } from '@aeron/client';
+import { ChannelUri, LOG_METADATA_RELIABLE_OFFSET } from '@aeron/codecs/internal';
+import { AeronError, type Task, toError, until } from '@aeron/core/internal';
+import { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveClientConfig } from '../control/archive-client-options.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 import { RecordedPosition } from '../control/recorded-position.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
-import { FROM_START } from '../control/replay-params.ts';
-import { openReplay, settled } from '../replay/open-replay.ts';
+import { openReplay } from '../replay/open-replay.ts';
 import type { Replay } from '../replay/replay.ts';
 import { compareSpans, isWithinFrame, type MessageSpan } from './fingerprint.ts';
-import { FollowError, finalFailure, recordingNotFound, recordingRewritten } from './follow-error.ts';
-import type { SplicedStream } from './spliced-stream.ts';
+import { FollowError, finalFailure } from './follow-error.ts';
+import { ACTIVE, FollowedRecording, type FollowOptions, pause } from './followed-recording.ts';
+import { type LiveChannel, LiveStream } from './live-stream.ts';
+import { type SplicedStream, skipTo } from './spliced-stream.ts';
 
 /** Start position: the next message that is published. */
 export const FROM_LIVE = -2;
@@ -37,33 +37,6 @@ const STOPPED_INTERVAL_MS = 1000;
 const MAX_FUTILE_REPLAYS = 3;
 /** The error handler is told of at most one retry per interval, because a refusal can repeat ten times a second. */
 const REPORT_INTERVAL_NS = 10_000_000_000;
-/** Stop position of an active recording. */
-const ACTIVE = -1;
-const READ_AGAIN = 'To go on, read the recording from its start, or from a time before that happened.';
-
-/** The channel and stream of a recording's live stream. */
-export interface LiveChannel {
-  readonly channel: string;
-  readonly streamId: number;
-}
-
-/** The recording to follow, and the range to read. */
-export interface FollowOptions {
-  readonly recordingId: number;
-  readonly replayChannel: string;
-  readonly replayStreamId: number;
-  /** The live stream to join. If left out, everything comes from the archive. */
-  readonly live?: LiveChannel | undefined;
-  /**
-   * The end: a position, or the end of the recording once it has stopped. By default there is no end, because a
-   * recording that has stopped may be extended.
-   */
-  readonly end?: number | 'stopped' | undefined;
-  /** The start time that the recording must have. By default it is the start time that the follower sees first. */
-  readonly startTimestamp?: number | undefined;
-  /** Text for errors, which tells the user how to go on if the recording does not have the next message. */
-  readonly advice?: string | undefined;
-}
 
 /** Receives the events of a RecordingFollower. */
 export interface FollowListener {
@@ -77,30 +50,34 @@ export interface FollowListener {
   onLiveLeft?(): void;
   /**
    * Called when a step has failed and will be retried, and with LIVE_NOT_JOINED if the live stream does not arrive. If
-   * this callback is not set, the errors go to the client's error handler, at most once in 10 s.
+   * this callback is not set, the errors go to the client's error handler, at most once in 10 s. A
+   * PersistentSubscription also calls it with its final failure, which a loop throws instead.
    */
   onError?(error: Error): void;
 }
 
 /** The client that a follower belongs to. */
 export interface FollowClient {
-  readonly aeron: Aeron;
   readonly config: ArchiveClientConfig;
   /** Undefined while there is no connection to the archive. */
   readonly session: ArchiveSession | undefined;
 }
 
 export class RecordingFollower {
+  /** How far the live image was ahead of the reader when it arrived. Undefined while there is no live image. */
+  joinDifference: number | undefined;
   readonly #client: FollowClient;
   readonly #options: FollowOptions;
   readonly #stream: SplicedStream;
   readonly #listener: FollowListener;
-  #joinDifference = 0;
+  readonly #recording: FollowedRecording;
+  #trustsDriverDefaults: boolean;
+  /** Since when each attempt has failed, although the archive was connected. */
+  #failingSinceNs: number | undefined;
   #futileReplayCount = 0;
   #nextReportNs = Number.NEGATIVE_INFINITY;
   /** The position that the last replay reached. An incomplete message may lie between `#stream.position` and this. */
   #replayedPosition = FROM_LIVE;
-  #startTimestamp: number | undefined;
   /** The session and the recording's descriptor as they were when the recording last matched the fingerprint. */
   #checked: { readonly session: ArchiveSession; readonly descriptor: RecordingDescriptor } | undefined;
 
@@ -110,7 +87,8 @@ export class RecordingFollower {
     this.#options = options;
     this.#stream = stream;
     this.#listener = listener;
-    this.#startTimestamp = options.startTimestamp;
+    this.#recording = new FollowedRecording(options, stream, (error) => this.#reportRetry(error));
+    this.#trustsDriverDefaults = options.keepsJavaContract === true;
   }
 
   /**
@@ -122,18 +100,20 @@ export class RecordingFollower {
     for (;;) {
       const session = yield* until('AWAIT_ARCHIVE_CONNECTION', () => this.#client.session);
       try {
-        const descriptor = yield* this.#describeRecording(session);
+        const descriptor = yield* this.#recording.awaitReadPosition(session);
+        this.#noteChanges(session, descriptor);
         if (this.#hasEnded(descriptor)) {
           return;
         }
         yield* this.#continueReading(session, descriptor);
+        this.#failingSinceNs = undefined;
       } catch (error) {
-        const failure = finalFailure(error, this.#options.advice);
+        const failure = finalFailure(error, this.#options.advice) ?? this.#lastingFailure(session, toError(error));
         if (failure !== undefined) {
           throw failure;
         }
         this.#reportRetry(toError(error));
-        yield* this.#pause('AWAIT_ARCHIVE_CONNECTION', RETRY_DELAY_MS);
+        yield* pause(session.config.platform.clock, 'AWAIT_ARCHIVE_CONNECTION', RETRY_DELAY_MS);
       }
     }
   }
@@ -142,7 +122,19 @@ export class RecordingFollower {
     return this.#client.config.platform.clock.nanoTime();
   }
 
-  #report(warning: AeronError): void {
+  /** Ends the retries if they keep failing although the archive is connected, and is not merely busy. */
+  #lastingFailure(session: ArchiveSession, cause: Error): FollowError | undefined {
+    const canPass = session !== this.#client.session || cause instanceof ArchiveError;
+    this.#failingSinceNs = canPass ? undefined : (this.#failingSinceNs ?? this.#nowNs);
+    const deadlineNs = (this.#failingSinceNs ?? Number.POSITIVE_INFINITY) + session.config.settings.reconnectTimeoutNs;
+    return this.#nowNs > deadlineNs ? new FollowError('GENERIC', cause.message, { cause }) : undefined;
+  }
+
+  #reportIfMissing(live: LiveStream | undefined): void {
+    const warning = live?.pollWarning();
+    if (warning === undefined) {
+      return;
+    }
     if (this.#listener.onError === undefined) {
       this.#client.config.errorHandler(warning);
     } else {
@@ -164,7 +156,7 @@ export class RecordingFollower {
   #hasEnded({ stopPosition }: RecordingDescriptor): boolean {
     const { end } = this.#options;
     if (end === 'stopped') {
-      return this.#reached === stopPosition && this.#checked !== undefined;
+      return stopPosition !== ACTIVE && !this.#needsReplay(stopPosition);
     }
     return end !== undefined && this.#reached >= end;
   }
@@ -173,64 +165,22 @@ export class RecordingFollower {
     return Math.max(this.#stream.position, this.#replayedPosition);
   }
 
+  #needsReplay(stopPosition: number): boolean {
+    return this.#checked === undefined || (this.#reached !== FROM_LIVE && this.#reached !== stopPosition);
+  }
+
   *#continueReading(session: ArchiveSession, descriptor: RecordingDescriptor): Task<void, FollowState> {
-    if (this.#checked === undefined || (this.#reached !== FROM_LIVE && this.#reached !== descriptor.stopPosition)) {
+    if (this.#needsReplay(descriptor.stopPosition)) {
       yield* this.#replay(session, descriptor);
     } else if (this.#options.live !== undefined) {
       yield* this.#awaitLive(session, descriptor, this.#options.live);
     } else {
-      yield* this.#pause('REPLAY', STOPPED_INTERVAL_MS);
+      yield* pause(session.config.platform.clock, 'REPLAY', STOPPED_INTERVAL_MS);
     }
   }
 
-  /**
-   * Fetches the descriptor of the recording, and checks that reading can continue there.
-   *
-   * @throws FollowError if the recording does not contain the data that is to be read next.
-   */
-  *#describeRecording(session: ArchiveSession): Task<RecordingDescriptor, FollowState> {
-    const { recordingId, live, advice } = this.#options;
-    const request = session.request('ListRecordingRequest', { recordingId });
-    const [descriptor] = (yield* settled('AWAIT_LIST_RECORDING_RESPONSE', request)).descriptors;
-    if (descriptor === undefined) {
-      throw recordingNotFound(recordingId, advice);
-    }
-    const { streamId, startPosition, stopPosition } = descriptor;
-    if (live !== undefined && streamId !== live.streamId) {
-      const details = `recordingId=${recordingId} streamId=${streamId} liveStreamId=${live.streamId}`;
-      throw new FollowError('STREAM_ID_MISMATCH', `the recording is of another stream: ${details}`);
-    }
-    if (this.#stream.position === FROM_START) {
-      this.#stream.position = startPosition;
-    }
-    this.#checkFingerprint(session, descriptor);
-    const { position } = this.#stream;
-    if (position !== FROM_LIVE && (position < startPosition || (stopPosition !== ACTIVE && position > stopPosition))) {
-      const details = `recordingId=${recordingId} position=${position} startPosition=${startPosition} stopPosition=${stopPosition}`;
-      const cause = 'Retention, a purge or a truncation may have deleted it';
-      throw new FollowError(
-        'INVALID_START_POSITION',
-        `the recording does not have this position: ${details}. ${cause}. ${advice ?? 'Choose another position.'}`,
-      );
-    }
-    return descriptor;
-  }
-
-  /**
-   * Decides whether the next replay must check the fingerprint.
-   *
-   * @throws FollowError if the descriptor alone shows that the recording was rewritten.
-   */
-  #checkFingerprint(session: ArchiveSession, descriptor: RecordingDescriptor): void {
-    const { startTimestamp, stopPosition } = descriptor;
-    this.#startTimestamp ??= startTimestamp;
-    if (startTimestamp !== this.#startTimestamp) {
-      throw this.#recordingRewritten(`startTimestamp=${startTimestamp} expected=${this.#startTimestamp}`);
-    }
-    const readEnd = this.#stream.fingerprint.spans.at(-1)?.[1];
-    if (readEnd !== undefined && stopPosition !== ACTIVE && stopPosition < readEnd) {
-      throw this.#recordingRewritten(`stopPosition=${stopPosition}`);
-    }
+  /** Decides whether the fingerprint must be compared again before the reader goes on. */
+  #noteChanges(session: ArchiveSession, descriptor: RecordingDescriptor): void {
     const known = this.#checked?.descriptor;
     // The recorded data can have changed only if another publication was recorded, or if the archive has restarted.
     const isUnchanged =
@@ -248,21 +198,17 @@ export class RecordingFollower {
     return this.#stream.fingerprint.spans.filter(([start]) => start >= startPosition);
   }
 
-  #recordingRewritten(details: string): FollowError {
-    const { recordingId, advice = READ_AGAIN } = this.#options;
-    return recordingRewritten(`recordingId=${recordingId} position=${this.#stream.position} ${details}`, advice);
-  }
-
   /**
    * Opens a replay, and reads it up to the end of the last whole message that the stream has delivered.
    *
+   * @returns undefined if the replay is of no use, so that the follower must begin again.
    * @throws FollowError if the replayed messages differ from the messages that were delivered.
    */
   *#openCheckedReplay(
     session: ArchiveSession,
     descriptor: RecordingDescriptor,
     onError: (error: ArchiveError) => void,
-  ): Task<Replay, FollowState> {
+  ): Task<Replay | undefined, FollowState> {
     const { recordingId, replayChannel, replayStreamId, end } = this.#options;
     const spans = this.#spansIn(descriptor);
     const position = spans[0]?.[0] ?? this.#stream.position;
@@ -270,8 +216,14 @@ export class RecordingFollower {
     let replay: Replay | undefined;
     let isSame: boolean | undefined;
     try {
-      replay = yield* openReplay(session, { recordingId, replayChannel, replayStreamId, params, onError });
-      isSame = yield* compareSpans(replay.image, spans);
+      const target = { recordingId, replayChannel, replayStreamId, params, onError };
+      replay = yield* openReplay(session, { ...target, trustsDriverDefaults: this.#trustsDriverDefaults });
+      this.#failingSinceNs = undefined;
+      if (this.#trustsDriverDefaults && !isReliable(replay.image)) {
+        this.#trustsDriverDefaults = false;
+      } else if (yield* this.#hasSamePublisher(session, descriptor)) {
+        isSame = yield* compareSpans(replay.image, spans);
+      }
     } catch (error) {
       if (spans.length === 0 || !isWithinFrame(error)) {
         throw error;
@@ -283,35 +235,34 @@ export class RecordingFollower {
       }
     }
     if (replay === undefined || isSame === false) {
-      throw this.#recordingRewritten(`comparedFrom=${position}`);
+      throw this.#recording.rewritten(`comparedFrom=${position}`);
     }
-    this.#checked = isSame ? { session, descriptor } : undefined;
-    if (isSame) {
-      this.#stream.position = replay.image.position;
+    if (isSame === undefined) {
+      return undefined;
     }
+    this.#checked = { session, descriptor };
+    this.#stream.position = replay.image.position;
     return replay;
+  }
+
+  /** If the recording was extended just before its replay began, the live stream has another session id by now. */
+  *#hasSamePublisher(session: ArchiveSession, { sessionId }: RecordingDescriptor): Task<boolean, FollowState> {
+    return (
+      this.#options.live === undefined || (yield* this.#recording.describe(session, 'REPLAY')).sessionId === sessionId
+    );
   }
 
   /** Replays the recording until it ends or the live stream can be joined. After joining, it reads the live stream. */
   *#replay(session: ArchiveSession, descriptor: RecordingDescriptor): Task<void, FollowState> {
-    const { position, fingerprint } = this.#stream;
+    const { position } = this.#stream;
     const recorded = new RecordedPosition(session, this.#options.recordingId);
-    yield* until('REPLAY', () => recorded.poll(this.#nowNs) || undefined);
-    if (recorded.position < position) {
-      if (fingerprint.spans.length > 0 && fingerprint.sessionId !== descriptor.sessionId) {
-        throw this.#recordingRewritten(`recordedPosition=${recorded.position}`);
-      }
-      // The subscriber has read further in the live stream than the archive has recorded, so wait for the archive.
-      yield* this.#pause('REPLAY', RETRY_DELAY_MS);
-      return;
-    }
     let failure: ArchiveError | undefined;
     const onError = (error: ArchiveError): void => {
       failure = error;
     };
     const replay = yield* this.#openCheckedReplay(session, descriptor, onError);
-    if (this.#checked === undefined || this.#stream.position === descriptor.stopPosition) {
-      replay.close();
+    if (replay === undefined || this.#stream.position === descriptor.stopPosition) {
+      replay?.close();
       this.#checkProgress(position, failure);
       return;
     }
@@ -319,16 +270,15 @@ export class RecordingFollower {
     let live: LiveStream | undefined;
     try {
       while (!this.#stream.hasReachedLive && !this.#isOver(replay, session)) {
-        this.#meetLive(live?.findImage(descriptor));
+        this.#meetLive(live?.findImage());
         if (this.#options.live !== undefined && live === undefined && this.#isNearEnd(recorded, descriptor)) {
-          live = this.#addLiveStream(this.#options.live);
+          live = new LiveStream(session, this.#options.live, descriptor);
         }
-        if (live?.isOverdue(this.#client.config.settings.messageTimeoutNs)) {
-          this.#report(live.notJoinedWarning(descriptor));
-        }
+        this.#reportIfMissing(live);
         yield this.#stream.live === undefined ? 'REPLAY' : 'ATTEMPT_SWITCH';
       }
       this.#replayedPosition = replay.image.position;
+      this.#recording.recordedPosition = Math.max(this.#recording.recordedPosition, this.#reached);
       if (
         failure === undefined &&
         session.state === 'CONNECTED' &&
@@ -345,7 +295,7 @@ export class RecordingFollower {
       }
     } finally {
       this.#stream.replay = undefined;
-      this.#stream.live = undefined;
+      this.#meetLive(undefined);
       replay.close();
       live?.close();
     }
@@ -368,7 +318,7 @@ export class RecordingFollower {
   #checkProgress(replayPosition: number, failure: ArchiveError | undefined): void {
     if (this.#stream.position > replayPosition) {
       this.#futileReplayCount = 0;
-    } else if (failure !== undefined && ++this.#futileReplayCount >= MAX_FUTILE_REPLAYS) {
+    } else if (failure !== undefined && (isWithinFrame(failure) || ++this.#futileReplayCount >= MAX_FUTILE_REPLAYS)) {
       throw failure;
     }
     if (failure !== undefined) {
@@ -383,139 +333,75 @@ export class RecordingFollower {
   }
 
   #meetLive(image: Image | undefined): void {
-    if (image !== undefined && this.#stream.live === undefined) {
-      this.#joinDifference = image.position - this.#stream.position;
+    if (image !== this.#stream.live) {
+      this.joinDifference = image && image.position - this.#stream.position;
+      this.#stream.live = image;
     }
-    this.#stream.live = image;
   }
 
-  /** Used at the end of the recording. Waits for a live stream that continues the recording, and reads that stream. */
+  /** Used when there is nothing to replay. Reads the live stream, unless the recording changes before that arrives. */
   *#awaitLive(session: ArchiveSession, descriptor: RecordingDescriptor, channel: LiveChannel): Task<void, FollowState> {
-    const live = this.#addLiveStream(channel);
-    const deadlineNs = this.#nowNs + this.#client.config.settings.messageTimeoutNs;
+    const live = new LiveStream(session, channel, descriptor);
+    let livePosition: number;
     try {
-      const image = yield* until('AWAIT_LIVE', () => {
-        if (this.#nowNs >= deadlineNs) {
-          throw new AeronError('TIMEOUT', `the live stream does not arrive: ${live.problem(descriptor)}`);
-        }
-        return live.findImage(descriptor);
-      });
-      const { position } = this.#stream;
-      if (position !== FROM_LIVE && position !== image.position) {
-        yield* this.#checkGap(session, image);
-        return; // the missing data is in the recording, so the next replay will read it
-      }
-      this.#stream.position = image.position;
-      this.#meetLive(image);
-      yield* this.#readLive();
-    } finally {
-      this.#stream.live = undefined;
-      live.close();
-    }
-  }
-
-  /**
-   * Called when the live stream does not begin exactly at the end of the recording. Checks that the archive has
-   * recorded the data between the two positions.
-   */
-  *#checkGap(session: ArchiveSession, { position: livePosition }: Image): Task<void, FollowState> {
-    const { position } = this.#stream;
-    const details = `position=${position} livePosition=${livePosition}`;
-    if (livePosition < position) {
-      const problem = `the live stream is behind the end of the recording: ${details}`;
-      yield* this.#describeRecording(session); // throws a more specific error if the recording was truncated
-      if (this.#checked === undefined) {
+      const image = yield* this.#awaitLiveImage(session, descriptor, live);
+      if (image === undefined) {
         return;
       }
-      throw new FollowError('GENERIC', problem);
+      live.ignoreOthers();
+      livePosition = image.position;
+      if (this.#stream.position === FROM_LIVE || this.#stream.position === livePosition) {
+        this.#stream.position = livePosition;
+        this.#meetLive(image);
+        return yield* this.#readLive();
+      }
+    } finally {
+      this.#meetLive(undefined);
+      live.close();
     }
-    if ((yield* this.#describeRecording(session)).stopPosition === position) {
-      throw new AeronError('AERON', `the live stream continues, but the archive does not record it: ${details}`);
+    yield* this.#recording.awaitExtension(session, descriptor, livePosition);
+  }
+
+  /** @returns the live image once it is not behind the reader; undefined if the recording changes first. */
+  *#awaitLiveImage(
+    session: ArchiveSession,
+    descriptor: RecordingDescriptor,
+    live: LiveStream,
+  ): Task<Image | undefined, FollowState> {
+    const { position } = this.#stream;
+    const change = this.#recording.awaitChange(session, descriptor);
+    while (!change.next().done) {
+      const image = live.findImage();
+      if (image !== undefined && skipTo(image, position)) {
+        return image;
+      }
+      const other = this.#options.keepsJavaContract && position > 0 ? live.findOtherImage() : undefined;
+      if (other !== undefined && other.joinPosition < position) {
+        const text = `live stream joined at position ${other.joinPosition} which is earlier than last seen position ${position}`;
+        throw new FollowError('GENERIC', text);
+      }
+      this.#reportIfMissing(live);
+      yield 'AWAIT_LIVE';
     }
+    return undefined;
   }
 
   *#readLive(): Task<void, FollowState> {
     const { live } = this.#stream;
-    this.#listener.onLiveJoined?.(this.#joinDifference);
-    while (live !== undefined && !live.isClosed) {
+    this.#recording.hasReadLive = true;
+    this.#listener.onLiveJoined?.(this.joinDifference ?? 0);
+    while (live !== undefined && !live.isClosed && !live.isEndOfStream) {
       yield 'LIVE';
     }
     this.#listener.onLiveLeft?.();
   }
-
-  #addLiveStream({ channel, streamId }: LiveChannel): LiveStream {
-    const { aeron, config } = this.#client;
-    return new LiveStream(aeron, config.platform.clock, channel, streamId);
-  }
-
-  *#pause(state: FollowState, durationMs: number): Task<void, FollowState> {
-    const endNs = this.#nowNs + durationMs * NS_PER_MS;
-    while (this.#nowNs < endNs) {
-      yield state;
-    }
-  }
 }
 
-// The subscription to the live stream of a recording.
-
-class LiveStream {
-  readonly #clock: Clock;
-  readonly #pending: PendingResource<Subscription>;
-  readonly #channel: string;
-  /** Since when the image has been missing. Infinite once that has been reported. */
-  #missingSinceNs: number;
-
-  constructor(aeron: Aeron, clock: Clock, channel: string, streamId: number) {
-    this.#clock = clock;
-    this.#channel = channel;
-    this.#missingSinceNs = clock.nanoTime();
-    this.#pending = addSubscription(aeron, channel, streamId);
-  }
-
-  /**
-   * Finds the image of the publication that was recorded. An image of another publication is useless, because its
-   * positions are unrelated to the recording. The right image is recognised by its initial term id. That id is random,
-   * and is kept when a publication continues a recording.
-   *
-   * @throws RegistrationError if the media driver refuses the channel.
-   */
-  findImage({ initialTermId, termBufferLength }: RecordingDescriptor): Image | undefined {
-    const subscription = this.#pending.poll(this.#clock.nanoTime());
-    const found = subscription?.images.find(
-      (image) =>
-        !image.isEndOfStream && image.initialTermId === initialTermId && image.termBufferLength === termBufferLength,
-    );
-    if (found !== undefined) {
-      this.#missingSinceNs = this.#clock.nanoTime();
-    }
-    return found;
-  }
-
-  /** True once for each time that the image stays missing for `timeoutNs`. */
-  isOverdue(timeoutNs: number): boolean {
-    if (this.#clock.nanoTime() - this.#missingSinceNs < timeoutNs) {
-      return false;
-    }
-    this.#missingSinceNs = Number.POSITIVE_INFINITY;
-    return true;
-  }
-
-  notJoinedWarning(descriptor: RecordingDescriptor): AeronError {
-    const text = 'a reader has not joined the live stream, and goes on reading from the archive';
-    return new AeronError('LIVE_NOT_JOINED', `${text}: ${this.problem(descriptor)}`);
-  }
-
-  /** What is known about the missing image. */
-  problem({ recordingId, originalChannel }: RecordingDescriptor): string {
-    const details = `recordingId=${recordingId} liveChannel=${this.#channel} recordedChannel=${originalChannel}`;
-    return this.#pending.poll(this.#clock.nanoTime())?.images.some(({ isEndOfStream }) => !isEndOfStream)
-      ? `the live channel carries only other publications than the recorded one: ${details}`
-      : `no publisher is connected: ${details}${connectionAdvice(this.#channel, 'subscription')}`;
-  }
-
-  close(): void {
-    this.#pending.cancel();
-  }
+/** Whether the media driver recovers lost data of this image. Otherwise it fills the gaps with padding. */
+function isReliable({ subscription, logBuffers }: Image): boolean {
+  return (
+    ChannelUri.parse(subscription.channel).isIpc || logBuffers.metadata.getUint8(LOG_METADATA_RELIABLE_OFFSET) !== 0
+  );
 }
 
 /**

@@ -8,7 +8,12 @@
  */
 import { Aeron, type Counter, type FragmentHandler } from '@aeron/client';
 import { addCounter, type PendingResource } from '@aeron/client/internal';
-import { ControlledAction, type ControlledFragmentHandler, MAX_COUNTER_LABEL_LENGTH } from '@aeron/client/low-level';
+import {
+  ControlledAction,
+  type ControlledFragmentHandler,
+  MAX_COUNTER_LABEL_LENGTH,
+  NULL_VALUE,
+} from '@aeron/client/low-level';
 import {
   ARCHIVE_COUNTERS,
   type ArchiveCounterName,
@@ -16,7 +21,7 @@ import {
   ChannelUri,
   findEvents,
 } from '@aeron/codecs/internal';
-import { AeronError, type Task, toError } from '@aeron/core/internal';
+import { AeronError, ConfigurationError, type Task, toError } from '@aeron/core/internal';
 import type { ArchiveEvents } from '../../common/archive-events.ts';
 import {
   type ArchiveClientConfig,
@@ -47,6 +52,8 @@ export class PersistentSubscription {
   readonly #config: ArchiveClientConfig;
   readonly #link: ArchiveLink;
   readonly #stream: PolledStream;
+  readonly #follower: RecordingFollower;
+  readonly #onError: (error: Error) => void;
   readonly #task: Task<void, FollowState>;
   readonly #counters;
   readonly #events: ArchiveEvents;
@@ -54,19 +61,18 @@ export class PersistentSubscription {
   readonly #info;
   #state: FollowState = 'AWAIT_ARCHIVE_CONNECTION';
   #failure: FollowError | undefined;
+  #joinDifference: number | undefined;
   #isAtWork = false;
   #isClosed = false;
 
   private constructor(options: PersistentSubscriptionOptions, aeron: Aeron, config: ArchiveClientConfig) {
-    const { listener = {}, startPosition = FROM_LIVE, liveChannel, liveStreamId, ...recording } = options;
+    const { startPosition = FROM_LIVE, liveChannel, liveStreamId, ...recording } = options;
+    const listener = options.listener ?? {};
+    this.#onError = listener.onError?.bind(listener) ?? config.errorHandler;
     this.#aeron = aeron;
     this.#config = config;
     // The live subscription belongs to this Aeron client, so the link must not replace the client.
-    this.#link = new ArchiveLink(
-      aeron,
-      { ...config, aeron },
-      { onConnectError: (error) => (listener.onError ?? config.errorHandler)(error) },
-    );
+    this.#link = new ArchiveLink(aeron, { ...config, aeron }, { onConnectError: this.#onError });
     this.#stream = new PolledStream(startPosition);
     this.#events = findEvents(archiveEvents, config.platform);
     const { recordingId, replayChannel, replayStreamId } = recording;
@@ -84,18 +90,18 @@ export class PersistentSubscription {
     };
     const link = this.#link;
     const client = {
-      aeron,
       config,
       get session() {
         return link.session;
       },
     };
-    this.#task = new RecordingFollower(
+    this.#follower = new RecordingFollower(
       client,
-      { ...recording, live: { channel: liveChannel, streamId: liveStreamId } },
+      { ...recording, live: { channel: liveChannel, streamId: liveStreamId }, keepsJavaContract: true },
       this.#stream,
       this.#counting(listener),
-    ).run();
+    );
+    this.#task = this.#follower.run();
   }
 
   /**
@@ -134,7 +140,7 @@ export class PersistentSubscription {
     return this.#state === 'REPLAY' || this.#state === 'ATTEMPT_SWITCH';
   }
 
-  /** Whether it has failed for good; see `failureReason`. */
+  /** Whether it has failed for good; see `failureReason`. The listener's `onError` gets that error once. */
   get hasFailed(): boolean {
     return this.#failure !== undefined;
   }
@@ -162,15 +168,10 @@ export class PersistentSubscription {
     if (this.hasFailed || this.#isClosed) {
       return 0;
     }
-    this.#aeron.conductorAgentInvoker?.invoke();
-    this.#events.refresh();
-    this.#link.poll();
-    for (const counter of Object.values(this.#counters)) {
-      counter.poll(this.#config.platform.clock.nanoTime());
-    }
-    const fragmentsRead = this.#stream.poll(handler, fragmentLimit);
+    const stateBefore = this.#state;
     this.#work();
-    return fragmentsRead;
+    // A call either changes the state or delivers, so the state afterwards tells where its messages came from.
+    return this.#state === stateBefore && !this.#isClosed ? this.#stream.poll(handler, fragmentLimit) : 0;
   }
 
   /** Closes everything without waiting. Idempotent. */
@@ -191,16 +192,47 @@ export class PersistentSubscription {
   #work(): void {
     this.#isAtWork = true;
     try {
+      this.#pollConnections();
       this.#setState(this.#task.next().value ?? 'FAILED');
+      this.#countJoinDifference();
     } catch (error) {
-      this.#failure = finalFailure(error) ?? new FollowError('GENERIC', toError(error).message, { cause: error });
-      this.#setState('FAILED');
-      this.#link.close();
+      this.#fail(finalFailure(error) ?? new FollowError('GENERIC', toError(error).message, { cause: error }));
+    } finally {
+      this.#isAtWork = false;
+      if (this.#isClosed) {
+        this.#release(); // The listener has closed the subscription during this call, so release its resources now.
+      }
     }
-    this.#isAtWork = false;
-    if (this.#isClosed) {
-      this.#release(); // The listener has closed the subscription during this call, so release its resources now.
+  }
+
+  #pollConnections(): void {
+    this.#aeron.conductorAgentInvoker?.invoke();
+    if (this.#aeron.isClosed) {
+      const cause = this.#aeron.closeReason;
+      const reason = cause?.message ?? 'the application has closed it';
+      throw new AeronError('CLOSED', `the Aeron client is closed: ${reason}`, { cause });
     }
+    this.#events.refresh();
+    this.#link.poll();
+    for (const counter of Object.values(this.#counters)) {
+      counter.poll(this.#config.platform.clock.nanoTime());
+    }
+  }
+
+  #countJoinDifference(): void {
+    if (this.#joinDifference !== this.#follower.joinDifference) {
+      this.#joinDifference = this.#follower.joinDifference;
+      this.#counters.joinDifference.set(this.#joinDifference ?? NO_JOIN_DIFFERENCE);
+    }
+  }
+
+  #fail(failure: FollowError): void {
+    this.#failure = failure;
+    this.#setState('FAILED');
+    this.#task.return();
+    this.#countJoinDifference();
+    this.#link.close();
+    this.#onError(failure);
   }
 
   #release(): void {
@@ -230,7 +262,8 @@ export class PersistentSubscription {
   #counting(listener: FollowListener): FollowListener {
     return {
       onLiveJoined: (joinDifference) => {
-        this.#counters.joinDifference.set(joinDifference);
+        this.#setState('LIVE');
+        this.#countJoinDifference();
         this.#counters.liveJoined.increment();
         if (this.#events.isOn.PERSISTENT_SUBSCRIPTION_JOINED_LIVE) {
           const { live, position } = this.#stream;
@@ -240,6 +273,7 @@ export class PersistentSubscription {
         listener.onLiveJoined?.(joinDifference);
       },
       onLiveLeft: () => {
+        this.#setState('AWAIT_LIST_RECORDING_RESPONSE');
         this.#counters.liveLeft.increment();
         if (this.#events.isOn.PERSISTENT_SUBSCRIPTION_LEFT_LIVE) {
           const livePosition = this.#stream.position;
@@ -247,7 +281,7 @@ export class PersistentSubscription {
         }
         listener.onLiveLeft?.();
       },
-      ...(listener.onError && { onError: (error: Error) => listener.onError?.(error) }),
+      ...(listener.onError && { onError: this.#onError }),
     };
   }
 }
@@ -257,7 +291,7 @@ export class PersistentSubscription {
 
 const NO_KEY = new Uint8Array(0);
 
-/** The value of the join difference counter until the subscription has joined the live stream. */
+/** The value of the join difference counter while the subscription has no live image. */
 const NO_JOIN_DIFFERENCE = -(2n ** 63n);
 
 class PersistentCounter {
@@ -275,7 +309,9 @@ class PersistentCounter {
 
   set(value: number | bigint): void {
     this.#value = BigInt(value);
-    this.#counter?.setBigInt(this.#value);
+    if (this.#counter?.isClosed === false) {
+      this.#counter.setBigInt(this.#value);
+    }
   }
 
   increment(): void {
@@ -312,15 +348,20 @@ export interface PersistentSubscriptionOptions {
   readonly listener?: FollowListener | undefined;
 }
 
-/** @throws AeronError INVALID_ARGUMENT, INVALID_URI. */
+/** @throws ConfigurationError; AeronError INVALID_ARGUMENT, INVALID_URI. */
 function checkPersistentOptions(options: PersistentSubscriptionOptions, { channels }: ArchiveClientConfig): void {
   const { recordingId, startPosition = FROM_LIVE, replayChannel, liveChannel } = options;
+  for (const name of ['liveChannel', 'liveStreamId', 'replayChannel', 'replayStreamId'] as const) {
+    if (['', NULL_VALUE].includes(options[name] ?? NULL_VALUE)) {
+      throw new ConfigurationError(`${name} must be set`);
+    }
+  }
   ChannelUri.parse(liveChannel);
   if (!(recordingId >= 0)) {
-    throw new AeronError('INVALID_ARGUMENT', `recordingId must be 0 or more: recordingId=${recordingId}`);
+    throw new ConfigurationError(`recordingId must be 0 or more: recordingId=${recordingId}`);
   }
   if (!(startPosition >= FROM_LIVE)) {
-    throw new AeronError('INVALID_ARGUMENT', `startPosition must be -2 or more: startPosition=${startPosition}`);
+    throw new ConfigurationError(`startPosition must be -2 or more: startPosition=${startPosition}`);
   }
   checkReplayChannel(replayChannel, channels);
 }

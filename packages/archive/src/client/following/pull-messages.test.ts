@@ -10,6 +10,7 @@ it('does not wait between the reads of a long message', async () => {
   const message = {} as Message;
   let readsLeft = 10_000;
   const source: MessageSource = {
+    isLive: false,
     fragmentsRead: 64,
     read: () => (--readsLeft === 0 ? message : undefined),
     work: () => true,

@@ -22,6 +22,8 @@ export interface MessageSource {
   read(): Message | undefined;
   /** Fragments that the last `read` has taken. A long message needs several reads, and each of them is progress. */
   readonly fragmentsRead: number;
+  /** Whether the messages come from the live stream, which needs no archive. */
+  readonly isLive: boolean;
   /**
    * Does the source's work other than reading messages, without waiting.
    * @returns false when there will be no further message.
@@ -57,7 +59,7 @@ export async function* pullMessages(
       if (isIdle || waiter.isTurnOver) {
         client.poll();
         const { isClosed, failure } = client;
-        if (failure !== undefined && !isClosed) {
+        if (failure !== undefined && !isClosed && !source.isLive) {
           throw failure;
         }
         if (isClosed || !source.work()) {

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `for await` over the messages of a recording. If the replay is lost, a new one starts after the last message. */
 import type { Message } from '@aeron/client';
+import { AeronError } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import { FROM_START } from '../control/replay-params.ts';
-import { type FollowListener, FROM_LIVE, type LiveChannel, RecordingFollower } from './follow-recording.ts';
+import { type FollowListener, FROM_LIVE, RecordingFollower } from './follow-recording.ts';
+import type { LiveChannel } from './live-stream.ts';
 import { MessageStream, pullMessages } from './pull-messages.ts';
 import { checkReplayChannel, chooseReplayChannel } from './replay-channel.ts';
 
@@ -33,14 +35,14 @@ export interface RecordingMessagesOptions extends FollowListener, ReplayAddress 
    */
   readonly from?: number | 'start' | 'live' | Date | undefined;
   /**
-   * Where the loop ends: at a given position, or as one of three words says. `now`, the default, ends at the current
-   * recorded position. `stopped` ends when the recording has stopped and everything was read. `never` keeps waiting
-   * even then, because the recording may be resumed.
+   * Where the loop ends: at a given position, or as one of three words says. `now` ends at the current recorded
+   * position. `stopped` ends when the recording has stopped and everything was read. `never` keeps waiting even then,
+   * because the recording may be extended. The default is `never` with `live` or `from: 'live'`, and otherwise `now`.
    */
   readonly end?: number | 'now' | 'stopped' | 'never' | undefined;
   /**
    * The live stream. The loop switches to it once it has read all older data. By default everything comes from the
-   * archive.
+   * archive. So it does if the loop ends at a position or `now`.
    */
   readonly live?: LiveChannel | undefined;
   /**
@@ -58,14 +60,19 @@ export async function* recordingMessages(
   recordingId: number,
   options: RecordingMessagesOptions,
 ): AsyncGenerator<Message, undefined> {
-  const { copy = false, signal, live } = options;
+  const { copy = false, signal } = options;
   const address = replayAddress(client, options);
-  const stream = new MessageStream(await startPosition(client, recordingId, options));
+  // Only a replay can end at a given position.
+  const live = typeof options.end === 'number' || options.end === 'now' ? undefined : options.live;
+  const stream = new MessageStream(await startPosition(client, recordingId, { ...options, live }));
   const end = await endOf(client, recordingId, options);
   const target = { recordingId, ...address, live, end };
   const task = new RecordingFollower(client, target, stream, options).run();
   const source = {
     read: () => stream.read({ copy, assemble: true, fragmentLimit: FRAGMENT_LIMIT }),
+    get isLive() {
+      return stream.isLive;
+    },
     get fragmentsRead() {
       return stream.fragmentsRead;
     },
@@ -92,18 +99,24 @@ export function replayAddress(
 async function startPosition(
   client: ArchiveAccess,
   recordingId: number,
-  { from = 'start', signal }: RecordingMessagesOptions,
+  { from = 'start', live, signal }: RecordingMessagesOptions,
 ): Promise<number> {
   if (from instanceof Date) {
     return await client.getPositionAtTime(recordingId, from, { signal });
   }
-  return from === 'start' ? FROM_START : from === 'live' ? FROM_LIVE : from;
+  if (from === 'live' || from === FROM_LIVE) {
+    return live === undefined ? await client.getMaxRecordedPosition(recordingId, { signal }) : FROM_LIVE;
+  }
+  if (from !== 'start' && !(Number.isInteger(from) && from >= FROM_START)) {
+    throw new AeronError('INVALID_ARGUMENT', `from must be a position, a Date, 'start' or 'live': from=${from}`);
+  }
+  return from === 'start' ? FROM_START : from;
 }
 
 async function endOf(
   client: ArchiveAccess,
   recordingId: number,
-  { end = 'now', signal }: RecordingMessagesOptions,
+  { from, live, end = live !== undefined || from === 'live' ? 'never' : 'now', signal }: RecordingMessagesOptions,
 ): Promise<number | 'stopped' | undefined> {
   if (end === 'now') {
     return await client.getMaxRecordedPosition(recordingId, { signal });

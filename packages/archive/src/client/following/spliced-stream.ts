@@ -14,6 +14,14 @@ import { type Fingerprint, hashOfPayload, RunningFingerprint } from './fingerpri
 const SKIP_LIMIT = 100;
 const skipFragment = (): void => undefined;
 
+/** Skips some of the fragments before a position. @returns whether none is left. */
+export function skipTo(image: Image, position: number): boolean {
+  if (image.position < position) {
+    image.boundedPoll(skipFragment, position, SKIP_LIMIT);
+  }
+  return image.position >= position;
+}
+
 export class SplicedStream {
   /** The end position of the last read; negative before the first position is known. */
   position: number;
@@ -32,11 +40,16 @@ export class SplicedStream {
     return this.live !== undefined && this.live.position === this.position;
   }
 
+  /** Whether messages come from the live stream. */
+  get isLive(): boolean {
+    return this.replay === undefined && this.live?.isClosed === false;
+  }
+
   /** Skips messages of the live image that were already read from the replay. @returns the image to read from. */
   protected nextImage(): Image | undefined {
     const { replay, live } = this;
-    if (live !== undefined && live.position < this.position) {
-      live.boundedPoll(skipFragment, this.position, SKIP_LIMIT);
+    if (live !== undefined) {
+      skipTo(live, this.position);
     }
     const image = replay ?? live;
     return image?.isClosed || (replay !== undefined && this.hasReachedLive) ? undefined : image;
@@ -75,7 +88,7 @@ export class PolledStream extends SplicedStream {
     if (this.#firstPosition < 0) {
       this.#firstPosition = image.position;
     }
-    const isBounded = this.replay !== undefined && this.live !== undefined;
+    const isBounded = this.replay !== undefined && this.live !== undefined && this.live.position > this.position;
     const fragmentsRead = isBounded
       ? image.boundedControlledPoll(this.#assembler.onFragment, this.live?.position ?? 0, fragmentLimit)
       : image.controlledPoll(this.#assembler.onFragment, fragmentLimit);

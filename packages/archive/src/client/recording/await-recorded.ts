@@ -34,6 +34,11 @@ interface Waiter extends PendingCall {
 /** Whether the archive of a session knows `AwaitPositionRequest`. */
 const support = new WeakMap<ArchiveSession, boolean>();
 
+/** The last stage that an archive confirms. It is `durable` until a wait has shown that the archive can't report it. */
+export function safestStage(session: ArchiveSession | undefined): Stage {
+  return session !== undefined && support.get(session) === false ? 'recorded' : 'durable';
+}
+
 export function notInTime(
   stage: Stage,
   recordingId: number,
@@ -154,7 +159,7 @@ export class AskedRecording {
     // message at the same position.
     if (this.#isSessionLost) {
       const advice =
-        'call extendRecording, then offer again each message with a higher position than the new publication';
+        'call extendRecording, then offer again each message with a higher position than the new publication. The option resume does both';
       const text = `lost the connection to the archive, so the message may be lost: ${details()}; ${advice}`;
       return new AeronError('ARCHIVE_DISCONNECTED', text);
     }

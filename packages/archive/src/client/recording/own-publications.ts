@@ -1,19 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Remembers which publication this client last added to each recording. A position identifies a message only together
- * with its publication: after a crash, another publication may resume the recording at an earlier position, and write
- * other data. So a position is confirmed only if its publication is still the last one recorded.
+ * Keeps the recorded publications of a client from going on without their recordings.
+ *
+ * It also remembers which publication this client last added to each recording. A position identifies a message
+ * only together with its publication: after a crash, another publication may resume the recording at an earlier
+ * position, and write other data. So a position is confirmed only if its publication is still the last one recorded.
  */
-import type { Publication } from '@aeron/client';
+import type { ExclusivePublication, Publication } from '@aeron/client';
 import { AeronError } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
-import type { Confirmation } from './await-recorded.ts';
-import type { RecordedPublication } from './recorded-publication.ts';
+import type { Stage } from './await-recorded.ts';
+import { type AddedPublication, notRecorded, type RecordedPublication } from './recorded-publication.ts';
+import type { RecordedWaits } from './recorded-waits.ts';
+import { type PositionWait, ResumingPublication } from './resuming-publication.ts';
+import type { RecordingEnd } from './start-recording.ts';
 
 /** The number of recordings whose publications are remembered. */
 const MAX_COUNT = 1000;
+const DEFAULT_MAX_UNCONFIRMED_BYTES = 64 * 1024 * 1024;
+
+/** The options that make a recorded publication a {@link ResumingPublication}. */
+export interface ResumeOptions {
+  /** Continues the recording after a restart of the archive or the media driver, and sends again what was lost. */
+  readonly resume: true;
+  /** Offers are back-pressured while this much of the stream is unconfirmed, and so kept in memory. Default 64 MiB. */
+  readonly maxUnconfirmedBytes?: number | undefined;
+}
 
 /** Options of a wait for a position. */
 export interface PositionWaitOptions extends ArchiveWaitOptions {
@@ -25,26 +39,63 @@ export interface PositionWaitOptions extends ArchiveWaitOptions {
   readonly publication?: Pick<Publication, 'sessionId'> | undefined;
 }
 
+interface Entry {
+  readonly publication: Publication;
+  readonly session: ArchiveSession | undefined;
+  /** The highest position that a wait has confirmed. */
+  confirmedPosition: number;
+}
+
 export class OwnPublications {
   readonly #client: ArchiveAccess;
-  /** Keyed by recording id. */
-  readonly #last = new Map<
-    number,
-    { readonly publication: Publication; readonly session: ArchiveSession | undefined }
-  >();
+  readonly #waits: RecordedWaits;
+  /** Keyed by recording id. A recording is in at most one of the two maps. */
+  readonly #last = new Map<number, Entry>();
+  readonly #resuming = new Map<number, ResumingPublication>();
 
-  constructor(client: ArchiveAccess) {
+  constructor(client: ArchiveAccess, waits: RecordedWaits) {
     this.#client = client;
+    this.#waits = waits;
   }
 
-  add(added: RecordedPublication): RecordedPublication {
-    this.#last.set(added.recording.recordingId, { publication: added.publication, session: this.#client.session });
-    for (const [recordingId, { publication }] of this.#last.size > MAX_COUNT ? this.#last : []) {
-      if (publication.isClosed && this.#last.size > MAX_COUNT) {
-        this.#last.delete(recordingId);
-      }
+  /** @param open adds the publication, once the options have been checked. */
+  async add(
+    { resume, maxUnconfirmedBytes = DEFAULT_MAX_UNCONFIRMED_BYTES }: Partial<ResumeOptions>,
+    open: () => Promise<AddedPublication>,
+  ): Promise<RecordedPublication<ExclusivePublication | ResumingPublication>> {
+    if (!(Number.isSafeInteger(maxUnconfirmedBytes) && maxUnconfirmedBytes > 0)) {
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        `expected a positive integer: maxUnconfirmedBytes=${maxUnconfirmedBytes}`,
+      );
     }
-    return added;
+    const added = await open();
+    const { publication, recording } = added;
+    const { recordingId } = recording;
+    makeRoom(this.#last, recordingId, (entry) => entry.publication.isClosed);
+    makeRoom(this.#resuming, recordingId, ({ hasEnded }) => hasEnded);
+    if (resume) {
+      const wait: PositionWait = (stage, position, options) => this.#checked(stage, recordingId, position, options);
+      const resuming = new ResumingPublication(this.#client, added, maxUnconfirmedBytes, wait);
+      this.#resuming.set(recordingId, resuming);
+      return { publication: resuming, recording };
+    }
+    const entry = { publication, session: this.#client.session, confirmedPosition: recording.position };
+    this.#last.set(recordingId, entry);
+    void added.ended.then((end) => this.#onEnded(recordingId, entry, end));
+    return { publication, recording };
+  }
+
+  /** The resuming publications that are open, or still have unconfirmed messages. */
+  get resuming(): ResumingPublication[] {
+    return [...this.#resuming.values()].filter(({ hasEnded }) => !hasEnded);
+  }
+
+  /** Closes the publications, because nobody would notice the end of their recordings any more. */
+  close(): void {
+    for (const { publication } of this.#last.values()) {
+      publication.close();
+    }
   }
 
   /**
@@ -57,25 +108,42 @@ export class OwnPublications {
       .map(([recordingId, { publication }]) => ({
         recordingId,
         publication,
-        position: publication.isClosed ? publication.closedPosition : publication.position,
+        position: endOf(publication),
       }));
   }
 
   /** @returns the confirmed position. @throws AeronError ARCHIVE if another publication has continued the recording. */
-  async checked(
-    recordingId: number,
-    answer: Promise<number | Confirmation>,
-    options: PositionWaitOptions,
-  ): Promise<number> {
-    const { publication = this.#last.get(recordingId)?.publication } = options;
-    const confirmed = await answer;
+  wait(stage: Stage, recordingId: number, position: number, options: PositionWaitOptions): Promise<number> {
+    const resuming = this.#resuming.get(recordingId);
+    return resuming !== undefined && (options.publication ?? resuming) === resuming
+      ? resuming.awaitPosition(stage, position, options)
+      : this.#checked(stage, recordingId, position, options);
+  }
+
+  #onEnded(recordingId: number, { publication, confirmedPosition }: Entry, end: RecordingEnd): void {
+    const { stopPosition = confirmedPosition, cause } = end;
+    const error = notRecorded(recordingId, stopPosition, endOf(publication), cause);
+    publication.fail(error);
+    if (stopPosition < endOf(publication) && !publication.isRevokeRequested) {
+      this.#client.config.errorHandler(error);
+    }
+  }
+
+  async #checked(stage: Stage, recordingId: number, position: number, options: PositionWaitOptions): Promise<number> {
+    const last = this.#last.get(recordingId);
+    const { publication = last?.publication } = options;
+    const confirmed = await this.#waits.wait(stage, recordingId, position, options);
     const reported = typeof confirmed === 'number' ? undefined : confirmed.sessionId;
     if (publication !== undefined && reported !== undefined) {
       this.#checkIsLast(recordingId, publication, reported);
     } else if (publication !== undefined && !this.#isUninterrupted(recordingId, publication)) {
       this.#checkIsLast(recordingId, publication, (await this.#client.listRecording(recordingId, options))?.sessionId);
     }
-    return typeof confirmed === 'number' ? confirmed : confirmed.position;
+    const confirmedPosition = typeof confirmed === 'number' ? confirmed : confirmed.position;
+    if (last !== undefined && last.publication === publication) {
+      last.confirmedPosition = Math.max(last.confirmedPosition, confirmedPosition);
+    }
+    return confirmedPosition;
   }
 
   #checkIsLast(recordingId: number, publication: Pick<Publication, 'sessionId'>, sessionId: number | undefined): void {
@@ -88,17 +156,39 @@ export class OwnPublications {
     }
   }
 
-  /**
-   * Whether a publication is known to have been recorded without interruption. The check looks at the publication's
-   * connection, because a publication loses its connection when its recording fails.
-   */
-  #isUninterrupted(recordingId: number, publication: PositionWaitOptions['publication']): boolean {
+  /** Whether a publication is known to have been recorded without interruption. */
+  #isUninterrupted(recordingId: number, publication: Pick<Publication, 'sessionId'>): boolean {
+    const resuming = this.#resuming.get(recordingId);
+    if (resuming !== undefined) {
+      return resuming.isConnected && resuming.sessionId === publication.sessionId;
+    }
     const last = this.#last.get(recordingId);
     return (
-      last !== undefined &&
-      last.publication === publication &&
+      last?.publication === publication &&
       last.session === this.#client.session &&
+      last.publication.failure === undefined &&
       (last.publication.isConnected || last.publication.isClosed)
     );
+  }
+}
+
+function endOf(publication: Publication): number {
+  return publication.isClosed ? publication.closedPosition : publication.position;
+}
+
+/** Forgets the entry of a recording, and the oldest finished entries beyond `MAX_COUNT`. */
+function makeRoom<Value>(
+  entries: Map<number, Value>,
+  recordingId: number,
+  isFinished: (value: Value) => boolean,
+): void {
+  entries.delete(recordingId);
+  for (const [id, value] of entries) {
+    if (entries.size < MAX_COUNT) {
+      return;
+    }
+    if (isFinished(value)) {
+      entries.delete(id);
+    }
   }
 }

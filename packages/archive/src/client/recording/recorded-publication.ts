@@ -12,12 +12,23 @@ import type { ArchiveSession } from '../control/archive-session.ts';
 import { checkNotControlStream } from '../control/control-channels.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { queryUntil } from './await-recorded.ts';
-import { type StartedRecording, startRecording } from './start-recording.ts';
+import { type RecordingEnd, type StartedRecording, startRecording } from './start-recording.ts';
 
 /** A publication of this client, and its recording. */
-export interface RecordedPublication {
-  readonly publication: ExclusivePublication;
+export interface RecordedPublication<Kind = ExclusivePublication> {
+  readonly publication: Kind;
   readonly recording: StartedRecording;
+}
+
+export interface AddedPublication extends RecordedPublication {
+  readonly ended: Promise<RecordingEnd>;
+  /** The session that was recorded before, if the publication extends a recording. */
+  readonly previousSessionId?: number;
+}
+
+interface AddOptions extends ArchiveWaitOptions {
+  /** Called before the archive is asked to record the publication. */
+  readonly onAdded?: (publication: ExclusivePublication) => void;
 }
 
 export interface ExtendOptions extends ArchiveWaitOptions {
@@ -28,25 +39,48 @@ export interface ExtendOptions extends ArchiveWaitOptions {
 /** Parameters of a channel that belong to one publication, not to the stream. */
 const OWN_PARAMETERS = ['session-id', 'init-term-id', 'term-id', 'term-offset'] as const;
 
+/** The group tag by which a publication tells the archive from its other receivers. It is "arch" in ASCII. */
+const ARCHIVE_GROUP_TAG = 0x61726368;
+const MULTICAST_ENDPOINT = /^(2(2[4-9]|3\d)(\.\d+){3}:|\[ff)/i;
+
+/** The error of a publication whose recording has ended. */
+export function notRecorded(
+  recordingId: number,
+  confirmedPosition: number,
+  position: number,
+  cause: Error,
+): AeronError {
+  const problem = 'a recorded publication is closed, and its messages after confirmedPosition may not be recorded';
+  const details = `recordingId=${recordingId} confirmedPosition=${confirmedPosition} position=${position}`;
+  return new AeronError('NOT_RECORDED', `${problem}: ${details}: ${cause.message}`, { cause });
+}
+
 /** Adds a publication. @returns when it is being recorded. */
 export async function addRecordedPublication(
   client: ArchiveAccess,
   channel: string,
   streamId: number,
-  options: ArchiveWaitOptions & { readonly recordingId?: number },
-): Promise<RecordedPublication> {
+  options: AddOptions & { readonly recordingId?: number },
+): Promise<AddedPublication> {
   checkNotControlStream(client.config, channel, streamId);
   // Wait for a session before adding the publication. If there is no session, the media driver may have gone, and
   // adding a publication needs the driver.
-  checkReachable(await client.awaitSession(options), channel);
-  const publication = await client.aeron.addExclusivePublication(withArchiveAsSubscriber(channel), streamId);
+  const session = await client.awaitSession(options);
+  checkReachable(session, channel);
+  const publication = await client.aeron.addExclusivePublication(withArchiveAsSubscriber(session, channel), streamId);
+  options.onAdded?.(publication);
   try {
     const target = {
       channel: ChannelUri.addSessionId(publication.channel, publication.sessionId),
       streamId,
       recordingId: options.recordingId,
     };
-    return { publication, recording: await startRecording(client, target, { ...options, autoStop: true }) };
+    let onEnd: ((end: RecordingEnd) => void) | undefined;
+    const ended = new Promise<RecordingEnd>((resolve) => {
+      onEnd = resolve;
+    });
+    const recording = await startRecording(client, target, { ...options, autoStop: true }, onEnd);
+    return { publication, recording, ended };
   } catch (error) {
     publication.close();
     throw error;
@@ -67,33 +101,41 @@ function checkReachable({ sharesDriver, archiveVersion }: ArchiveSession, channe
 }
 
 /**
- * Sets `ssc=true` on a UDP channel, so that the publication accepts messages even if the archive is its only reader.
+ * Sets `ssc=true` on a UDP channel, so that the publication accepts messages even if the archive is its only reader. If
+ * the archive is one of several receivers, it sets the pace. By default the fastest receiver would, and could leave the
+ * archive so far behind that the recording ends.
  */
-function withArchiveAsSubscriber(channel: string): string {
+function withArchiveAsSubscriber({ sharesDriver }: ArchiveSession, channel: string): string {
   const uri = ChannelUri.parse(channel);
   if (uri.isUdp && !uri.containsKey('ssc')) {
     uri.put('ssc', 'true');
+  }
+  const hasManyReceivers = uri.containsKey('control') || MULTICAST_ENDPOINT.test(uri.get('endpoint') ?? '');
+  if (hasManyReceivers && !sharesDriver && !uri.containsKey('fc') && !uri.containsKey('gtag')) {
+    uri.put('fc', `tagged,g:${ARCHIVE_GROUP_TAG}`);
+    uri.put('gtag', String(ARCHIVE_GROUP_TAG));
   }
   return uri.toString();
 }
 
 /**
- * Adds a publication that continues a recording.
+ * Adds a publication that continues a stopped recording.
  * @returns the recorded publication, once the archive has extended the recording.
  */
-export async function extendRecording(
+export async function addExtendingPublication(
   client: ArchiveAccess,
-  recordingId: number,
-  options: ExtendOptions,
-): Promise<RecordedPublication> {
-  const descriptor = await awaitStopped(client, recordingId, options);
+  descriptor: RecordingDescriptor,
+  options: ExtendOptions & AddOptions,
+): Promise<AddedPublication> {
+  const { recordingId, streamId, sessionId } = descriptor;
   const uri = ChannelUri.parse(options.channel ?? descriptor.originalChannel);
   for (const name of OWN_PARAMETERS) {
     uri.remove(name);
   }
   uri.put('mtu', String(descriptor.mtuLength));
   uri.initialPosition(descriptor.stopPosition, descriptor.initialTermId, descriptor.termBufferLength);
-  return await addRecordedPublication(client, uri.toString(), descriptor.streamId, { ...options, recordingId });
+  const added = await addRecordedPublication(client, uri.toString(), streamId, { ...options, recordingId });
+  return { ...added, previousSessionId: sessionId };
 }
 
 /**
@@ -101,7 +143,7 @@ export async function extendRecording(
  * the image liveness timeout. By default that timeout equals the message timeout, so this function waits longer than
  * the message timeout.
  */
-async function awaitStopped(
+export async function awaitStopped(
   client: ArchiveAccess,
   recordingId: number,
   options: ArchiveWaitOptions,

@@ -17,6 +17,7 @@ export class RecordedWaits {
   /** Whether any wait is watching a counter. `wait` and `poll` update it. */
   isAwaited = false;
   readonly #client: ArchiveAccess;
+  readonly #pollSoon: () => void;
   /** Keyed by recording id. All belong to `#session`. */
   readonly #recordings = new Map<number, CountedRecording>();
   /**
@@ -26,7 +27,8 @@ export class RecordedWaits {
   #asked = new Map<string, AskedRecording>();
   #session: ArchiveSession | undefined;
 
-  constructor(client: ArchiveAccess) {
+  constructor(client: ArchiveAccess, pollSoon: () => void) {
+    this.#pollSoon = pollSoon;
     this.#client = client;
   }
 
@@ -52,6 +54,7 @@ export class RecordedWaits {
       return this.#ask(stage, recordingId, position, options);
     }
     this.isAwaited = true;
+    this.#pollSoon();
     return recording.wait(position, options);
   }
 

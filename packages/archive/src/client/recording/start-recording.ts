@@ -30,14 +30,24 @@ export interface StartedRecording {
   readonly position: number;
 }
 
+/** The end of a recording, or of the control session through which the client would learn of that end. */
+export interface RecordingEnd {
+  readonly cause: Error;
+  /** Undefined if the control session was lost. */
+  readonly stopPosition?: number;
+}
+
 /**
  * Starts a recording, and resolves as soon as the recording has a publisher. If the wait for a publisher fails, the
  * archive is told to stop listening for one.
+ *
+ * @param onEnd may be called even before the returned promise resolves.
  */
 export async function startRecording(
   client: ArchiveAccess,
   target: RecordTarget,
   options: RecordOptions,
+  onEnd?: (end: RecordingEnd) => void,
 ): Promise<StartedRecording> {
   const { config } = client;
   checkNotControlStream(config, target.channel, target.streamId);
@@ -46,6 +56,7 @@ export async function startRecording(
   const deadlineNs = clock.nanoTime() + timeoutMs * NS_PER_MS;
   let start: RecordingSignalEvent | undefined;
   let failure: Error | undefined;
+  let hasBegun = false;
   const session = await client.awaitSession(options);
   const { sourceLocation = ownLocation(session, target.channel) } = target;
   const request = await requestRecording(
@@ -55,9 +66,21 @@ export async function startRecording(
       ...options,
       onSignal: (signal) => {
         start ??= signal;
+        if (signal.signal === 'STOP') {
+          client.session?.abandon({ correlationId: Number(signal.correlationId) });
+          const cause = failure ?? new AeronError('ARCHIVE', 'the archive has stopped the recording');
+          onEnd?.({ cause, stopPosition: signal.position });
+        }
       },
       onLaterError: (error) => {
         failure = error;
+        if (hasBegun) {
+          client.session?.listener.onError?.(error);
+        }
+      },
+      onDisconnected: () => {
+        const { closeReason } = session.aeron;
+        onEnd?.({ cause: closeReason ?? new AeronError('ARCHIVE_DISCONNECTED', 'lost the connection to the archive') });
       },
     },
   );
@@ -77,12 +100,15 @@ export async function startRecording(
       { signal: options.signal, timeoutMs: (deadlineNs - clock.nanoTime()) / NS_PER_MS },
       () => notStarted(client, client.isConnected, target, timeoutMs),
     );
+    hasBegun = true;
     return { recordingId, subscriptionId, position };
   } catch (error) {
     await client.tryStopRecording(subscriptionId).catch(config.errorHandler);
     throw error;
   } finally {
-    client.session?.abandon(request); // from now on, the client emits a failure of the recording as an event
+    if (!hasBegun || onEnd === undefined) {
+      asked.abandon(request);
+    }
   }
 }
 

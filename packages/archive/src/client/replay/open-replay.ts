@@ -36,6 +36,8 @@ export interface ReplayTarget {
   readonly replayChannel: string;
   readonly replayStreamId: number;
   readonly params: ReplayParams;
+  /** Whether `reliable` and `tether` are left to the media driver. The caller must then cope with both being false. */
+  readonly trustsDriverDefaults?: boolean;
   /** Told if the replay fails after it was opened. Default: the listener of the session. */
   readonly onError?: (error: ArchiveError) => void;
 }
@@ -103,7 +105,8 @@ class ReplayOpening {
   *#subscribe(uri: ChannelUri): Task<Subscription, OpenReplayStep> {
     const { aeron, config } = this.#session;
     uri.put('rejoin', 'false');
-    const pending = addSubscription(aeron, losslessChannel(uri.toString()), this.#target.replayStreamId);
+    const channel = this.#target.trustsDriverDefaults ? uri.toString() : losslessChannel(uri.toString());
+    const pending = addSubscription(aeron, channel, this.#target.replayStreamId);
     this.#cancelActions.push(() => pending.cancel());
     return yield* until('AWAIT_REPLAY_SUBSCRIPTION', () => pending.poll(config.platform.clock.nanoTime()));
   }

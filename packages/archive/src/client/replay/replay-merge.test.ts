@@ -6,7 +6,7 @@ import { ARCHIVE_COUNTERS } from '@aeron/codecs/internal';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
 import { ArchiveClient } from '../archive-client.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
-import { replayFields } from '../control/replay-params.ts';
+import { FROM_START, replayFields } from '../control/replay-params.ts';
 import { ReplayMerge, type ReplayMergeOptions } from './replay-merge.ts';
 
 const CONTROL = 'control=localhost:20200';
@@ -102,6 +102,29 @@ describe('a ReplayMerge', () => {
       merged.close();
       expect(merged.subscription.isClosed).toBe(false);
     }
+  });
+
+  it('merges from the start of the recording, and replays to the host that the replay channel names', async () => {
+    await stage.settle(publication.offerAsync('old'));
+    const request = jest.spyOn(archive.session as ArchiveSession, 'request');
+    using merging = merge(await subscribe(), {
+      startPosition: FROM_START,
+      replayChannel: `aeron:udp?endpoint=localhost:0|session-id=${publication.sessionId}`,
+      replayDestination: 'aeron:udp?endpoint=0.0.0.0:0',
+    });
+    await stage.until(() => merging.poll(() => undefined, 1) >= 0 && merging.isMerged);
+    expect(request.mock.calls.find(([name]) => name === 'ReplayRequest')?.[1]).toMatchObject({
+      replayChannel: expect.stringMatching(/localhost:[1-9]/),
+    });
+  });
+
+  it('fails at once if it loses the archive while it catches up', async () => {
+    await stage.settle(archive.awaitRecorded(recordingId, await stage.settle(publication.offerAsync('unread'))));
+    using merging = merge(await subscribe());
+    await stage.until(() => merging.doWork() >= 0 && merging.image !== undefined);
+    archive.session?.close();
+    expect(() => merging.doWork()).toThrow('the archive is not connected');
+    expect([merging.hasFailed, merging.doWork()]).toEqual([true, 0]);
   });
 
   it('fails if the archive refuses the replay, and can be closed then', async () => {

@@ -14,7 +14,7 @@ import { AeronError, NS_PER_MS, StateMachine, type Transitions } from '@aeron/co
 import type { ArchiveRequest } from '../control/archive-request.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 import { RecordedPosition } from '../control/recorded-position.ts';
-import { replayFields } from '../control/replay-params.ts';
+import { FROM_START, replayFields } from '../control/replay-params.ts';
 import { stopReplay } from './replay.ts';
 
 const DEFAULT_PROGRESS_TIMEOUT_MS = 5000;
@@ -31,14 +31,17 @@ export interface ReplayMergeOptions {
   /** The subscription that receives both streams. It must have `control-mode=manual` and no destinations. */
   readonly subscription: Subscription;
   readonly session: ArchiveSession;
-  /** Channel of the replay, with the `session-id` of the live stream. It gets the endpoint of `replayDestination`. */
+  /**
+   * Channel of the replay, with the `session-id` of the live stream. It gets the endpoint of `replayDestination`, or
+   * only the port if it has an endpoint with the port 0.
+   */
   readonly replayChannel: string;
   /** The destination at which this client receives the replay, such as `aeron:udp?endpoint=localhost:0`. */
   readonly replayDestination: string;
   /** The destination at which this client receives the live stream. */
   readonly liveDestination: string;
   readonly recordingId: number;
-  /** First position to read. */
+  /** First position to read, or `FROM_START`. */
   readonly startPosition: number;
   /** The most bytes that the archive reads at once. By default the archive uses its own setting. */
   readonly fileIoMaxLength?: number | undefined;
@@ -164,9 +167,22 @@ export class ReplayMerge {
     this.#state.transition('CLOSED');
   }
 
+  /** Like `close`, for `using`. */
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
+  /** Text for logs: the state and the positions. */
+  toString(): string {
+    return `ReplayMerge{${this.#details}}`;
+  }
+
   #step(nowNs: number): void {
     if (this.#replayError !== undefined) {
       throw this.#replayError;
+    }
+    if (this.#options.session.state !== 'CONNECTED') {
+      throw new AeronError('ARCHIVE_DISCONNECTED', `the archive is not connected: ${this.#details}`);
     }
     switch (this.state) {
       case 'RESOLVE_REPLAY_PORT':
@@ -209,7 +225,11 @@ export class ReplayMerge {
   #startReplay(): void {
     const { session, recordingId, startPosition, replayChannel, fileIoMaxLength } = this.#options;
     const uri = ChannelUri.parse(replayChannel);
-    uri.put('endpoint', this.#replayEndpoint ?? '');
+    if (uri.get('endpoint')?.endsWith(':0')) {
+      uri.replaceEndpointWildcardPort(this.#replayEndpoint ?? '');
+    } else {
+      uri.put('endpoint', this.#replayEndpoint ?? '');
+    }
     // The end of the replay must not end the image that the live stream shares.
     uri.put('linger', '0');
     uri.put('eos', 'false');
@@ -246,7 +266,7 @@ export class ReplayMerge {
     const sessionId = Number(BigInt.asIntN(32, this.#replay?.relevantIdExact ?? 0n));
     const image = this.subscription.imageBySessionId(sessionId);
     const { startPosition } = this.#options;
-    if (image !== undefined && image.joinPosition !== startPosition) {
+    if (image !== undefined && startPosition !== FROM_START && image.joinPosition !== startPosition) {
       throw new AeronError(
         'AERON',
         `unexpected join position of the image: joinPosition=${image.joinPosition} ${this.#details}`,

@@ -38,7 +38,7 @@ export class Replay {
  * request, the replay is stopped when the answer arrives.
  */
 export function stopReplay(session: ArchiveSession, request: ArchiveRequest): void {
-  if (session.state !== 'CONNECTED' || request.error !== undefined) {
+  if (session.state !== 'CONNECTED' || session.aeron.isClosed || request.error !== undefined) {
     return;
   }
   if (request.isDone) {

@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Decides whether a recording has the position of its reader. A reader can be ahead of the archive, because it has read
+ * the live stream, or because the archive has lost power. The publisher may then send the same messages again, so the
+ * reader waits for a limited time. See docs/internals/archive.md#a-recorded-feed.
+ */
+import { AeronError, type Clock, NS_PER_MS, type Task, until } from '@aeron/core/internal';
+import type { ArchiveSession } from '../control/archive-session.ts';
+import { RecordedPosition } from '../control/recorded-position.ts';
+import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
+import { FROM_START } from '../control/replay-params.ts';
+import { settled } from '../replay/open-replay.ts';
+import { FollowError, recordingNotFound, recordingRewritten } from './follow-error.ts';
+import type { LiveChannel } from './live-stream.ts';
+import type { SplicedStream } from './spliced-stream.ts';
+
+/** Stop position of an active recording. */
+export const ACTIVE = -1;
+
+const ASKING = 'AWAIT_LIST_RECORDING_RESPONSE';
+type Asking<Result> = Task<Result, typeof ASKING>;
+
+const ASK_INTERVAL_MS = 200;
+/** A publisher that is connected to the archive extends its recording within this time. A longer wait is reported. */
+const EXTENSION_NS = 2_000_000_000;
+const READ_AGAIN = 'To go on, read the recording from its start, or from a time before that happened.';
+
+/** The recording to follow, and the range to read. */
+export interface FollowOptions {
+  readonly recordingId: number;
+  readonly replayChannel: string;
+  readonly replayStreamId: number;
+  /** The live stream to join. If left out, everything comes from the archive. */
+  readonly live?: LiveChannel | undefined;
+  /**
+   * The end: a position, or the end of the recording once it has stopped. By default there is no end, because a
+   * recording that has stopped may be extended.
+   */
+  readonly end?: number | 'stopped' | undefined;
+  /** The start time that the recording must have. By default it is the start time that the follower sees first. */
+  readonly startTimestamp?: number | undefined;
+  /** Text for errors, which tells the user how to go on if the recording does not have the next message. */
+  readonly advice?: string | undefined;
+  /**
+   * Whether the reader behaves as Java's PersistentSubscription does. It uses the replay channel as given. It fails if
+   * another publisher takes over the live channel, and soon if a running archive has stopped recording the stream.
+   */
+  readonly keepsJavaContract?: boolean | undefined;
+}
+
+/** A recording, and the position up to which it is written. */
+interface Extent {
+  readonly descriptor: RecordingDescriptor;
+  readonly endPosition: number;
+}
+
+export class FollowedRecording {
+  /** Whether the reader's last messages may have come from the live stream. */
+  hasReadLive = false;
+  /** The archive is known to have had the recording up to here. */
+  recordedPosition = 0;
+  readonly #options: FollowOptions;
+  readonly #stream: SplicedStream;
+  readonly #onHeldUp: (error: Error) => void;
+  #startTimestamp: number | undefined;
+  #firstSession: ArchiveSession | undefined;
+  /** The last control session in which the recording had the reader's position. */
+  #intactSession: ArchiveSession | undefined;
+
+  constructor(options: FollowOptions, stream: SplicedStream, onHeldUp: (error: Error) => void) {
+    this.#options = options;
+    this.#stream = stream;
+    this.#onHeldUp = onHeldUp;
+    this.#startTimestamp = options.startTimestamp;
+  }
+
+  /** @throws FollowError if the recording is gone, or is not the expected one. */
+  *describe<Step extends string>(session: ArchiveSession, step: Step): Task<RecordingDescriptor, Step> {
+    const { recordingId, live, advice } = this.#options;
+    const [descriptor] = (yield* settled(step, session.request('ListRecordingRequest', { recordingId }))).descriptors;
+    if (descriptor === undefined) {
+      throw recordingNotFound(recordingId, advice);
+    }
+    const { streamId, startTimestamp } = descriptor;
+    if (live !== undefined && streamId !== live.streamId) {
+      const details = `recordingId=${recordingId} streamId=${streamId} liveStreamId=${live.streamId}`;
+      throw new FollowError('STREAM_ID_MISMATCH', `the recording is of another stream: ${details}`);
+    }
+    this.#firstSession ??= session;
+    this.#startTimestamp ??= startTimestamp;
+    if (startTimestamp !== this.#startTimestamp) {
+      throw this.rewritten(`startTimestamp=${startTimestamp} expected=${this.#startTimestamp}`);
+    }
+    return descriptor;
+  }
+
+  /** Waits until the recording has the reader's position. @throws FollowError if it does not come to have it. */
+  *awaitReadPosition(session: ArchiveSession): Asking<RecordingDescriptor> {
+    const stream = this.#stream;
+    let extent = yield* this.#measure(session);
+    if (stream.position === FROM_START) {
+      stream.position = extent.descriptor.startPosition;
+    }
+    const readEnd = stream.fingerprint.spans.at(-1)?.[1];
+    const position = readEnd ?? stream.position;
+    if (extent.endPosition < position) {
+      const isStart = readEnd === undefined && this.#intactSession === undefined;
+      const isTruncated = session === this.#intactSession && extent.endPosition < this.recordedPosition;
+      extent = isStart || isTruncated ? extent : yield* this.#awaitGrowth(session, extent, position);
+    }
+    if (extent.endPosition < position) {
+      throw this.#endsTooEarly(extent);
+    }
+    if (stream.position >= 0 && stream.position < extent.descriptor.startPosition) {
+      throw this.#invalidPosition(extent, 'Retention or a purge may have deleted it');
+    }
+    this.#intactSession = session;
+    this.recordedPosition = extent.endPosition;
+    return extent.descriptor;
+  }
+
+  /** Waits until a stopped recording grows, whose live stream has gone on. @throws FollowError if it does not. */
+  *awaitExtension(session: ArchiveSession, descriptor: RecordingDescriptor, livePosition: number): Asking<void> {
+    const { stopPosition } = descriptor;
+    const extent = yield* this.#awaitGrowth(session, { descriptor, endPosition: stopPosition }, stopPosition + 1);
+    if (extent.descriptor.stopPosition === stopPosition) {
+      throw this.#notRecorded(extent, livePosition);
+    }
+  }
+
+  /** Ends when the recording has stopped, or was extended or truncated. */
+  *awaitChange(session: ArchiveSession, known: RecordingDescriptor): Asking<void> {
+    for (let last = known; last.sessionId === known.sessionId && last.stopPosition === known.stopPosition; ) {
+      yield* pause(session.config.platform.clock, ASKING, ASK_INTERVAL_MS);
+      last = yield* this.describe(session, ASKING);
+    }
+  }
+
+  rewritten(details: string): FollowError {
+    const { recordingId, advice = READ_AGAIN } = this.#options;
+    return recordingRewritten(`recordingId=${recordingId} position=${this.#stream.position} ${details}`, advice);
+  }
+
+  *#measure(session: ArchiveSession): Asking<Extent> {
+    const descriptor = yield* this.describe(session, ASKING);
+    if (descriptor.stopPosition !== ACTIVE) {
+      return { descriptor, endPosition: descriptor.stopPosition };
+    }
+    const recorded = new RecordedPosition(session, descriptor.recordingId);
+    yield* until(ASKING, () => recorded.poll(session.config.platform.clock.nanoTime()) || undefined);
+    return { descriptor, endPosition: recorded.position };
+  }
+
+  /** Waits until the recording reaches `position`, or has not changed for too long. */
+  *#awaitGrowth(session: ArchiveSession, first: Extent, position: number): Asking<Extent> {
+    const { clock } = session.config.platform;
+    let extent = first;
+    let changedNs = clock.nanoTime();
+    let isReported = false;
+    for (let idleNs = 0; extent.endPosition < position && idleNs < this.#patienceNs(session, extent); ) {
+      if (idleNs >= EXTENSION_NS && !isReported) {
+        isReported = true;
+        const text = 'the recording ends too early, so the reader waits for the publisher to send the rest again';
+        this.#onHeldUp(new AeronError('ARCHIVE', `${text}: ${this.#details(extent)}`, { category: 'WARN' }));
+      }
+      yield* pause(clock, ASKING, ASK_INTERVAL_MS);
+      const askedNs = clock.nanoTime();
+      const next = yield* this.#measure(session);
+      if (next.endPosition !== extent.endPosition || next.descriptor.stopPosition !== extent.descriptor.stopPosition) {
+        changedNs = askedNs;
+      }
+      idleNs = askedNs - changedNs;
+      extent = next;
+    }
+    return extent;
+  }
+
+  #patienceNs(session: ArchiveSession, { descriptor }: Extent): number {
+    const hasStoppedWithoutRestart = descriptor.stopPosition !== ACTIVE && session === this.#firstSession;
+    return this.#options.keepsJavaContract && hasStoppedWithoutRestart
+      ? EXTENSION_NS
+      : session.config.settings.reconnectTimeoutNs;
+  }
+
+  #endsTooEarly(extent: Extent): FollowError {
+    const { fingerprint, position } = this.#stream;
+    // A stored fingerprint has the recorded session id if its last message came from the live stream.
+    const wasLive = this.hasReadLive || fingerprint.sessionId === extent.descriptor.sessionId;
+    if (wasLive && extent.endPosition >= this.recordedPosition) {
+      return this.#notRecorded(extent, position);
+    }
+    return fingerprint.spans.length > 0
+      ? this.rewritten(`endPosition=${extent.endPosition}`)
+      : this.#invalidPosition(extent, 'It may be of another recording, or from before a truncation or a restore');
+  }
+
+  #notRecorded(extent: Extent, livePosition: number): FollowError {
+    const problem = 'the live stream went beyond the end of the recording, and no publisher has sent the rest again';
+    const { advice = 'A recorded publication does so with the option resume.' } = this.#options;
+    const details = `${this.#details(extent)} livePosition=${livePosition}`;
+    return new FollowError('INVALID_START_POSITION', `${problem}: ${details}. ${advice}`);
+  }
+
+  #invalidPosition(extent: Extent, cause: string): FollowError {
+    const { advice = 'Choose another position.' } = this.#options;
+    const problem = `the recording does not have this position: ${this.#details(extent)}`;
+    return new FollowError('INVALID_START_POSITION', `${problem}. ${cause}. ${advice}`);
+  }
+
+  #details({ descriptor: { recordingId, startPosition }, endPosition }: Extent): string {
+    return `recordingId=${recordingId} position=${this.#stream.position} startPosition=${startPosition} endPosition=${endPosition}`;
+  }
+}
+
+export function* pause<Step extends string>(clock: Clock, step: Step, durationMs: number): Task<void, Step> {
+  const endNs = clock.nanoTime() + durationMs * NS_PER_MS;
+  while (clock.nanoTime() < endNs) {
+    yield step;
+  }
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The subscription to the live stream of a recording. It names the recorded session, because a subscription takes part
+ * in the flow control of each publication that it matches, whether it reads that publication or not.
+ */
+import type { Aeron, Image, Subscription } from '@aeron/client';
+import { addSubscription, type PendingResource } from '@aeron/client/internal';
+import { ChannelUri, connectionAdvice } from '@aeron/codecs/internal';
+import { AeronError, type Clock, NS_PER_MS } from '@aeron/core/internal';
+import type { ArchiveSession } from '../control/archive-session.ts';
+import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
+import { skipTo } from './spliced-stream.ts';
+
+/** The channel and stream of a recording's live stream. */
+export interface LiveChannel {
+  readonly channel: string;
+  readonly streamId: number;
+}
+
+/** Another publication counts only after this time. It may be closing, or the recorded one may be about to return. */
+const TAKEOVER_NS = 2_000_000_000;
+
+export class LiveStream {
+  readonly #aeron: Aeron;
+  readonly #clock: Clock;
+  readonly #timeoutNs: number;
+  readonly #channel: string;
+  readonly #descriptor: RecordingDescriptor;
+  readonly #recordedSession: PendingResource<Subscription>;
+  /** See `findOtherImage`. */
+  #allSessions: PendingResource<Subscription> | undefined;
+  #otherSinceNs: number | undefined;
+  /** Since when the image has been missing. Infinite once that has been reported. */
+  #missingSinceNs: number;
+
+  constructor({ aeron, config }: ArchiveSession, { channel }: LiveChannel, descriptor: RecordingDescriptor) {
+    this.#aeron = aeron;
+    this.#clock = config.platform.clock;
+    this.#timeoutNs = config.settings.messageTimeoutNs;
+    this.#channel = channel;
+    this.#descriptor = descriptor;
+    this.#missingSinceNs = this.#clock.nanoTime();
+    const uri = ChannelUri.parse(channel);
+    if (!uri.hasControlModeResponse && !uri.containsKey('session-id')) {
+      uri.put('session-id', String(descriptor.sessionId));
+    }
+    this.#recordedSession = addSubscription(aeron, uri.toString(), descriptor.streamId);
+  }
+
+  /** Finds the image of the recorded publication. @throws RegistrationError if the media driver refuses the channel. */
+  findImage(): Image | undefined {
+    const images = this.#imagesOf(this.#recordedSession);
+    const found = images.find((image) => this.#hasRecordedPositions(image));
+    // A channel with an explicit session id can also match a publication of another recording.
+    skipAll(images.filter((image) => image !== found));
+    if (found !== undefined) {
+      this.#missingSinceNs = this.#clock.nanoTime();
+    }
+    return found;
+  }
+
+  /** Finds a publication that has taken over the live channel from the recorded one. Call `ignoreOthers` afterwards. */
+  findOtherImage(): Image | undefined {
+    this.#allSessions ??= addSubscription(this.#aeron, this.#channel, this.#descriptor.streamId);
+    const images = this.#imagesOf(this.#allSessions);
+    skipAll(images);
+    const nowNs = this.#clock.nanoTime();
+    const hasOnlyOthers = images.length > 0 && !images.some((image) => this.#hasRecordedPositions(image));
+    this.#otherSinceNs = hasOnlyOthers ? (this.#otherSinceNs ?? nowNs) : undefined;
+    return nowNs - (this.#otherSinceNs ?? nowNs) >= TAKEOVER_NS ? images[0] : undefined;
+  }
+
+  ignoreOthers(): void {
+    this.#allSessions?.cancel();
+    this.#allSessions = undefined;
+  }
+
+  /** Returns a warning once for each time that the image stays missing for the message timeout. */
+  pollWarning(): AeronError | undefined {
+    if (this.#clock.nanoTime() - this.#missingSinceNs < this.#timeoutNs) {
+      return undefined;
+    }
+    this.#missingSinceNs = Number.POSITIVE_INFINITY;
+    const { recordingId, sessionId, originalChannel } = this.#descriptor;
+    // The first words are those of Java Aeron, because applications look for them.
+    const problem = `No image became available on the live subscription within ${this.#timeoutNs / NS_PER_MS} ms`;
+    const details = `recordingId=${recordingId} sessionId=${sessionId} liveChannel=${this.#channel} recordedChannel=${originalChannel}`;
+    const advice = `The recorded publisher may be down${connectionAdvice(this.#channel, 'subscription')}`;
+    return new AeronError('LIVE_NOT_JOINED', `${problem}, so the reader follows the archive: ${details}. ${advice}`);
+  }
+
+  close(): void {
+    this.ignoreOthers();
+    this.#recordedSession.cancel();
+  }
+
+  #imagesOf(pending: PendingResource<Subscription>): Image[] {
+    return pending.poll(this.#clock.nanoTime())?.images.filter(({ isEndOfStream }) => !isEndOfStream) ?? [];
+  }
+
+  /** The initial term id is random, and is kept when a publication continues a recording. */
+  #hasRecordedPositions({ initialTermId, termBufferLength }: Image): boolean {
+    return initialTermId === this.#descriptor.initialTermId && termBufferLength === this.#descriptor.termBufferLength;
+  }
+}
+
+function skipAll(images: readonly Image[]): void {
+  for (const image of images) {
+    skipTo(image, Number.MAX_SAFE_INTEGER);
+  }
+}

@@ -1,0 +1,404 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A publication that outlives its recording. See docs/internals/archive.md#a-recorded-feed.
+ *
+ * ```text
+ *   publish, keep and confirm ─► the recording ends ─► extend it ─► send again what it lacks ─┐
+ *            ▲                                                                                │
+ *            └────────────────────────────────────────────────────────────────────────────────┘
+ * ```
+ */
+import {
+  ADMIN_ACTION,
+  BACK_PRESSURED,
+  CLOSED,
+  delay,
+  type ExclusivePublication,
+  type MessageBytes,
+  type MessageParts,
+  type MessageRange,
+  MessageText,
+  NOT_CONNECTED,
+  OfferQueue,
+  vectorOf,
+  type WaitOptions,
+} from '@aeron/client/internal';
+import { checkMessageRange } from '@aeron/codecs/internal';
+import { AeronError, AtomicBuffer, isAeronError, millisecondsOf, NS_PER_MS, toError } from '@aeron/core/internal';
+import { ArchiveError } from '../../common/archive-error.ts';
+import type { ArchiveAccess } from '../control/archive-access.ts';
+import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
+import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
+import { notInTime, type Stage, safestStage } from './await-recorded.ts';
+import { type AddedPublication, addExtendingPublication, awaitStopped, notRecorded } from './recorded-publication.ts';
+import { UnconfirmedMessages } from './unconfirmed-messages.ts';
+
+/** Each confirmation costs the archive a sync, so it is asked for after this time, or after this part of the bound. */
+const CONFIRM_INTERVAL_MS = 500;
+const CONFIRM_FRACTION = 1 / 4;
+const RETRY_DELAY_MS = 200;
+const NEVER = Number.POSITIVE_INFINITY;
+
+/** Waits for a position of the recording, and fails if another publication than the given one has continued it. */
+export type PositionWait = (
+  stage: Stage,
+  position: number,
+  options: ArchiveWaitOptions & { readonly publication: ExclusivePublication },
+) => Promise<number>;
+
+/**
+ * A recorded publication that keeps each message until the archive has confirmed it. If the recording ends, offers are
+ * refused until the publication has extended the recording, and has sent the lost messages again. Each message keeps
+ * its position. The publication fails if the archive confirms nothing within `reconnectTimeoutNs` of such an end.
+ */
+export class ResumingPublication {
+  readonly channel: string;
+  readonly streamId: number;
+  /** Longest message in bytes. */
+  readonly maxMessageLength: number;
+
+  readonly #client: ArchiveAccess;
+  readonly #recordingId: number;
+  readonly #wait: PositionWait;
+  readonly #maxUnconfirmedBytes: number;
+  readonly #messages: UnconfirmedMessages;
+  readonly #offers: OfferQueue;
+  readonly #text = new MessageText();
+  /** The sessions that may have been recorded last. After a power failure, the catalog can name an earlier one. */
+  readonly #sessionIds: Set<number | undefined>;
+  /** Fires when the publication has failed, or is closed and has nothing unconfirmed. */
+  readonly #end = new AbortController();
+  #publication: ExclusivePublication;
+  /** Whether `#publication` is being recorded, and has caught up with `#position`. */
+  #isRecorded = true;
+  #position: number;
+  #confirmedPosition: number;
+  /** An offer that passes this position calls `#planConfirmation`. It is NEVER while the archive is being asked. */
+  #planPosition: number;
+  #confirmTimer: unknown;
+  /** When an interrupted publication gives up. */
+  #deadlineNs = NEVER;
+  #isClosed = false;
+
+  /** @internal */
+  constructor(client: ArchiveAccess, first: AddedPublication, maxUnconfirmedBytes: number, wait: PositionWait) {
+    const { publication, recording } = first;
+    this.channel = publication.channel;
+    this.streamId = publication.streamId;
+    this.maxMessageLength = publication.maxMessageLength;
+    this.#client = client;
+    this.#recordingId = recording.recordingId;
+    this.#wait = wait;
+    this.#maxUnconfirmedBytes = maxUnconfirmedBytes;
+    this.#messages = new UnconfirmedMessages(recording.position);
+    this.#offers = new OfferQueue(this, client.config.platform, client.aeron.waits.anything);
+    this.#sessionIds = new Set([publication.sessionId, first.previousSessionId]);
+    this.#publication = publication;
+    this.#position = this.#confirmedPosition = this.#planPosition = recording.position;
+    this.#watch(first);
+  }
+
+  /** The session id of the stream. It changes each time that the recording is extended. */
+  get sessionId(): number {
+    return this.#publication.sessionId;
+  }
+
+  /** The stream position after all accepted messages. */
+  get position(): number {
+    return this.#position;
+  }
+
+  /** The messages up to this position are durable. With a Java archive, they are recorded. */
+  get confirmedPosition(): number {
+    return this.#confirmedPosition;
+  }
+
+  /** Whether the stream is being recorded, as far as this client knows. */
+  get isConnected(): boolean {
+    return this.#isRecorded && this.#publication.isConnected;
+  }
+
+  /** Whether the publication was closed, or has failed. */
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  /** @internal */
+  get hasEnded(): boolean {
+    return this.#end.signal.aborted;
+  }
+
+  /**
+   * Publishes a message, without waiting. Confirmations arrive only while the event loop runs, so don't spin on it.
+   *
+   * @returns as `Publication.offer`. It is NOT_CONNECTED while the recording is interrupted, and BACK_PRESSURED also
+   * while `maxUnconfirmedBytes` are unconfirmed.
+   */
+  offer(message: MessageBytes | MessageParts): number;
+  offer(message: MessageRange, offset: number, length: number): number;
+  offer(message: MessageBytes | MessageParts, offset = 0, length?: number): number {
+    if (this.#isClosed || !this.#isRecorded) {
+      return this.#isClosed ? CLOSED : NOT_CONNECTED;
+    }
+    if (this.#position - this.#confirmedPosition >= this.#maxUnconfirmedBytes) {
+      return BACK_PRESSURED;
+    }
+    if (message instanceof AtomicBuffer) {
+      return this.#offerRange(message, offset, length ?? message.capacity);
+    }
+    if (typeof message === 'string') {
+      const textLength = this.#text.encode(message);
+      return this.#offerRange(this.#text.buffer, 0, textLength);
+    }
+    const bytes = message instanceof Uint8Array ? message : Buffer.concat([message].flat().map(bytesOf));
+    return this.#offerRange(bytes, offset, length ?? bytes.length);
+  }
+
+  /**
+   * As `Publication.offerAsync`. It also waits while the recording is interrupted.
+   *
+   * @throws AeronError NOT_RECORDED if the recording can't be continued.
+   */
+  offerAsync(message: MessageBytes | MessageParts, options: WaitOptions = {}): Promise<number> {
+    return this.#publication.turns.pass(this.#offers.offer(message, options));
+  }
+
+  /**
+   * Accepts no more messages, and rejects pending calls of `offerAsync`. The recording ends when the archive has
+   * confirmed all accepted messages. Idempotent.
+   */
+  close(): void {
+    this.#isClosed = true;
+    this.#offers.close();
+    if (this.#offers.failure !== undefined || this.#confirmedPosition === this.#position) {
+      this.#isRecorded = false;
+      this.#cancelTimer();
+      this.#publication.close();
+      this.#messages.clear();
+      this.#end.abort();
+    } else if (this.#isRecorded && this.#planPosition !== NEVER) {
+      void this.#confirm();
+    }
+  }
+
+  /** As `close`, for `using`. */
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
+  /** @internal Lets pending offers and confirmations finish within the close timeout, and then ends the publication. */
+  async finish(): Promise<void> {
+    await this.#client.aeron.deliveries.until(() => {
+      if (this.#offers.isEmpty) {
+        this.close();
+      }
+      return this.hasEnded;
+    });
+    this.close();
+    this.#fail(new AeronError('CLOSED', 'the archive client was closed. Wait for the last position before closing'));
+  }
+
+  /** @internal Waits for a position, however often the recording is interrupted meanwhile. */
+  async awaitPosition(stage: Stage, position: number, options: ArchiveWaitOptions): Promise<number> {
+    const deadlineNs = this.#nowNs + (millisecondsOf('timeoutMs', options.timeoutMs) ?? NEVER) * NS_PER_MS;
+    const limits = () => ({ signal: options.signal, timeoutMs: Math.max(deadlineNs - this.#nowNs, 0) / NS_PER_MS });
+    const isSettled = (): true | undefined => this.#isRecorded || this.hasEnded || undefined;
+    for (;;) {
+      while (!isSettled()) {
+        await this.#client.until(isSettled, limits(), () => notInTime(stage, this.#recordingId, position, options));
+      }
+      if (this.#offers.failure !== undefined) {
+        throw this.#offers.failure;
+      }
+      const publication = this.#publication;
+      const { hasEnded } = this;
+      try {
+        return await this.#waitOn(publication, stage, position, limits());
+      } catch (error) {
+        const isOver = hasEnded || options.signal?.aborted || this.#nowNs >= deadlineNs;
+        const isArchiveGone = isAeronError(error, 'ARCHIVE_DISCONNECTED') || isAeronError(error, 'TIMEOUT');
+        if (isOver || !(isArchiveGone || publication.isClosed)) {
+          throw error;
+        }
+        this.#interrupt(publication, toError(error));
+      }
+    }
+  }
+
+  get #nowNs(): number {
+    return this.#client.config.platform.clock.nanoTime();
+  }
+
+  #offerRange(source: AtomicBuffer | Uint8Array, offset: number, length: number): number {
+    const publication = this.#publication;
+    // A whole array has a faster path than a range of it.
+    const isWhole = source instanceof Uint8Array && offset === 0 && length === source.length;
+    const result = isWhole ? publication.offer(source) : publication.offer(source, offset, length);
+    if (result > 0) {
+      this.#messages.add(source, offset, length, result);
+      this.#position = result;
+    } else if (result === ADMIN_ACTION) {
+      this.#position = publication.position;
+    }
+    if (this.#position > this.#planPosition) {
+      this.#planConfirmation();
+    }
+    // The publication is closed if its media driver has gone, which only interrupts the recording.
+    return result === CLOSED ? NOT_CONNECTED : result;
+  }
+
+  #planConfirmation(): void {
+    const duePosition = this.#confirmedPosition + this.#maxUnconfirmedBytes * CONFIRM_FRACTION;
+    if (this.#position === this.#confirmedPosition) {
+      this.#planPosition = this.#position;
+    } else if (this.#position > duePosition || this.#confirmTimer !== undefined) {
+      void this.#confirm();
+    } else {
+      const { scheduler } = this.#client.config.platform;
+      this.#planPosition = duePosition;
+      this.#confirmTimer = scheduler.after(CONFIRM_INTERVAL_MS, () => void this.#confirm(), true);
+    }
+  }
+
+  #cancelTimer(): void {
+    if (this.#confirmTimer !== undefined) {
+      this.#client.config.platform.scheduler.cancel(this.#confirmTimer);
+      this.#confirmTimer = undefined;
+    }
+  }
+
+  async #confirm(): Promise<void> {
+    const publication = this.#publication;
+    const { session } = this.#client;
+    const stage = safestStage(session);
+    this.#cancelTimer();
+    this.#planPosition = NEVER;
+    try {
+      await this.#waitOn(publication, stage, this.#position, { signal: this.#end.signal });
+      if (!publication.isClosed) {
+        this.#onConfirmed();
+      }
+    } catch (error) {
+      if (stage === safestStage(session) || publication.isClosed) {
+        this.#interrupt(publication, toError(error));
+      } else {
+        await this.#confirm(); // The first wait has shown that this archive reports no durable positions.
+      }
+    }
+  }
+
+  async #waitOn(
+    publication: ExclusivePublication,
+    stage: Stage,
+    position: number,
+    options: ArchiveWaitOptions,
+  ): Promise<number> {
+    const reached = await this.#wait(stage, position, { ...options, publication });
+    if (!publication.isClosed && stage === safestStage(this.#client.session)) {
+      this.#confirmedPosition = Math.max(this.#confirmedPosition, reached);
+      this.#deadlineNs = NEVER;
+      this.#messages.release(reached);
+    }
+    return reached;
+  }
+
+  #onConfirmed(): void {
+    this.#planConfirmation();
+    if (this.#isClosed) {
+      this.close();
+    } else {
+      this.#offers.retry();
+    }
+  }
+
+  #watch({ publication, ended }: AddedPublication): void {
+    void ended.then(({ cause }) => this.#interrupt(publication, cause));
+  }
+
+  #interrupt(publication: ExclusivePublication, cause: Error): void {
+    publication.fail(cause);
+    if (publication === this.#publication && this.#isRecorded) {
+      const { settings, errorHandler } = this.#client.config;
+      this.#isRecorded = false;
+      this.#cancelTimer();
+      this.#deadlineNs = Math.min(this.#deadlineNs, this.#nowNs + settings.reconnectTimeoutNs);
+      void this.#resume(cause);
+      const text = `offers wait until the recording is extended: recordingId=${this.#recordingId}: ${cause.message}`;
+      errorHandler(new AeronError('RECORDING_INTERRUPTED', text, { cause }));
+    }
+  }
+
+  async #resume(cause: Error): Promise<void> {
+    const { config } = this.#client;
+    let problem = cause;
+    while (!this.hasEnded && !isFinal(problem) && !config.aeron?.isClosed && this.#nowNs < this.#deadlineNs) {
+      try {
+        await delay(config.platform.scheduler, RETRY_DELAY_MS, this.#end.signal);
+        return await this.#extend();
+      } catch (error) {
+        problem = toError(error);
+        this.#publication.fail(problem);
+      }
+    }
+    this.#fail(problem);
+  }
+
+  async #extend(): Promise<void> {
+    const client = this.#client;
+    const { signal } = this.#end;
+    const timeoutMs = Math.max(this.#deadlineNs - this.#nowNs, 0) / NS_PER_MS;
+    const descriptor = await awaitStopped(client, this.#recordingId, { signal, timeoutMs });
+    const conflict = this.#conflictWith(descriptor);
+    if (conflict !== undefined) {
+      return this.#fail(new AeronError('ARCHIVE', `${conflict}: stopPosition=${descriptor.stopPosition}`));
+    }
+    const onAdded = (publication: ExclusivePublication): void => {
+      this.#publication = publication;
+      this.#sessionIds.add(publication.sessionId);
+    };
+    const added = await addExtendingPublication(client, descriptor, { channel: this.channel, signal, onAdded });
+    this.#watch(added);
+    const { publication } = added;
+    const task = this.#messages.resend(publication, this.#position);
+    const closed = (): Error => publication.failure ?? new AeronError('CLOSED', 'the media driver has gone');
+    await client.until(() => publication.isClosed || task.next().done || undefined, { timeoutMs: NEVER }, closed);
+    if (publication.isClosed) {
+      throw closed();
+    }
+    this.#isRecorded = true;
+    void this.#confirm();
+    this.#offers.moveTo(client.aeron.waits.anything);
+  }
+
+  /** @returns why the kept messages don't continue the recording, or undefined if they do. */
+  #conflictWith({ initialTermId, sessionId, stopPosition }: RecordingDescriptor): string | undefined {
+    if (initialTermId !== this.#publication.initialTermId) {
+      return 'the archive has given the id to another recording';
+    }
+    if (stopPosition < this.#messages.startPosition) {
+      return 'the archive has lost messages that the publication does not keep';
+    }
+    const isOwn = this.#sessionIds.has(sessionId) && stopPosition <= this.#position;
+    return isOwn ? undefined : 'another publication has continued the recording';
+  }
+
+  #fail(cause: Error): void {
+    if (!this.hasEnded) {
+      const failure = notRecorded(this.#recordingId, this.#confirmedPosition, this.#position, cause);
+      this.#offers.failure = failure;
+      this.#publication.fail(failure);
+      this.close();
+      this.#client.config.errorHandler(failure);
+    }
+  }
+}
+
+function isFinal(error: Error): boolean {
+  return error instanceof ArchiveError && ['UNKNOWN_RECORDING', 'UNAUTHORISED_ACTION'].includes(error.errorCode);
+}
+
+function bytesOf(part: MessageParts[number]): Uint8Array {
+  const { buffer, offset, length } = vectorOf(part);
+  checkMessageRange(buffer, offset, length);
+  return (buffer instanceof AtomicBuffer ? buffer.bytes : buffer).subarray(offset, offset + length);
+}
