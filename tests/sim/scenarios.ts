@@ -6,6 +6,7 @@ import { SettingsRun } from '../settings/simulated-run.ts';
 import { DiagnosesRun } from './advice/diagnoses-run.ts';
 import { ArchiveSimulation } from './archive/archive-simulation.ts';
 import { ChangesSimulation } from './archive/changes-simulation.ts';
+import { FeedSimulation } from './archive/feed/feed-simulation.ts';
 import { StorageSimulation } from './archive/storage-simulation.ts';
 import { OperatorRun } from './cluster-nodes/operator/operator-run.ts';
 import { StorageRun } from './cluster-nodes/storage/storage-run.ts';
@@ -45,6 +46,7 @@ export const SCENARIOS: Readonly<Record<string, (seed: number) => SimulatedRun>>
   'udp-secure': (seed) => new UdpSimulation(seed, true),
   'cluster-secure': (seed) => new SwarmRun(seed, undefined, true),
   archive: (seed) => new ArchiveSimulation(seed),
+  feed: (seed) => new FeedSimulation(seed),
   cluster: (seed) => new ClusterSimulation(seed),
   elections: (seed) => new ElectionStorm(seed),
   'archive-changes': (seed) => new ChangesSimulation(seed),

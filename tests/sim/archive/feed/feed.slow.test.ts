@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A recorded feed through restarts. `npm run sim -- --scenario feed` runs more seeds. */
+import {
+  ArchiveClient,
+  type ArchiveClientOptions,
+  type FollowError,
+  type RecordingMessagesOptions,
+} from '@aeron/archive';
+import { ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import { BACK_PRESSURED, CLOSED, Publication } from '@aeron/client';
+import { SimulatedWorld } from '@aeron/core/testing';
+import { SEED } from '../../../support/seed.ts';
+import { runSeeds } from '../../run-seeds.ts';
+import { Machine, VAULT } from './machine.ts';
+
+const live = { channel: 'aeron:udp?control=shop:9000|control-mode=dynamic|term-length=64k', streamId: 1001 };
+const STEP_MS = 10;
+
+jest.setTimeout(240_000);
+afterEach(() => jest.restoreAllMocks());
+
+async function open(options: ArchiveClientOptions = {}) {
+  const stage = new ArchiveStage(new SimulatedWorld(SEED));
+  const [vault, shop] = [new Machine(stage, VAULT), new Machine(stage, 'shop')];
+  await vault.start();
+  await shop.start();
+  const until = (condition: () => boolean) => stage.until(condition, 60_000, STEP_MS);
+  const settle = async <T>(promise: Promise<T>): Promise<T> => {
+    const outcomes: unknown[] = [];
+    void Promise.allSettled([promise]).then((outcome) => outcomes.push(outcome));
+    await until(() => outcomes.length > 0);
+    return promise;
+  };
+  const reports: Error[] = [];
+  const errorHandler = (error: Error): void => void reports.push(error);
+  const connect = (machine = shop) =>
+    settle(ArchiveClient.connect({ ...machine.clientOptions(), errorHandler, ...options }));
+  const client = await connect();
+  const read = (range: RecordingMessagesOptions = {}) => {
+    const reader = { texts: [] as string[], isLive: false, end: undefined as 'ended' | FollowError | undefined };
+    const onLiveJoined = (): void => {
+      reader.isLive = true;
+    };
+    void (async () => {
+      try {
+        for await (const message of client.replay(0, { onLiveJoined, ...range })) {
+          reader.texts.push(message.text());
+        }
+        reader.end = 'ended';
+      } catch (error) {
+        reader.end = error as FollowError;
+      }
+    })();
+    return reader;
+  };
+  const readToEnd = async (range?: RecordingMessagesOptions) => {
+    const reader = read(range);
+    await until(() => reader.end !== undefined);
+    return reader.end === 'ended' ? reader.texts : reader.end;
+  };
+  /** Records the message `old`, and lets a reader join the live stream. */
+  const begin = async <Kind extends Pick<Publication, 'offerAsync'>>(adding: Promise<{ publication: Kind }>) => {
+    const { publication } = await settle(adding);
+    await settle(client.awaitDurable(0, await settle(publication.offerAsync('old'))));
+    const reader = read({ live });
+    await until(() => reader.isLive);
+    return { publication, reader };
+  };
+  const plain = () => begin(client.addRecordedPublication(live.channel, live.streamId));
+  const resuming = (maxUnconfirmedBytes?: number) =>
+    begin(client.addRecordedPublication(live.channel, live.streamId, { resume: true, maxUnconfirmedBytes }));
+  return { stage, vault, shop, client, connect, reports, until, settle, read, readToEnd, plain, resuming };
+}
+
+const notRecorded = (text: string) =>
+  expect.objectContaining({ code: 'NOT_RECORDED', message: expect.stringContaining(text) });
+
+describe('the random run', () => {
+  it('finds nothing', async () => {
+    const { failures, actions } = await runSeeds('feed', { first: 1, count: 3, budgetMs: 0 });
+    expect(failures).toEqual([]);
+    expect(actions.get('left live')).toBeGreaterThan(0);
+  });
+
+  it('notices a publication that goes on unrecorded @weekly', async () => {
+    jest.spyOn(Publication.prototype, 'fail').mockReturnValue();
+    const { failures } = await runSeeds('feed', { first: 1, count: 12, budgetMs: 0 });
+    expect(JSON.stringify(failures)).toContain('did not come to pass: a new message is recorded');
+  });
+});
+
+describe('a recorded publication', () => {
+  it.each(['stop', 'kill'] as const)(
+    'fails after a %s of the archive, although it has a subscriber',
+    async (ending) => {
+      const { vault, plain, until, settle } = await open();
+      const { publication } = await plain();
+      await vault.end('driver', ending);
+      await vault.start();
+      await until(() => publication.offer('new') === CLOSED);
+      await expect(settle(publication.offerAsync('new'))).rejects.toEqual(
+        notRecorded('recordingId=0 confirmedPosition=64'),
+      );
+    },
+  );
+
+  it('reports a loss also if it was closed before', async () => {
+    const { vault, plain, until, reports } = await open();
+    const { publication } = await plain();
+    await vault.end('driver', 'kill');
+    publication.offer('lost');
+    publication.close();
+    await until(() => reports.some(({ message }) => message.includes('confirmedPosition=64 position=128')));
+  });
+});
+
+describe('a publication with resume', () => {
+  it('keeps no more than its bound, and a wait outlasts a power failure', async () => {
+    const { vault, client, resuming, settle, until, readToEnd } = await open();
+    const { publication, reader } = await resuming(6400);
+    vault.losePower();
+    const texts = ['old'];
+    while (publication.offer(['tick ', Buffer.from(String(texts.length))]) !== BACK_PRESSURED) {
+      texts.push(`tick ${texts.length}`);
+    }
+    expect(publication.position - publication.confirmedPosition).toBe(6400);
+    const waits = Promise.all([client.awaitDurable(0, publication.position), publication.offerAsync('last')]);
+    await vault.start();
+    await settle(waits);
+    publication.close();
+    expect(await readToEnd({ end: 'stopped' })).toEqual([...texts, 'last']);
+    await until(() => reader.texts.includes('last'));
+    expect(reader.texts).toEqual([...texts, 'last']);
+  });
+
+  it('completes a message of which the archive has only the first fragment', async () => {
+    const { client, resuming, settle, readToEnd, until } = await open();
+    const { publication } = await resuming();
+    const text = Array.from({ length: 1200 }, (_, index) => index).join();
+    await settle(client.awaitRecorded(0, publication.offer(text)));
+    await settle(client.tryStopRecordingByIdentity(0));
+    await until(() => !publication.isConnected);
+    await settle(client.truncateRecording(0, 64 + 1408));
+    await settle(client.awaitRecorded(0, await settle(publication.offerAsync(''))));
+    expect(await readToEnd()).toEqual(['old', text, '']);
+  });
+
+  it('says what is unconfirmed if the archive stays away', async () => {
+    const { vault, client, resuming, settle, reports } = await open({ reconnectTimeoutNs: '1s' });
+    const { publication } = await resuming();
+    await vault.end('driver', 'kill');
+    await expect(settle(client.awaitRecorded(0, publication.offer('lost')))).rejects.toEqual(
+      notRecorded('position=128'),
+    );
+    expect(reports).toContainEqual(notRecorded('no connection to the archive'));
+    expect(publication.offer('refused')).toBe(CLOSED);
+  });
+
+  it('does not take the messages of another publisher for its own', async () => {
+    const { stage, vault, shop, client, connect, resuming, settle } = await open();
+    const { publication } = await resuming();
+    stage.world.network.partition(vault.addresses, shop.addresses);
+    const position = publication.offer('ours');
+    const rival = await connect(vault);
+    await settle((await settle(rival.extendRecording(0, { channel: 'aeron:ipc' }))).publication.offerAsync('theirs'));
+    await settle(rival.close());
+    stage.world.network.heal();
+    await expect(settle(client.awaitRecorded(0, position))).rejects.toEqual(notRecorded('another publication'));
+  });
+});
+
+describe('a reader', () => {
+  it.each([
+    ['the same', 'ahead', undefined],
+    ['other', 'other', 'RECORDING_REWRITTEN'],
+    ['no', undefined, 'INVALID_START_POSITION'],
+  ])('that is ahead of a restarted archive waits, and then gets %s messages', async (_, again, reason) => {
+    const { vault, client, plain, settle, until, reports } = await open({ reconnectTimeoutNs: '6s' });
+    const { publication, reader } = await plain();
+    await vault.end('driver', 'kill');
+    publication.offer('ahead');
+    await vault.start();
+    await until(() => reports.some(({ message }) => message.includes('the reader waits for the publisher')));
+    if (again !== undefined) {
+      const extended = (await settle(client.extendRecording(0))).publication;
+      await settle(Promise.all([extended.offerAsync(again), extended.offerAsync('new')]));
+    }
+    await until(() => reader.end !== undefined || reader.texts.length > 2);
+    expect(reader).toMatchObject(
+      reason ? { texts: ['old', 'ahead'], end: { reason } } : { texts: ['old', 'ahead', 'new'] },
+    );
+  });
+
+  it('goes on with live, unless it is given an end', async () => {
+    const { plain, read, until } = await open();
+    const { publication, reader } = await plain();
+    const [fromLive, bounded, stopped] = [
+      read({ from: 'live' }),
+      read({ live, end: 128 }),
+      read({ live, end: 'stopped' }),
+    ];
+    await until(() => stopped.isLive);
+    publication.offerBatch(['a', 'b']);
+    publication.close();
+    await until(
+      () => [reader, fromLive].every(({ texts }) => texts.includes('b')) && Boolean(bounded.end && stopped.end),
+    );
+    expect([reader, fromLive, bounded, stopped]).toMatchObject([
+      { texts: ['old', 'a', 'b'], end: undefined },
+      { texts: ['a', 'b'], end: undefined },
+      { texts: ['old', 'a'], end: 'ended' },
+      { texts: ['old', 'a', 'b'], end: 'ended' },
+    ]);
+  });
+
+  it.each(['second', 'restarted'])('does not hold back a %s publisher', async (kind) => {
+    const { stage, client, plain, settle, until } = await open();
+    const first = await plain();
+    if (kind === 'restarted') {
+      first.publication.close();
+    }
+    const { publication } = await settle(client.addRecordedPublication(`${live.channel}|fc=min`, live.streamId));
+    const startNs = stage.world.nowNs;
+    await until(() => publication.offer(new Uint8Array(1000)) > 4 * publication.termBufferLength);
+    expect(stage.world.nowNs - startNs).toBeLessThan(4e9);
+    expect(first.reader).toMatchObject({ texts: ['old'], end: undefined });
+  });
+
+  it.each(['now', 'stopped', 'never'] as const)('fails at a start beyond the end, with end=%s', async (end) => {
+    const { plain, readToEnd } = await open();
+    await plain();
+    expect(await readToEnd({ from: 6400, end })).toMatchObject({ reason: 'INVALID_START_POSITION' });
+  });
+
+  it('fails if its channels can never work', async () => {
+    const { plain, readToEnd } = await open({ messageTimeoutNs: '1s', reconnectTimeoutNs: '1s' });
+    await plain();
+    expect(await readToEnd({ live: { ...live, channel: 'aeron:udp?control=shop:0' } })).toMatchObject({
+      cause: { name: 'RegistrationError' },
+    });
+    expect(await readToEnd({ replayChannel: 'aeron:udp?endpoint=localhost:0' })).toMatchObject({
+      cause: { code: 'TIMEOUT' },
+    });
+  });
+
+  it('on another machine gets a recording with very long terms', async () => {
+    const { vault, connect, settle, readToEnd } = await open();
+    const local = await connect(vault);
+    const { publication } = await settle(local.addRecordedPublication('aeron:ipc?term-length=256m', live.streamId));
+    await settle(local.awaitRecorded(0, await settle(publication.offerAsync('one'))));
+    expect(await readToEnd()).toEqual(['one']);
+  });
+});

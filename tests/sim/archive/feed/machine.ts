@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A simulated machine with a media driver, and perhaps an archive. Each is a process that can stop, die and return. */
+import { Archive, type ArchiveClientOptions } from '@aeron/archive';
+import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, type ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import { type SimulatedPlatform, testLogger, wokenPlatform } from '@aeron/core/testing';
+import { MediaDriver } from '@aeron/driver';
+
+/** The machine of the archive. */
+export const VAULT = 'vault';
+const CONTROL_CHANNEL = `aeron:udp?endpoint=${VAULT}:8010`;
+
+export type Ending = 'stop' | 'kill';
+type Part = 'driver' | 'archive';
+
+export class Machine {
+  readonly name: string;
+  readonly #stage: ArchiveStage;
+  readonly #running = new Map<Part, { readonly server: MediaDriver | Archive; readonly platform: SimulatedPlatform }>();
+
+  constructor(stage: ArchiveStage, name: string) {
+    this.name = name;
+    this.#stage = stage;
+    stage.invoke({
+      invoke: () => [...this.#running.values()].reduce((sum, { server }) => sum + server.invoker.invoke(), 0),
+    });
+  }
+
+  get addresses(): readonly string[] {
+    return this.#stage.world.host(this.name).addresses;
+  }
+
+  /** The options of an archive client in a new process. */
+  clientOptions() {
+    return {
+      aeronDirectoryName: AERON_DIRECTORY,
+      platform: this.#stage.world.platform(this.name),
+      ...(this.name !== VAULT && {
+        controlRequestChannel: CONTROL_CHANNEL,
+        controlResponseChannel: `aeron:udp?endpoint=${this.name}:0`,
+      }),
+    } satisfies ArchiveClientOptions;
+  }
+
+  /** Starts what is not running. */
+  async start(): Promise<void> {
+    for (const part of this.name === VAULT ? (['driver', 'archive'] as const) : (['driver'] as const)) {
+      if (!this.#running.has(part)) {
+        const platform = this.#stage.world.platform(this.name);
+        this.#running.set(part, { server: await this.#stage.settle(this.#launch(part, platform)), platform });
+      }
+    }
+  }
+
+  /** An archive ends together with its driver. */
+  async end(part: Part, ending: Ending): Promise<void> {
+    for (const each of new Set(['archive', part] as const)) {
+      const running = this.#running.get(each);
+      this.#running.delete(each);
+      if (running !== undefined && ending === 'stop') {
+        await this.#stage.settle(running.server.close());
+      }
+      running?.platform.crash();
+    }
+  }
+
+  losePower(): void {
+    this.#running.clear();
+    this.#stage.world.losePower(this.name);
+  }
+
+  #launch(part: Part, platform: SimulatedPlatform): Promise<MediaDriver | Archive> {
+    const common = {
+      aeronDirectoryName: AERON_DIRECTORY,
+      threadingMode: 'INVOKER',
+      platform: wokenPlatform(platform, this.#stage.world.seed),
+      properties: this.#stage.properties,
+      environment: {},
+      errorHandler: () => undefined,
+      logger: testLogger(),
+    } as const;
+    return part === 'driver'
+      ? MediaDriver.launch({ ...common, clientLivenessTimeoutNs: '3s', imageLivenessTimeoutNs: '3s' })
+      : Archive.launch({
+          ...common,
+          archiveDirectoryName: ARCHIVE_DIRECTORY,
+          segmentFileLength: '256k',
+          controlChannel: CONTROL_CHANNEL,
+        });
+  }
+}
