@@ -86,8 +86,8 @@ describe('aeron-archive', () => {
         () => second.stdout.includes('Archive is ready'),
         () => `the archive is ready again: ${second.stderr}`,
       );
-      expect(second.stderr).toMatch(
-        /^(archive: )?repaired a recording: recordingId=0 .*it ends with its last whole frame$/m,
+      expect(second.stdout).toMatch(
+        /archive: repaired a recording: recordingId=0 .*it ends with its last whole frame \[RECOVERED\]$/m,
       );
       expect(await textsOf(client, await after)).toEqual(['after the crash']);
       expect(await textsOf(client, recordingId)).toEqual(['before the crash']);
