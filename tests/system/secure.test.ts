@@ -183,11 +183,11 @@ itWithMounts('a revocation reaches a peers file that is mounted alone, or the dr
     const driver = await stage.startDriver(stage.newDirectory(), keys, { command });
     const printed = (pattern: RegExp) =>
       until(
-        () => pattern.test(driver.stderr),
-        () => driver.stderr,
+        () => pattern.test(driver.output),
+        () => driver.output,
       );
     await aeronKey('revoke', 'b');
-    await printed(/key revoked: member \w+ b\n/);
+    await printed(/key revoked: member \w+ b \[KEYS_CHANGED\]/);
     writeFileSync(path('edited.txt'), '');
     renameSync(path('edited.txt'), path('peers.txt'));
     await printed(/peers.txt: the mounted file was replaced outside/);

@@ -86,3 +86,17 @@ it('names the cause of a stall that came before the poll of the same pass', () =
     'member 0 has paused for 3000 ms: other code in its thread ran for 3000 ms (durationMs=3000) [LONG_PAUSE]',
   ]);
 });
+
+it('includes the time that the clock leaves out when the whole process is stopped', () => {
+  const { clock, host } = new SimulatedWorld(1).platform('member');
+  let [nowNs, leftOutNs] = [0, 3e9];
+  const platform = { host, clock: { ...clock, nanoTime: () => nowNs, elapsedNs: () => nowNs + leftOutNs } };
+  const lines: string[] = [];
+  const counter = { isClosed: false, increment: () => 0 };
+  const pauses = new Pauses({ subject: 'member 0', counter, platform, logger: testLogger((text) => lines.push(text)) });
+  pauses.poll(nowNs);
+  [nowNs, leftOutNs] = [0.9e9, 9e9];
+  pauses.onStall(nowNs);
+  pauses.poll(2e9);
+  expect(lines).toEqual([expect.stringContaining('(durationMs=6900) [LONG_PAUSE]')]);
+});

@@ -6,6 +6,7 @@
 import type { Counter } from '@aeron/client';
 import {
   type ComponentLogger,
+  elapsedNs,
   NS_PER_MS,
   type Platform,
   type ThreadTimes,
@@ -112,6 +113,7 @@ export class Pauses {
   #periodEndNs = Number.NEGATIVE_INFINITY;
   #longPauseAtNs = Number.NEGATIVE_INFINITY;
   #lastStallNs = 0;
+  #leftOutNs = 0;
   /** The short pauses that have no record yet. */
   #short = NO_PAUSES;
 
@@ -130,6 +132,9 @@ export class Pauses {
     this.pollAtNs = nowNs + SAMPLE_INTERVAL_NS;
     const { clock, host } = this.#dependencies.platform;
     this.#watch ??= host.watchThread?.();
+    if (!this.#isWatching) {
+      this.#takeLeftOutNs();
+    }
     this.#isWatching = true;
     this.#earlierSample = clock.nanoTime() >= this.pollAtNs ? this.#sample : undefined;
     this.#sample = this.#watch?.times();
@@ -165,7 +170,13 @@ export class Pauses {
     this.#earlierSample = undefined;
     this.stallEndNs = nowNs;
     this.#lastStallNs = durationNs;
-    this.#stalls.push({ durationNs, endNs: this.stallEndNs, scheduler, syncingNs, work: this.takeWork?.() });
+    this.#stalls.push({
+      durationNs: durationNs + this.#takeLeftOutNs(),
+      endNs: this.stallEndNs,
+      scheduler,
+      syncingNs,
+      work: this.takeWork?.(),
+    });
     this.#count();
   };
 
@@ -178,6 +189,14 @@ export class Pauses {
   close(): void {
     this.#sumUp();
     this.#watch?.close();
+  }
+
+  /** The time since the last call in which the whole process was stopped, and which `nanoTime` has left out. */
+  #takeLeftOutNs(): number {
+    const { clock } = this.#dependencies.platform;
+    const newNs = Math.max(0, elapsedNs(clock) - clock.nanoTime() - this.#leftOutNs);
+    this.#leftOutNs += newNs;
+    return newNs;
   }
 
   #count(): void {

@@ -232,7 +232,8 @@ export class ControlSessions {
       session.activate();
       checkRights(NEEDS[name], message, request.rights, this.#archive.dependencies.catalog);
       const result = handle(message, this.#archive, request);
-      if (CHANGE_REQUESTS.test(name)) {
+      // A member of a cluster logs its retention and its repairs itself.
+      if (!session.protectsRecordings && CHANGE_REQUESTS.test(name)) {
         this.#logChange(name, message, image);
       }
       if (result !== ANSWERED_LATER) {
