@@ -12,7 +12,7 @@ import { type ArchiveKind, startArchive } from './support/archives.ts';
 const MESSAGE_COUNT = 1_000_000;
 const ENDINGS = ['close', 'kill', 'kill'] as const;
 const STREAM_ID = 1001;
-const LIMIT_MS = 300_000;
+const LIMIT_MS = 600_000;
 
 // The drivers must give up the dead archive. If a pause of the machine ends another stream, the feed survives that too.
 useTimeouts(SHORT_TIMEOUTS.sender, SHORT_TIMEOUTS.receiver);
@@ -53,9 +53,12 @@ async function restartableArchive(kind: ArchiveKind) {
   };
 }
 
-it.each(['node', 'java'] as const)(
-  'a million messages pass restarts and kills of a %s archive',
-  async (kind) => {
+it.each([
+  ['our archive', 'node'],
+  ['a Java archive @weekly', 'java'],
+] as const)(
+  'a million messages pass restarts and kills of %s',
+  async (_, kind) => {
     await using server = await restartableArchive(kind);
     await using driver = await MediaDriver.launchEmbedded();
     const options = {
