@@ -529,8 +529,8 @@ describe('keys', () => {
     b.setKeys(keys.b, keys.a);
     expect(arrives()).toBe(true);
     expect([...a.notices, ...b.notices].map((text) => text.replace(/ \(\w+\)/, ''))).toEqual([
-      'key accepted: key=b role=member address=10.0.0.2',
-      'key accepted: key=a role=member address=10.0.0.1',
+      'key accepted: key=b role=member address=10.0.0.2 [KEY_ACCEPTED]',
+      'key accepted: key=a role=member address=10.0.0.1 [KEY_ACCEPTED]',
     ]);
   });
 
