@@ -50,6 +50,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
 
   // The archive and its client.
   ARCHIVE_REACHABLE: 'The outage that ARCHIVE_DISCONNECTED has reported is over.',
+  READER_AHEAD: 'A reader is beyond the end of its recording, and waits for the publisher to extend it.',
   RECORDING_INTERRUPTED:
     'The recording of a publication with `resume` has ended, or the archive has failed to confirm it. Offers wait.',
   LIVE_NOT_JOINED:

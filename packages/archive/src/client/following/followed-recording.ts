@@ -161,7 +161,7 @@ export class FollowedRecording {
       if (idleNs >= EXTENSION_NS && !isReported) {
         isReported = true;
         const text = 'the recording ends too early, so the reader waits for the publisher to send the rest again';
-        this.#onHeldUp(new AeronError('ARCHIVE', `${text}: ${this.#details(extent)}`, { category: 'WARN' }));
+        this.#onHeldUp(new AeronError('READER_AHEAD', `${text}: ${this.#details(extent)}`));
       }
       yield* pause(clock, ASKING, ASK_INTERVAL_MS);
       const askedNs = clock.nanoTime();
