@@ -15,6 +15,8 @@ const AERON_NAMES = `
   mtuLength nakLength newCatalogLength oldCatalogLength publicationTermBufferLength publicationTermWindowLength
   publicationWindowLength receiverWindowLength resendLength segmentFileLength socketRcvbufLength socketSndbufLength
   termBufferLength termLength toClientsBufferLength validateAndComputeLength windowLength
+  checkTermLength computeFragmentedFrameLength computeLength computeLogLength computeMaxMessageLength gapLength
+  LOG_META_DATA_LENGTH TERM_MAX_LENGTH TERM_MIN_LENGTH
   COUNTER_LENGTH MAX_UDP_PAYLOAD_LENGTH MAX_URI_LENGTH NULL_LENGTH SESSION_HEADER_LENGTH
 `;
 
@@ -24,7 +26,13 @@ const VARIANTS = `
   COUNTER_METADATA_LENGTH ERROR_FRAME_MAX_MESSAGE_LENGTH MAX_COUNTER_KEY_LENGTH MAX_COUNTER_LABEL_LENGTH
 `;
 
-const ALLOWED = new Set(`${AERON_NAMES} ${VARIANTS}`.trim().split(/\s+/));
+/** The length prefixes in Aeron's frames and commands. */
+const PREFIXES = `
+  channelLength hostNameLength keyLength labelLength logFileNameLength messageLength reasonLength sourceIdentityLength
+  tokenLength
+`;
+
+const ALLOWED = new Set(`${AERON_NAMES} ${VARIANTS} ${PREFIXES}`.trim().split(/\s+/));
 
 /** The name of a member, a constant or a function. Parameters are left out, because a caller never writes them. */
 const DECLARED = /(?<=^ +(?:(?:static|readonly|get|set) )*|^export (?:const|function) )\w+(?:Length|_LENGTH)\b/gm;

@@ -7,7 +7,7 @@
 
 // Exported by name, because the build drops a star export of another package when two entry points share a chunk.
 export { ChannelUri, channelUri, ErrorCode } from '@aeron/codecs';
-export type { LogCode, LogDetails, Logger } from '@aeron/core';
+export type { LogDetails, Logger } from '@aeron/core';
 export {
   AeronError,
   type AeronErrorCode,

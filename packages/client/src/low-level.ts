@@ -53,6 +53,7 @@ export {
   type IdleStrategyDependencies,
   INFO_CODES,
   idleStrategyAlias,
+  type LogCode,
   MAX_COUNTER_KEY_LENGTH,
   MAX_COUNTER_LABEL_LENGTH,
   NULL_COUNTER_ID,

@@ -7,7 +7,7 @@
  * position, and write other data. So a position is confirmed only if its publication is still the last one recorded.
  */
 import type { ExclusivePublication, Publication } from '@aeron/client';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, bytesOf, type Size } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
@@ -26,7 +26,7 @@ export interface ResumeOptions {
   /** Continues the recording after a restart of the archive or the media driver, and sends again what was lost. */
   readonly resume: true;
   /** Offers are back-pressured while this much of the stream is unconfirmed, and so kept in memory. Default 64 MiB. */
-  readonly maxUnconfirmedBytes?: number | undefined;
+  readonly maxUnconfirmedBytes?: Size | undefined;
 }
 
 /** Options of a wait for a position. */
@@ -60,9 +60,10 @@ export class OwnPublications {
 
   /** @param open adds the publication, once the options have been checked. */
   async add(
-    { resume, maxUnconfirmedBytes = DEFAULT_MAX_UNCONFIRMED_BYTES }: Partial<ResumeOptions>,
+    { resume, maxUnconfirmedBytes: given }: Partial<ResumeOptions>,
     open: () => Promise<AddedPublication>,
   ): Promise<RecordedPublication<ExclusivePublication | ResumingPublication>> {
+    const maxUnconfirmedBytes = bytesOf('maxUnconfirmedBytes', given) ?? DEFAULT_MAX_UNCONFIRMED_BYTES;
     if (!(Number.isSafeInteger(maxUnconfirmedBytes) && maxUnconfirmedBytes > 0)) {
       throw new AeronError(
         'INVALID_ARGUMENT',
