@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import { ComponentLogger } from '@aeron/core/internal';
+import { testLogger } from '@aeron/core/testing';
 import type { Input } from '../consensus/inputs.ts';
 import { EffectActions, type EffectTargets } from './effect-actions.ts';
 import type { LogDependencies } from './log/log-dependencies.ts';
@@ -9,6 +11,7 @@ it('a snapshot ends although the member joins the live log meanwhile', () => {
   const dependencies = {
     recordingLog: { terms: [] },
     platform: { clock: { nanoTime: () => 0 } },
+    logger: new ComponentLogger('consensus', testLogger()),
     streams: {},
     submit: (input: Input) => inputs.push(input),
     onError: ({ message }: Error) => errors.push(message),

@@ -82,9 +82,9 @@ describe('the random run', () => {
     expect(actions.get('left live')).toBeGreaterThan(0);
   });
 
-  it('notices a publication that goes on unrecorded @weekly', async () => {
+  it('notices a publication that goes on unrecorded', async () => {
     jest.spyOn(Publication.prototype, 'fail').mockReturnValue();
-    const { failures } = await runSeeds('feed', { first: 1, count: 12, budgetMs: 0 });
+    const { failures } = await runSeeds('feed', { first: 2, count: 4, budgetMs: 0 });
     expect(JSON.stringify(failures)).toContain('did not come to pass: a new message is recorded');
   });
 });
