@@ -157,7 +157,7 @@ export class PendingRequests {
 }
 
 function timeoutError({ request, timeoutNs, isSent }: Entry): AeronError {
-  const details = `correlationId=${request.correlationId} timeoutMs=${timeoutNs / NS_PER_MS}`;
+  const details = `correlationId=${request.correlationId} timeoutMs=${Math.round(timeoutNs / NS_PER_MS)}`;
   const problem = isSent
     ? 'the archive did not respond. It has stopped, is overloaded, or can no longer reach this client'
     : 'the archive did not take the request. It is overloaded or not running';
