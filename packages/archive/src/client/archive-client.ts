@@ -27,7 +27,12 @@ import { SaveQueue } from './following/checkpoint.ts';
 import { type ConsumeOptions, Consumer } from './following/consumer.ts';
 import { type RecordingMessagesOptions, recordingMessages } from './following/recording-messages.ts';
 import { listRecordings } from './recording/list-recordings.ts';
-import { OwnPublications, type PositionWaitOptions, type ResumeOptions } from './recording/own-publications.ts';
+import {
+  OwnPublications,
+  type PositionWaitOptions,
+  type ResumeOptions,
+  type WatchedPublication,
+} from './recording/own-publications.ts';
 import {
   addExtendingPublication,
   addRecordedPublication,
@@ -324,11 +329,11 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * completely written by then, or NOT_RECORDED for a `ResumingPublication`.
    */
   async close(): Promise<void> {
-    const ends = this.isConnected && this.#link.aeron.deliveries.closeTimeoutNs > 0 ? this.#publications.ends() : [];
+    const watched = this.#link.aeron.deliveries.closeTimeoutNs > 0 ? this.#publications.watched : [];
     const { resuming } = this.#publications;
-    if (ends.length + resuming.length > 0) {
+    if (watched.length + resuming.length > 0) {
       this.#closing ??= Promise.all([
-        ...ends.map((end) => this.#awaitEnd(end)),
+        ...watched.map((each) => this.#awaitEnd(each)),
         ...resuming.map((each) => each.finish()),
       ]);
       await this.#closing;
@@ -391,32 +396,38 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     return this.#recorded.isAwaited || this.#link.session?.isAwaited === true;
   }
 
-  async #awaitEnd({ recordingId, publication, position }: ReturnType<OwnPublications['ends']>[number]): Promise<void> {
+  async #awaitEnd({ recordingId, publication, isSettled }: WatchedPublication): Promise<void> {
     const isRemote = this.session?.sharesDriver === false;
     await this.#link.aeron.deliveries.awaitOffers(publication);
-    const end = Math.max(position, publication.position);
-    if (!(await (isRemote ? this.#isConfirmed(recordingId, end) : this.#isCounted(recordingId, end)))) {
+    publication.close(); // Nothing would wait for a later message.
+    const end = publication.closedPosition;
+    if (!(await (isRemote ? this.#isConfirmed(recordingId, end) : this.#isCounted(recordingId, end, isSettled)))) {
       const text = `the archive client closes before the last messages were recorded: recordingId=${recordingId} position=${end}`;
       this.config.errorHandler(new AeronError('NOT_DELIVERED', `${text}. Call awaitRecorded before closing`));
     }
   }
 
   /**
-   * Waits until the position counter of a recording reaches `end`. A recording without a counter has stopped, so there
-   * is nothing to wait for.
+   * Waits until the position counter of a recording reaches `end`. A recording without a counter has stopped, and the
+   * signal of that stop tells whether messages were lost.
    */
-  async #isCounted(recordingId: number, end: number): Promise<boolean> {
+  async #isCounted(recordingId: number, end: number, isSettled: () => boolean): Promise<boolean> {
     const { aeron } = this.#link;
     const counterId = aeron.isClosed
       ? NULL_COUNTER_ID
       : RecordingPos.findCounterIdByRecording(aeron.countersReader, recordingId, this.#archiveId);
     const isWritten = (): boolean =>
-      counterId === NULL_COUNTER_ID ||
-      aeron.isClosed ||
-      aeron.countersReader.getCounterValue(counterId) >= end ||
-      !RecordingPos.isActive(aeron.countersReader, counterId, recordingId);
-    await aeron.deliveries.until(isWritten);
-    return isWritten();
+      counterId !== NULL_COUNTER_ID &&
+      !aeron.isClosed &&
+      aeron.countersReader.getCounterValue(counterId) >= end &&
+      RecordingPos.isActive(aeron.countersReader, counterId, recordingId);
+    // The archive frees the counter soon after the last message, so it can't be read a second time.
+    let isDone = false;
+    await aeron.deliveries.until(() => {
+      isDone = isWritten() || isSettled();
+      return isDone;
+    });
+    return isDone;
   }
 
   /**

@@ -6,7 +6,7 @@ import {
   type FollowError,
   type RecordingMessagesOptions,
 } from '@aeron/archive';
-import { ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import { ARCHIVE_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import { BACK_PRESSURED, CLOSED, Publication } from '@aeron/client';
 import { SimulatedWorld } from '@aeron/core/testing';
 import { SEED } from '../../../support/seed.ts';
@@ -14,12 +14,13 @@ import { runSeeds } from '../../run-seeds.ts';
 import { Machine, VAULT } from './machine.ts';
 
 const live = { channel: 'aeron:udp?control=shop:9000|control-mode=dynamic|term-length=64k', streamId: 1001 };
+const ipc = { channel: 'aeron:ipc?term-length=64k', streamId: 1001 };
 const STEP_MS = 10;
 
 jest.setTimeout(240_000);
 afterEach(() => jest.restoreAllMocks());
 
-async function open(options: ArchiveClientOptions = {}) {
+async function open(options: ArchiveClientOptions = {}, where: 'local' | 'remote' = 'remote') {
   const stage = new ArchiveStage(new SimulatedWorld(SEED));
   const [vault, shop] = [new Machine(stage, VAULT), new Machine(stage, 'shop')];
   await vault.start();
@@ -35,7 +36,8 @@ async function open(options: ArchiveClientOptions = {}) {
   const errorHandler = (error: Error): void => void reports.push(error);
   const connect = (machine = shop) =>
     settle(ArchiveClient.connect({ ...machine.clientOptions(), errorHandler, ...options }));
-  const client = await connect();
+  const feed = where === 'local' ? ipc : live;
+  const client = await connect(where === 'local' ? vault : shop);
   const read = (range: RecordingMessagesOptions = {}) => {
     const reader = { texts: [] as string[], isLive: false, end: undefined as 'ended' | FollowError | undefined };
     const onLiveJoined = (): void => {
@@ -62,13 +64,13 @@ async function open(options: ArchiveClientOptions = {}) {
   const begin = async <Kind extends Pick<Publication, 'offerAsync'>>(adding: Promise<{ publication: Kind }>) => {
     const { publication } = await settle(adding);
     await settle(client.awaitDurable(0, await settle(publication.offerAsync('old'))));
-    const reader = read({ live });
+    const reader = read({ live: feed });
     await until(() => reader.isLive);
     return { publication, reader };
   };
-  const plain = () => begin(client.addRecordedPublication(live.channel, live.streamId));
+  const plain = () => begin(client.addRecordedPublication(feed.channel, feed.streamId));
   const resuming = (maxUnconfirmedBytes?: number) =>
-    begin(client.addRecordedPublication(live.channel, live.streamId, { resume: true, maxUnconfirmedBytes }));
+    begin(client.addRecordedPublication(feed.channel, feed.streamId, { resume: true, maxUnconfirmedBytes }));
   return { stage, vault, shop, client, connect, reports, until, settle, read, readToEnd, plain, resuming };
 }
 
@@ -111,6 +113,37 @@ describe('a recorded publication', () => {
     publication.offer('lost');
     publication.close();
     await until(() => reports.some(({ message }) => message.includes('confirmedPosition=64 position=128')));
+  });
+
+  it.each(['archive', 'driver'] as const)(
+    'reports a loss if the client closes before it notices that the %s has gone',
+    async (part) => {
+      const { vault, client, settle, until, reports } = await open({}, 'local');
+      await settle(client.aeron.addSubscription(ipc.channel, ipc.streamId));
+      const { publication } = await settle(client.addRecordedPublication(ipc.channel, ipc.streamId));
+      await settle(publication.offerAsync('old'));
+      const busy = jest.spyOn(client, 'poll').mockReturnValue(0);
+      await vault.end(part, part === 'archive' ? 'stop' : 'kill');
+      expect(publication.offer('lost')).toBe(128);
+      await until(() => part === 'archive' || client.aeron.isClosed);
+      busy.mockRestore();
+      await settle(client.close());
+      expect(reports.join()).toMatch(/recorded: recordingId=0 .*position=128/);
+    },
+  );
+
+  it('accepts no message that its closing client does not wait for', async () => {
+    const { stage, vault, client, connect, plain, settle } = await open({}, 'local');
+    const { publication } = await plain();
+    let position = publication.offer('new');
+    const invoke = (): number => {
+      position = Math.max(position, publication.offer('late'));
+      return 0;
+    };
+    stage.invoke({ invoke });
+    await settle(client.close().then(() => vault.end('driver', 'kill')));
+    await vault.start();
+    expect(await settle((await connect()).getMaxRecordedPosition(0))).toBe(position);
   });
 });
 
@@ -156,6 +189,19 @@ describe('a publication with resume', () => {
     expect(publication.offer('refused')).toBe(CLOSED);
   });
 
+  it.each(['600ms', '850ms'] as const)(
+    'names a full disk as the cause when it gives up after %s',
+    async (reconnectTimeoutNs) => {
+      const { stage, client, resuming, settle } = await open({ reconnectTimeoutNs });
+      const { publication } = await resuming();
+      const volume = stage.world.host(VAULT).disk.volumeOf(ARCHIVE_DIRECTORY);
+      volume.capacity = volume.used;
+      await expect(settle(client.awaitDurable(0, publication.offer(new Uint8Array(8000))))).rejects.toEqual(
+        notRecorded('space'),
+      );
+    },
+  );
+
   it('does not take the messages of another publisher for its own', async () => {
     const { stage, vault, shop, client, connect, resuming, settle } = await open();
     const { publication } = await resuming();
@@ -167,9 +213,53 @@ describe('a publication with resume', () => {
     stage.world.network.heal();
     await expect(settle(client.awaitRecorded(0, position))).rejects.toEqual(notRecorded('another publication'));
   });
+
+  it('does not take truncated messages that a restore brings back for its own', async () => {
+    const { stage, vault, client, settle, readToEnd } = await open();
+    const first = (await settle(client.addRecordedPublication(live.channel, live.streamId))).publication;
+    await settle(Promise.all([first.offerAsync('old'), first.offerAsync('theirs')]));
+    first.close();
+    await readToEnd({ end: 'stopped' });
+    await stage.advance(500, STEP_MS);
+    const { files } = stage.world.platform(VAULT);
+    const backup = files
+      .list(ARCHIVE_DIRECTORY)
+      .map((name) => `${ARCHIVE_DIRECTORY}/${name}`)
+      .filter((path) => files.kind(path) === 'file' && !path.includes('mark'))
+      .map((path) => ({ path, bytes: files.read(path).slice() }));
+    await settle(client.truncateRecording(0, 64));
+    const { publication } = await settle(client.extendRecording(0, { resume: true }));
+    const position = await settle(publication.offerAsync('ours'));
+    await vault.end('driver', 'kill');
+    for (const { path, bytes } of backup) {
+      files.write(path, bytes);
+    }
+    await vault.start();
+    await expect(settle(client.awaitDurable(0, position))).rejects.toEqual(notRecorded('another publication'));
+  });
 });
 
 describe('a reader', () => {
+  it('outlasts two short stalls of the archive that are far apart', async () => {
+    const { stage, vault, client, settle, read, until } = await open(
+      { messageTimeoutNs: '1s', reconnectTimeoutNs: '3s' },
+      'local',
+    );
+    (await settle(client.addRecordedPublication(ipc.channel, ipc.streamId))).publication.close();
+    let timeoutCount = 0;
+    const onError = ({ message }: Error): void => {
+      timeoutCount += Number(message.includes('did not respond'));
+    };
+    const reader = read({ live: ipc, onError });
+    for (let count = 0; count < 2; count++) {
+      await stage.advance(4000, STEP_MS);
+      vault.stalled = 'archive';
+      await until(() => timeoutCount > count || reader.end !== undefined);
+      vault.stalled = undefined;
+    }
+    expect(reader.end).toBeUndefined();
+  });
+
   it.each([
     ['the same', 'ahead', undefined],
     ['other', 'other', 'RECORDING_REWRITTEN'],

@@ -14,6 +14,8 @@ type Part = 'driver' | 'archive';
 
 export class Machine {
   readonly name: string;
+  /** This part does no work, as if its disk were hanging. */
+  stalled: Part | undefined;
   readonly #stage: ArchiveStage;
   readonly #running = new Map<Part, { readonly server: MediaDriver | Archive; readonly platform: SimulatedPlatform }>();
 
@@ -21,7 +23,10 @@ export class Machine {
     this.name = name;
     this.#stage = stage;
     stage.invoke({
-      invoke: () => [...this.#running.values()].reduce((sum, { server }) => sum + server.invoker.invoke(), 0),
+      invoke: () =>
+        [...this.#running]
+          .filter(([part]) => part !== this.stalled)
+          .reduce((sum, [, { server }]) => sum + server.invoker.invoke(), 0),
     });
   }
 

@@ -171,8 +171,10 @@ export class RecordingFollower {
 
   *#continueReading(session: ArchiveSession, descriptor: RecordingDescriptor): Task<void, FollowState> {
     if (this.#needsReplay(descriptor.stopPosition)) {
-      yield* this.#replay(session, descriptor);
-    } else if (this.#options.live !== undefined) {
+      return yield* this.#replay(session, descriptor);
+    }
+    this.#failingSinceNs = undefined; // The reader has caught up, so a failure during the wait is a new one.
+    if (this.#options.live !== undefined) {
       yield* this.#awaitLive(session, descriptor, this.#options.live);
     } else {
       yield* pause(session.config.platform.clock, 'REPLAY', STOPPED_INTERVAL_MS);

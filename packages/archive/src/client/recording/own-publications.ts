@@ -44,6 +44,16 @@ interface Entry {
   readonly session: ArchiveSession | undefined;
   /** The highest position that a wait has confirmed. */
   confirmedPosition: number;
+  /** Whether the client has seen the end of the recording, and so has reported any loss. */
+  hasEnded: boolean;
+}
+
+/** A publication without `resume`, whose messages a closing client waits for. */
+export interface WatchedPublication {
+  readonly recordingId: number;
+  readonly publication: Publication;
+  /** Whether each of its messages is confirmed, or was reported as lost. */
+  isSettled(): boolean;
 }
 
 export class OwnPublications {
@@ -81,7 +91,12 @@ export class OwnPublications {
       this.#resuming.set(recordingId, resuming);
       return { publication: resuming, recording };
     }
-    const entry = { publication, session: this.#client.session, confirmedPosition: recording.position };
+    const entry = {
+      publication,
+      session: this.#client.session,
+      confirmedPosition: recording.position,
+      hasEnded: false,
+    };
     this.#last.set(recordingId, entry);
     void added.ended.then((end) => this.#onEnded(recordingId, entry, end));
     return { publication, recording };
@@ -99,17 +114,14 @@ export class OwnPublications {
     }
   }
 
-  /**
-   * Lists the recordings to which this control session has added a publication, each with that publication and its end
-   * position.
-   */
-  ends(): { readonly recordingId: number; readonly publication: Publication; readonly position: number }[] {
+  /** The publications without `resume` whose recordings have not been seen to end. */
+  get watched(): WatchedPublication[] {
     return [...this.#last]
-      .filter(([, { publication, session }]) => session === this.#client.session && !publication.isRevokeRequested)
-      .map(([recordingId, { publication }]) => ({
+      .filter(([, { publication, hasEnded }]) => !hasEnded && !publication.isRevokeRequested)
+      .map(([recordingId, entry]) => ({
         recordingId,
-        publication,
-        position: endOf(publication),
+        publication: entry.publication,
+        isSettled: () => entry.hasEnded || entry.confirmedPosition >= endOf(entry.publication),
       }));
   }
 
@@ -121,9 +133,11 @@ export class OwnPublications {
       : this.#checked(stage, recordingId, position, options);
   }
 
-  #onEnded(recordingId: number, { publication, confirmedPosition }: Entry, end: RecordingEnd): void {
+  #onEnded(recordingId: number, entry: Entry, end: RecordingEnd): void {
+    const { publication, confirmedPosition } = entry;
     const { stopPosition = confirmedPosition, cause } = end;
     const error = notRecorded(recordingId, stopPosition, endOf(publication), cause);
+    entry.hasEnded = true;
     publication.fail(error);
     if (stopPosition < endOf(publication) && !publication.isRevokeRequested) {
       this.#client.config.errorHandler(error);

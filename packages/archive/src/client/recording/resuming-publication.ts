@@ -64,8 +64,10 @@ export class ResumingPublication {
   readonly #messages: UnconfirmedMessages;
   readonly #offers: OfferQueue;
   readonly #text = new MessageText();
-  /** The sessions that may have been recorded last. After a power failure, the catalog can name an earlier one. */
-  readonly #sessionIds: Set<number | undefined>;
+  /** The sessions of this publication. After a power failure, the catalog can name an earlier one. */
+  readonly #sessionIds: Set<number>;
+  /** The end of the recording before this publication. Data of that session beyond it comes from a restore. */
+  readonly #previous: { readonly sessionId: number | undefined; readonly stopPosition: number };
   /** Fires when the publication has failed, or is closed and has nothing unconfirmed. */
   readonly #end = new AbortController();
   #publication: ExclusivePublication;
@@ -92,7 +94,8 @@ export class ResumingPublication {
     this.#maxUnconfirmedBytes = maxUnconfirmedBytes;
     this.#messages = new UnconfirmedMessages(recording.position);
     this.#offers = new OfferQueue(this, client.config.platform, client.aeron.waits.anything);
-    this.#sessionIds = new Set([publication.sessionId, first.previousSessionId]);
+    this.#sessionIds = new Set([publication.sessionId]);
+    this.#previous = { sessionId: first.previousSessionId, stopPosition: recording.position };
     this.#publication = publication;
     this.#position = this.#confirmedPosition = this.#planPosition = recording.position;
     this.#watch(first);
@@ -336,7 +339,8 @@ export class ResumingPublication {
         await delay(config.platform.scheduler, RETRY_DELAY_MS, this.#end.signal);
         return await this.#extend();
       } catch (error) {
-        problem = toError(error);
+        // A request that the deadline has cut short says nothing about the cause.
+        problem = isAeronError(error, 'TIMEOUT') && this.#nowNs >= this.#deadlineNs ? problem : toError(error);
         this.#publication.fail(problem);
       }
     }
@@ -379,7 +383,8 @@ export class ResumingPublication {
       return 'the archive has lost messages that the publication does not keep';
     }
     const isOwn = this.#sessionIds.has(sessionId) && stopPosition <= this.#position;
-    return isOwn ? undefined : 'another publication has continued the recording';
+    const isAsBefore = sessionId === this.#previous.sessionId && stopPosition === this.#previous.stopPosition;
+    return isOwn || isAsBefore ? undefined : 'another publication has continued the recording';
   }
 
   #fail(cause: Error): void {
