@@ -14,6 +14,8 @@ const POLL_INTERVAL_MS = 100;
 const LONGEST_STEP_MS = 500;
 const MIN_SILENCE_MS = 3000;
 const MISSED_HEARTBEAT_COUNT = 10;
+/** One stop and one start. Without a limit, a member that fails after each start would never be reported. */
+const MAX_EXCUSE_COUNT = 2;
 
 class Peer {
   contact: Contact | undefined;
@@ -23,6 +25,9 @@ class Peer {
   excusedMs = USUAL_WAIT_MS;
   state: 'HEARD' | 'STOPPED' | 'SILENT' = 'HEARD';
   awaySinceMs = 0;
+  startMs = 0;
+  /** Its stops and starts under this leader, since it was last in step or had run for `USUAL_WAIT_MS`. */
+  excuseCount = 0;
 }
 
 export class PeerWatch {
@@ -60,6 +65,17 @@ export class PeerWatch {
     }
   }
 
+  get #leads(): boolean {
+    return this.#view.role === 'LEADER' && this.#view.electionState === 'CLOSED';
+  }
+
+  #excuse(peer: Peer): void {
+    peer.excuseCount = this.#leads ? peer.excuseCount + 1 : 0;
+    if (peer.excuseCount <= MAX_EXCUSE_COUNT) {
+      peer.excusedMs = USUAL_WAIT_MS;
+    }
+  }
+
   #onHeard(id: number, peer: Peer, { imageId }: Contact): void {
     const { followerIdsInStep, leaderMemberId } = this.#view;
     if (peer.state !== 'HEARD') {
@@ -68,9 +84,11 @@ export class PeerWatch {
     }
     // A member that has just started is silent while it loads its snapshot.
     if (imageId !== peer.contact?.imageId) {
-      peer.excusedMs = USUAL_WAIT_MS;
-    } else if (peer.excusedMs > 0 && (id === leaderMemberId || followerIdsInStep.includes(id))) {
+      peer.startMs = this.#nowMs;
+      this.#excuse(peer);
+    } else if (id === leaderMemberId || followerIdsInStep.includes(id) || this.#nowMs - peer.startMs >= USUAL_WAIT_MS) {
       peer.excusedMs = 0;
+      peer.excuseCount = 0;
     }
     peer.silentMs = 0;
     peer.state = 'HEARD';
@@ -81,15 +99,14 @@ export class PeerWatch {
       this.#dependencies.logger.log('MEMBER_STOPPED', `member ${id} stops in order: peerId=${id}`);
     }
     peer.state = 'STOPPED';
-    peer.excusedMs = USUAL_WAIT_MS;
+    this.#excuse(peer);
     peer.awaySinceMs = this.#nowMs;
   }
 
   #onUnheard(id: number, peer: Peer, stepMs: number): void {
     const { config, logger } = this.#dependencies;
-    const leads = this.#view.role === 'LEADER' && this.#view.electionState === 'CLOSED';
     const limitMs = Math.max(MIN_SILENCE_MS, (MISSED_HEARTBEAT_COUNT * config.leaderHeartbeatIntervalNs) / NS_PER_MS);
-    peer.silentMs = leads ? peer.silentMs + stepMs : 0;
+    peer.silentMs = this.#leads ? peer.silentMs + stepMs : 0;
     if (peer.state === 'SILENT' || peer.silentMs < limitMs || peer.excusedMs > 0) {
       return;
     }

@@ -125,6 +125,7 @@ function receiveAs(
   if (inbox.hasJavaPeer && types.some((type) => type.startsWith('backups'))) {
     errors.push('a backup counts as a Java member');
   }
+  types.push(...[0, 1, 2, 9].filter((id) => inbox.lastContact(id)?.hasStopped).map((id) => `stopped: ${id}`));
   return { errors, types };
 }
 
@@ -140,6 +141,14 @@ describe('the inbox', () => {
         encode('CommitPosition', COMMIT, {}),
       ),
     ).toEqual({ errors: [], types: ['reads: ReadHeartbeat', 'backups: BackupQuery', 'CommitPosition'] });
+  });
+
+  it('keeps an announced stop from the rules, believes only another member, and forgets it at its next message', () => {
+    const stop = (memberId: number, sender = {}) => encode('MemberStopping', { memberId }, sender);
+    expect(receive(stop(1)).types).toEqual(['stopped: 1']);
+    expect(receive(stop(1), encode('CommitPosition', COMMIT, {})).types).toEqual(['CommitPosition']);
+    expect([stop(0), stop(9), stop(1, { clusterId: 1 })].flatMap((each) => receive(each).types)).toEqual([]);
+    expect(receiveAs({ incarnationId: 7 }, stop(1, { incarnationId: 8 })).types).toEqual([]);
   });
 
   it('holds back the messages of a peer with another configuration, but only until it has the same', () => {
