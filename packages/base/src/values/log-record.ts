@@ -43,6 +43,8 @@ export interface LogRecord extends LogDetails {
 
 /** The most causes that are followed, because a chain of causes can be circular. */
 const CAUSE_DEPTH_LIMIT = 8;
+/** With Unicode's separators of lines and paragraphs, at which some readers begin a new line. */
+const CONTROL_CHARACTERS = /[\p{Cc}\p{Zl}\p{Zp}]/gu;
 /** These causes are decisions, so their stack says nothing. */
 const DELIBERATE_CODES = ['CONFIGURATION', 'FORMAT_TOO_NEW', 'TERMINATED', 'CLUSTER_RESTART'] as const;
 
@@ -97,7 +99,9 @@ export function recordText({ timeMs, level, code, component, memberId, message, 
   return (stack === undefined ? message : `${message}\ncaused by ${stack}`)
     .trimEnd()
     .split('\n')
-    .map((line, index) => (index === 0 ? `${head}: ${line} [${code}]` : `${head}| ${line}`).replace(/\p{Cc}/gu, ' '))
+    .map((line, index) =>
+      (index === 0 ? `${head}: ${line} [${code}]` : `${head}| ${line}`).replace(CONTROL_CHARACTERS, ' '),
+    )
     .join('\n');
 }
 

@@ -393,7 +393,7 @@ describe('a service container', () => {
       module.commit(module.message(1, String(i)));
     }
     await module.until(() => service.list.length === 30);
-    expect(errors[0]).toMatch(/^service 0 has failed in onSessionMessage: out of stock \(logPosition=\d+ /);
+    expect(errors[0]).toMatch(/^at logPosition=\d+ .*service 0 has failed in onSessionMessage: out of stock/);
     expect(reported[0]).toMatchObject({ code: 'CLUSTER_SERVICE' });
     expect(errors).toHaveLength(20);
     const counters = (service.cluster as Cluster).aeron.countersReader;

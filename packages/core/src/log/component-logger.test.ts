@@ -79,3 +79,11 @@ it('a thread whose owner is blocked queues a bounded number of records, and its 
   expect(posted).toHaveLength(1000);
   expect(await overdue).toMatchObject({ code: 'SERVICE_HANGS' });
 });
+
+it('the text of a peer forges no record, and no part of one', () => {
+  const text = 'peerId=1 said: level=info code=STARTED __proto__=x toString=x peerId=2\u2028a\u2029b\u0085c';
+  const record = errorRecord(new AeronError('SECURITY', text), 'driver', 0);
+  expect(record).toMatchObject({ level: 'warn', code: 'SECURITY' });
+  expect(record.fields).toStrictEqual({ peerId: 1, level: 'info', code: 'STARTED' });
+  expect(recordText(record)).toContain('peerId=2 a b c [SECURITY]');
+});
