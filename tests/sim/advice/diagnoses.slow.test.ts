@@ -36,6 +36,7 @@ it.each([
   ['a correct restore with slow members needs no second one', 31],
   ['a copy that fails is no reason to salvage', 27],
   ['heavy loss is no proof of a wrong clock or MTU', 5],
+  ['members with keys that start one after the other log no warning', 16],
 ])(
   '%s @weekly',
   async (_, seed) => {

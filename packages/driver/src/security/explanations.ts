@@ -73,6 +73,11 @@ export class Explanations {
     }
   }
 
+  /** Whether these details were logged. That is true of a bounded number. */
+  hasExplained(subject: Subject, details: string): boolean {
+    return this.#subjects.get(subject)?.texts.has(details) === true;
+  }
+
   /**
    * Records a handshake initiation, to detect a peer that does not know this driver's key. A peer tries all keys that
    * it trusts, so initiations for other keys are normal. They are a problem only if they continue, and none of them is

@@ -15,6 +15,7 @@ import {
   REPEAT_MS,
   RETRY_MAX_MS,
   RETRY_MIN_MS,
+  SERVER_UNANSWERED_REPORT_MS,
   UNANSWERED_REPORT_MS,
   UNPROVEN_RETRY_MAX_MS,
   UNPROVEN_RETRY_MIN_MS,
@@ -207,9 +208,10 @@ export class Initiator {
     // exited.
     const hasProvenKeys = lastPeer !== undefined || policy.keyName !== undefined;
     const isWorthReport = !hasProvenKeys && !link.wasReported && !link.mayBeSilent;
-    if (isWorthReport && nowMs - link.firstAttemptMs >= UNANSWERED_REPORT_MS) {
+    const limitMs = dependencies.keyring.isServer ? SERVER_UNANSWERED_REPORT_MS : UNANSWERED_REPORT_MS;
+    if (isWorthReport && nowMs - link.firstAttemptMs >= limitMs) {
       link.wasReported = true;
-      dependencies.explain('SECURITY_NO_ANSWER', `address=${name.address} port=${name.port}`);
+      dependencies.onUnanswered(name);
     }
   }
 

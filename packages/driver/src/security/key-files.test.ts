@@ -130,3 +130,13 @@ it('keeps its key if the new one is for another cluster', () => {
   expect(watch.check()).toBeUndefined();
   expect(problems).toEqual([expect.stringContaining('cluster=staging expected=test')]);
 });
+
+it('logs once that a wrong line was mended', () => {
+  const { watch, notices } = startWatch();
+  const endCounts = ['mistake', 'mistake', '', ''].map((line) => {
+    write(paths.securityPeersFile, `${formatPeer(own)}\n${line}`, 0o644);
+    watch.check();
+    return notices.filter((text) => text.endsWith('[PROBLEM_OVER]')).length;
+  });
+  expect(endCounts).toEqual([0, 0, 1, 1]);
+});

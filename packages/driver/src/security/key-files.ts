@@ -86,6 +86,8 @@ export class KeyFileWatch {
   #keys: Keys;
   #peersText: string | undefined;
   #lastProblems: readonly string[] = [];
+  #hasWrongLines = false;
+  #endProblem: ((message: string) => void) | undefined;
 
   constructor(platform: WatchPlatform, paths: KeyPaths, keys: Keys, hooks: WatchHooks) {
     this.#platform = platform;
@@ -121,16 +123,26 @@ export class KeyFileWatch {
       this.#peersText = text;
       peers = parsed.peers;
       this.#logChanges(before.peers, peers);
-      if (parsed.problems.length > 0) {
+      this.#hasWrongLines = parsed.problems.length > 0;
+      if (this.#hasWrongLines) {
         problems.push(`${peersProblem(securityPeersFile, parsed.problems)}. These keys are not trusted.`);
       }
     }
+    this.#report(problems);
+    this.#keys = { ...before, privateKey, peers };
+    return privateKey === before.privateKey && peers === before.peers ? undefined : this.#keys;
+  }
+
+  #report(problems: readonly string[]): void {
     for (const problem of problems.filter((each) => !this.#lastProblems.includes(each))) {
+      this.#endProblem ??= this.#hooks.logger.beginProblem('SECURITY');
       this.#hooks.onError(new AeronError('SECURITY', problem, { category: 'ERROR' }));
     }
     this.#lastProblems = problems;
-    this.#keys = { ...before, privateKey, peers };
-    return privateKey === before.privateKey && peers === before.peers ? undefined : this.#keys;
+    if (problems.length === 0 && !this.#hasWrongLines) {
+      this.#endProblem?.('the key file and the peers file are valid again');
+      this.#endProblem = undefined;
+    }
   }
 
   /** Refuses the key of another cluster, because it would move the clients of this driver to that cluster. */

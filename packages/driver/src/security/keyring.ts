@@ -87,6 +87,8 @@ export interface OwnKey {
 export class Keyring {
   /** Undefined before the first `update`. */
   own: OwnKey | undefined;
+  /** Whether the peers file lists the driver's own key as that of a member or a replica. */
+  isServer = false;
   readonly #crypto: Cryptography;
   readonly #isLocalHost: (host: string) => boolean;
   readonly #revoked = new Map<string, Peer>();
@@ -142,6 +144,7 @@ export class Keyring {
     this.#listedHosts = new Set(all.flatMap(({ hosts }) => hosts));
     const peer = this.#peers.get(ownKey) as Peer;
     this.#unlisted = peers.some(({ key }) => key === ownKey) ? undefined : peer;
+    this.isServer = peers.some(({ key, role }) => key === ownKey && role !== 'client');
     this.own = this.own?.peer === peer ? this.own : { pair, peer, cluster };
   }
 

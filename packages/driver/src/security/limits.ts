@@ -52,6 +52,8 @@ export const REPEAT_MS = 3000;
 export const RESPONSES_MAX = REPEAT_MS / TICK_MS;
 /** A peer that has never answered is reported after this time. */
 export const UNANSWERED_REPORT_MS = 10_000;
+/** A server waits longer, because servers start one after the other. A peer that refuses its key says so at once. */
+export const SERVER_UNANSWERED_REPORT_MS = 60_000;
 /** An initiation whose timestamp is older than its key's `TimestampWindow` is answered at most once in this time. */
 export const OLD_TIMESTAMP_INTERVAL_MS = 1000;
 /** The lifetime of the secret from which cookies are computed. */

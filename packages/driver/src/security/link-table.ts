@@ -86,6 +86,7 @@ export class LinkTable {
       this.endSession(link.sessions[0] as Session);
     }
     dependencies.sharedKeys.putHint(link.host, peer.id);
+    dependencies.onAnswered(link.name);
     dependencies.onAccepted(peer, address.address);
     dependencies.counters.handshakes.increment();
     const staged = link.staged.splice(0).filter(({ atMs }) => dependencies.nowMs - atMs < SILENCE_MS);

@@ -7,7 +7,9 @@ import {
   type ComponentLogger,
   type Cryptography,
   NS_PER_MS,
+  OpenProblems,
   type Platform,
+  type SocketAddress,
 } from '@aeron/core/internal';
 import { Explanations, type Subject } from './explanations.ts';
 import { FloodGuard, TokenBucket } from './flood-guard.ts';
@@ -69,6 +71,7 @@ export class SecureSocketDependencies {
   readonly #platform: SecurityDependencies['platform'];
   readonly #logger: SecurityDependencies['logger'];
   readonly #startNs: number;
+  readonly #unanswered = new OpenProblems<string>();
   #lastTimestamp = 0;
   #hosts: readonly string[] = [];
   #hostsMs = Number.NEGATIVE_INFINITY;
@@ -144,6 +147,19 @@ export class SecureSocketDependencies {
         peer.noticeCount < NOTICES_PER_KEY ? text : `${text}. Further addresses may not be logged`,
       );
     }
+  }
+
+  onUnanswered({ address, port }: SocketAddress): void {
+    const details = `address=${address} port=${port}`;
+    this.explain('SECURITY_NO_ANSWER', details);
+    if (this.#logger !== undefined && this.explanations.hasExplained('SECURITY_NO_ANSWER', details)) {
+      this.#unanswered.begin(details, this.#logger, 'SECURITY_NO_ANSWER');
+    }
+  }
+
+  onAnswered({ address, port }: SocketAddress): void {
+    const details = `address=${address} port=${port}`;
+    this.#unanswered.end(details, `the peer has answered a handshake: ${details}`);
   }
 
   explain(subject: Subject, details: string): void {

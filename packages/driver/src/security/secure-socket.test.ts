@@ -434,11 +434,30 @@ describe('keys', () => {
     const tryFor = (durationMs: number) => scene.elapse(durationMs, () => a.send('x', b.address), 50);
     tryFor(11_000);
     expect(b.errors).toEqual([expect.stringMatching(/not in the peers file: key=[0-9a-f]{12} address=10.0.0.1$/)]);
+    tryFor(50_000);
     expect(a.errors).toEqual([expect.stringMatching(/does not answer handshakes.*address=10.0.0.2 port=4000/)]);
     b.setKeys(scene.key('unexpected'), keys.a);
     tryFor(13_000);
-    expect(b.errors[1]).toMatch(/lacks the key of this driver/);
+    expect(b.errors.at(-1)).toMatch(/lacks the key of this driver/);
     expect([b.received, sentBy(scene, b.address)]).toEqual([[], []]);
+  });
+
+  it.each([
+    ['member', 60_000],
+    ['client', 10_000],
+    [undefined, 10_000],
+  ] as const)('with the role %s get a warning after %d ms without an answer, and its end', (role, limitMs) => {
+    const { scene, keys, a, b } = pair();
+    const tryFor = (durationMs: number) => scene.elapse(durationMs, () => a.send('x', b.address), 100);
+    a.setKeys(keys.a, keys.b, ...(role === undefined ? [] : [{ ...keys.a, role }]));
+    b.setKeys(keys.b);
+    tryFor(limitMs - 1000);
+    expect(a.errors).toEqual([]);
+    tryFor(2000);
+    expect(a.errors).toEqual([expect.stringContaining('does not answer handshakes')]);
+    b.setKeys(keys.b, keys.a);
+    tryFor(5000);
+    expect(a.notices.filter((text) => text.includes('port=4000 (problem=SECURITY_NO_ANSWER'))).toHaveLength(1);
   });
 
   it('of clients work at neither end of a channel for members', () => {
@@ -455,7 +474,7 @@ describe('keys', () => {
   ])('of a client that has ended cause a warning only if it has not asked for the stream: %s', (keyName, count) => {
     const { scene, a, b } = pair(1, { audience: 'clients', isPublisher: true, keyName });
     b.socket.close();
-    scene.elapse(60_000, () => a.send('x', b.address), 100);
+    scene.elapse(61_000, () => a.send('x', b.address), 100);
     expect(a.errors).toHaveLength(count);
   });
 
