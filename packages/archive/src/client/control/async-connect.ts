@@ -169,7 +169,7 @@ export const CONNECT_STEPS = /* @__PURE__ */ widenTexts({
     'no archive accepts requests: is one running, and is controlRequestChannel the channel on which it accepts clients?',
   SEND_CONNECT_REQUEST: "can't send the connect request: the archive is overloaded",
   AWAIT_CONNECT_RESPONSE:
-    'the archive has the connect request, but its response does not arrive: does it still run, and can it reach controlResponseChannel?',
+    'the connect request was sent, but no response arrives: the archive may be frozen, overloaded or restarting. If it serves other clients, can it reach controlResponseChannel?',
   SEND_CHALLENGE_RESPONSE: "can't send the challenge response: the archive is overloaded",
   AWAIT_CHALLENGE_RESPONSE: "the archive's authenticator did not answer the challenge response",
   AWAIT_ARCHIVE_ID_RESPONSE: 'the archive did not send its id: it is overloaded',
