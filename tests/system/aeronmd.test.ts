@@ -193,7 +193,7 @@ describe('aeronmd', () => {
     const { code, stderr } = await start('-Daeron.theading.mode=SHARED', '-Daeron.mtu.length=soon').ended;
     expect(code).toBe(2);
     expect(stderr).toMatch(
-      /^aeronmd: unknown setting aeron\.theading\.mode is ignored, did you mean aeron\.threading\.mode\?\n/,
+      /^\S+ WARN +aeronmd: unknown setting aeron\.theading\.mode is ignored, did you mean aeron\.threading\.mode\? \[\w+\]\n/,
     );
     expect(stderr).toMatch(/aeron\.mtu\.length=soon: [^()]*$/); // the message does not mention the environment
   });

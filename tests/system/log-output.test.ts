@@ -9,6 +9,7 @@ import { itUnless, NOT_LINUX } from '../support/skips.ts';
 import { until } from '../support/until.ts';
 
 const FLOOD = join(__dirname, 'programs', 'log-flood.mjs');
+const FAILING = join(__dirname, 'programs', 'failing-server.mjs');
 const AERONMD = join(__dirname, '../../packages/driver/dist/bin/aeronmd.js');
 const LIMIT_MS = 60_000;
 const folder = mkdtempSync(join(tmpdir(), 'aeron-log-'));
@@ -80,4 +81,12 @@ onLinux('--log-level hides the lower levels', async () => {
   await printed('flooded');
   child.signal('SIGTERM');
   expect(await child.ended).toMatchObject({ stdout: '', stderr: expect.stringMatching(/Z WARN .*unknown setting/) });
+});
+
+it.each([
+  ['WAITING', /^server: TIMEOUT: too late\n$/],
+  ['STARTED', /^\S+Z ERROR server: TIMEOUT: too late \[TIMEOUT\]\n$/],
+])('the error that ends a server is a record only after its start: %s', async (code, line) => {
+  child = new Child(FAILING, ['--log-level=warn'], { env: { ...process.env, LAST_CODE: code } });
+  expect(await child.ended).toMatchObject({ code: 1, stderr: expect.stringMatching(line) });
 });

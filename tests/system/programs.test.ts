@@ -186,7 +186,9 @@ describe.each(variants(Object.entries(ROWS), ([name]) => IN_CI.includes(name)))(
     it('names the file of a failure without a stack, and ends with status 1', async () => {
       for (const line of failures) {
         const { code, stderr } = await start(name, line).ended;
-        expect([code, stderr]).toEqual([1, expect.stringMatching(new RegExp(`^${name}: .*${stage.folder}`, 'm'))]);
+        // The error is a record if a part of the server, such as its driver, has started.
+        const error = new RegExp(`^(\\S+ ERROR )?${name}(\\[0\\])?: .*${stage.folder}`, 'm');
+        expect([code, stderr]).toEqual([1, expect.stringMatching(error)]);
         expect(stderr).not.toMatch(STACK_FRAME);
       }
     });

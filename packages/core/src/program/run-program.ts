@@ -4,6 +4,7 @@
  * has gone wrong and what to do about it, and sets the exit status.
  */
 import { readdirSync } from 'node:fs';
+import { inspect } from 'node:util';
 import { errorRecord, isAeronError, toError } from '@aeron/base/internal';
 import { logSettings } from '../config/log-settings.ts';
 import { findMisspeltNames } from '../config/nearest-name.ts';
@@ -84,7 +85,9 @@ export async function runProgram<T extends SettingsTable>(
   const isServer = program.isServer === true;
   const stopping = new AbortController();
   let call: ProgramCall<T> | undefined;
-  const report = (thrown: unknown): number => reportEnd(program, toError(thrown), call, args.includes('--stack-trace'));
+  let hasStarted = false;
+  const report = (thrown: unknown): number =>
+    reportEnd(program, toError(thrown), call, { hasStarted, wantsStack: args.includes('--stack-trace') });
   process.stdout.on('error', isServer ? () => undefined : onOutputError);
   process.stderr.on('error', () => undefined); // there is no place left to report it
   if (!isServer) {
@@ -95,7 +98,9 @@ export async function runProgram<T extends SettingsTable>(
   let interruptedStatus: number | undefined;
   let status: number | undefined;
   try {
-    call = await prepare(program, args, stopping);
+    call = await prepare(program, args, stopping, () => {
+      hasStarted = isServer;
+    });
     stopOnSignals(stopping, (signalStatus) => {
       interruptedStatus = isServer ? undefined : signalStatus;
     });
@@ -122,16 +127,24 @@ export async function runProgram<T extends SettingsTable>(
   }
 }
 
-/** Reports the error that ends the program. @returns the exit status. */
+/**
+ * Reports the error that ends the program: as a record if a server has started, and otherwise as an answer to the
+ * command line.
+ *
+ * @returns the exit status.
+ */
 function reportEnd(
   { name, advise }: Pick<Program, 'name' | 'advise'>,
   error: Error,
   call: Pick<ProgramCall, 'logger' | 'programLogger'> | undefined,
-  wantsStack: boolean,
+  { hasStarted, wantsStack }: { readonly hasStarted: boolean; readonly wantsStack: boolean },
 ): number {
   const text = errorLines(error, advise?.(error), wantsStack).join('\n');
+  const record = { ...errorRecord(error, name, Date.now()), level: 'error', message: text } as const;
   if (call?.logger.standardOptions.logFormat === 'json') {
-    call.programLogger.write({ ...errorRecord(error, name, Date.now()), level: 'error', message: text });
+    call.programLogger.write(record);
+  } else if (call !== undefined && hasStarted) {
+    call.programLogger.write({ ...record, stack: wantsStack ? inspect(error) : undefined });
   } else {
     console.error(`${name}: ${text}`);
     if (wantsStack) {
@@ -162,6 +175,7 @@ async function prepare<T extends SettingsTable>(
   program: Program<T>,
   args: readonly string[],
   stopping: AbortController,
+  onStarted: () => void,
 ): Promise<ProgramCall<T>> {
   const switches = { ...(program.onlyLogs !== true && JSON_SWITCH), ...STACK_SWITCH };
   const hasLog = program.isServer === true;
@@ -174,7 +188,16 @@ async function prepare<T extends SettingsTable>(
     await loadProperties(commandLine.sources, source, program.presets);
   }
   const logOptions = resolveSettings(logSettings, hasLog ? commandLine.sources : { environment: {} });
-  const logger = standardLogger({ ...logOptions, usesStandardOutput: !commandLine.has('--json') });
+  const output = standardLogger({ ...logOptions, usesStandardOutput: !commandLine.has('--json') });
+  const logger: StandardLogger = {
+    ...output,
+    info(details, message) {
+      if (details.code === 'STARTED') {
+        onStarted();
+      }
+      output.info(details, message);
+    },
+  };
   const programLogger = new ComponentLogger(program.name, logger);
   for (const text of misspeltNameWarnings(definition, Object.keys(commandLine.sources.properties))) {
     if (hasLog) {

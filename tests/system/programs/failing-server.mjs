@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+// A server that logs a record with the code in LAST_CODE, and then fails.
+import { AeronError } from '@aeron/core';
+import { runProgram } from '@aeron/core/program';
+
+void runProgram({
+  name: 'server',
+  description: 'Fails',
+  isServer: true,
+  run({ programLogger }) {
+    programLogger.log(process.env.LAST_CODE, 'all is well so far');
+    throw new AeronError('TIMEOUT', 'too late');
+  },
+});
