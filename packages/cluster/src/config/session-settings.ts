@@ -103,7 +103,7 @@ export const sessionSettings = settingsTable(
         doc: 'How Java Aeron keeps timers.',
       }),
       ALWAYS_HEAP,
-      'io.aeron.cluster.WheelTimerServiceSupplier',
+      'wheel',
     ),
     wheelTickResolutionNs: ignored(
       duration({

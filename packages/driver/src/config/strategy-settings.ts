@@ -33,7 +33,7 @@ export const strategySettings = settingsTable(
         doc: 'Flow control of streams with one receiver. An application passes its own in the option `suppliers`.',
       }),
       ONE_STRATEGY,
-      'io.aeron.driver.DefaultUnicastFlowControlSupplier',
+      'default',
     ),
     multicastFlowControlSupplier: choice(['default', 'max', 'min', 'tagged'], {
       property: 'aeron.multicast.FlowControl.supplier',
@@ -60,7 +60,7 @@ export const strategySettings = settingsTable(
         doc: 'Strategy of the default supplier for unicast flow control.',
       }),
       ONE_STRATEGY,
-      'io.aeron.driver.UnicastFlowControl',
+      'unicast',
     ),
     multicastFlowControlStrategy: choice(['max', 'min', 'tagged'], {
       property: 'aeron.multicast.flow.control.strategy',

@@ -89,14 +89,17 @@ describe('a driver in INVOKER mode', () => {
     await driver.close();
   });
 
-  it('reports a setting of Aeron that it ignores', async () => {
+  it('reports a setting of Aeron that it ignores, unless it has its default', async () => {
     const notices: string[] = [];
     const driver = await launch(newWorld().platform, {
-      properties: { 'aeron.unicast.flow.control.strategy': 'io.aeron.driver.UnicastFlowControl' },
+      properties: {
+        'aeron.unicast.flow.control.strategy': 'io.aeron.driver.UnicastFlowControl',
+        'aeron.enable.experimental.features': 'true',
+      },
       logger: warningLogger((text) => notices.push(text)),
     });
     expect(notices).toEqual([
-      'aeron.unicast.flow.control.strategy=unicast has no effect here, because there is only one strategy for unicast [SETTING_NOT_APPLIED]',
+      'aeron.enable.experimental.features=true has no effect here, because no feature depends on it [SETTING_NOT_APPLIED]',
     ]);
     await driver.close();
   });
