@@ -131,7 +131,7 @@ it('keeps its key if the new one is for another cluster', () => {
   expect(problems).toEqual([expect.stringContaining('cluster=staging expected=test')]);
 });
 
-it('logs once that a wrong line was mended', () => {
+it('logs once that a wrong line was repaired', () => {
   const { watch, notices } = startWatch();
   const endCounts = ['mistake', 'mistake', '', ''].map((line) => {
     write(paths.securityPeersFile, `${formatPeer(own)}\n${line}`, 0o644);
