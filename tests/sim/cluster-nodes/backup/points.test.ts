@@ -231,7 +231,7 @@ it('a full disk ends a backup without harm, and a restore checks its room first'
     platform.files.usableSpace = () => 250_000;
     expect(await vault.run(RESTORE, { platform })).toMatch(/^STORAGE_SPACE .*nothing was written/);
     platform.files.usableSpace = () => 450_000;
-    expect(await vault.run(RESTORE, { platform })).toMatch(/^0 .*Grants and limits/s);
+    expect(await vault.run(RESTORE, { platform })).toMatch(/^0 member is restored(?!.*Grants and limits)/s);
   }));
 
 it('damage without a copy fails a run, and the advice leads to a point with all else', () =>
