@@ -15,6 +15,10 @@ import { tableNamesIn, withSettingComments } from './setting-comments.ts';
 import { withTabs } from './tabs.ts';
 import { withoutPrograms } from './tsup-preset.ts';
 
+/** Only our own packages import these entries, so their docstrings are not shipped. */
+const NOT_FOR_USERS = /(codecs.dist.(archive|cluster)|(archive|client|cluster|driver).dist.internal)\.d\.cts$/;
+const DOCSTRING = /^ *\/\*\*(?:(?!\*\/)[\s\S])*\*\/\n/gm;
+
 const root = resolve('..', '..');
 const work = join(root, '.build', 'declarations', basename(process.cwd()));
 const config = (await import(pathToFileURL('tsup.config.ts').href)).default as Options;
@@ -27,7 +31,8 @@ for (const path of filesIn(work, /\.d\.ts$/)) {
 await bundle();
 await documentSettings();
 for (const path of filesIn('dist', /\.d\.cts$/)) {
-  writeFileSync(path, withTabs(readFileSync(path, 'utf8'), 4));
+  const declarations = readFileSync(path, 'utf8');
+  writeFileSync(path, withTabs(NOT_FOR_USERS.test(path) ? declarations.replace(DOCSTRING, '') : declarations, 4));
 }
 // The .d.cts files are the copy that stays. A .d.ts file can always import them, but the reverse needs TypeScript 5.8.
 for (const [name] of entries) {
