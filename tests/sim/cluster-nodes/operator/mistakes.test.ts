@@ -139,7 +139,8 @@ it('a move that was undone ends no member when its leader comes back', () =>
     cluster.heal();
     third.node.kill();
     leader.start();
-    await cluster.until(() => !moved.node.isRunning || leader.node.isReady);
+    // A follower ends its election a step before its leader does.
+    await cluster.until(() => !moved.node.isRunning || (leader.node.isReady && operator.leader !== undefined));
     expect([moved.node.isRunning, await operator.write()]).toEqual([true, true]);
   }));
 
