@@ -42,6 +42,12 @@ const SLOW_NAME_NS = 2000 * NS_PER_MS;
  * most half of this number: see `PENDING_LOOKUPS`.
  */
 const MAX_DEFERRED_COUNT = 4096;
+/**
+ * A duty cycle takes one command, so that commands don't delay data. Under a CPU quota, cycles can be this far apart.
+ * They then take several, or else the hundred counters of a member would delay its start by many seconds.
+ */
+const SLOW_CYCLE_NS = 100 * NS_PER_MS;
+const COMMANDS_PER_SLOW_CYCLE = 4;
 
 interface Command extends Subject {
   readonly startNs: number;
@@ -63,6 +69,8 @@ export class CommandRunner {
   #current: Command | undefined;
   /** The commands that wait for a name lookup, or for an earlier deferred command. Oldest first. */
   readonly #deferred = new Set<DeferredCommand>();
+  /** The end of the last duty cycle, if that has begun or ended a command. */
+  #workedAtNs: number | undefined;
 
   constructor(dependencies: ConductorDependencies, handlers = commandHandlers()) {
     this.#dependencies = dependencies;
@@ -81,6 +89,17 @@ export class CommandRunner {
 
   /** @returns the number of commands that have begun or ended. A command that only waits is not counted. */
   doWork(): number {
+    const { clock } = this.#dependencies;
+    const isSlow = this.#workedAtNs !== undefined && clock.nanoTime() - this.#workedAtNs >= SLOW_CYCLE_NS;
+    let workCount = this.#runNext();
+    for (let count = 1; isSlow && count < COMMANDS_PER_SLOW_CYCLE && !this.isBusy; count++) {
+      workCount += this.#runNext();
+    }
+    this.#workedAtNs = workCount > 0 ? clock.nanoTime() : undefined;
+    return workCount;
+  }
+
+  #runNext(): number {
     let workCount = 0;
     if (this.#current === undefined && !this.#dependencies.isApplyingBackPressure) {
       workCount = this.hasDeferred ? this.#resumeDeferred() : 0;
