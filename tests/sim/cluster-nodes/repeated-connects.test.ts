@@ -38,6 +38,7 @@ it('a request that crosses its answer has no effect, and is a new request on ano
     const node = await cluster.awaitLeader();
     const { aeron, config } = await cluster.connect();
     const session = await sessionOf(cluster, new AsyncConnect(aeron, config));
+    await cluster.until(() => sessionCount(cluster) === 2); // The counter follows with the next tick.
     const onSessionEvent = jest.fn();
     const client = new AeronCluster(aeron, config, { onMessage: () => undefined, onSessionEvent }, session);
     const responseChannel = responseChannelOf(session.subscription.tryResolveChannelEndpointPort() as string);
