@@ -47,6 +47,7 @@ it('the replies of a client take no port, session id, spy or ingress of a member
     async (cluster) => {
       await cluster.connect(); // starts the driver of the clients
       await cluster.settle();
+      await cluster.until(() => cluster.entryCount === 2); // the term, and the session of that client
       const { entryCount } = cluster;
       const { properties, id, host } = cluster.leader as SimulatedNode;
       const [, ingress, , log] = properties['aeron.cluster.members']?.split('|')[id]?.split(',') ?? [];
