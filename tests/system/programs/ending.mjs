@@ -11,6 +11,8 @@ import { STARTS } from './starts.mjs';
 
 const [start, ending, folder, port, blockMs] = process.argv.slice(2);
 const print = (value) => writeSync(1, `${JSON.stringify(value)}\n`);
+const block = (durationMs) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, durationMs);
+const SLOW_EXIT_MS = 1000;
 
 function held() {
   const mapped = readFileSync('/proc/self/maps', 'utf8').match(/\/dev\/shm\/\S*/g) ?? [];
@@ -60,10 +62,12 @@ if (ending === 'terminate' && isMainThread) {
     await stopped;
     await sleep(1200);
     const blocked = work();
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, Number(blockMs));
+    block(Number(blockMs));
     await blocked;
     await sleep(1200);
     await work();
+    // A busy machine can hold this thread after its exit callbacks, while the other threads go on.
+    process.on('exit', () => block(SLOW_EXIT_MS));
     process.exit(0);
   }
 }

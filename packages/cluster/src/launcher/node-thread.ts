@@ -60,16 +60,24 @@ export async function startNodeThread(
   };
   const onFailure = (failure: Error, hasClosed: boolean): void => (hasClosed ? undefined : onError(failure));
   const platform = nodePlatform();
-  const node = await startServerThread(
+  let atExit: (() => void) | undefined;
+  // This precedes the exit callbacks of the service, which starts during the next call.
+  const cancel = platform.host.onExit(() => atExit?.());
+  const started = startServerThread(
     platform,
     { name: 'cluster-node', module, data },
     { onError: (error) => errorHandler?.(error), logger, onFailure, onCall: beforeModuleStart },
   );
+  started.then(({ closed }) => closed).then(cancel, cancel);
+  const node = await started;
   const directory = sources.properties['aeron.dir'];
-  if (directory !== undefined) {
-    const path = platform.files.canonical(directory);
-    const cancel = platform.host.onExit(() => OwnedDirectory.releaseForThread(platform.files, path));
-    node.closed.then(cancel, cancel);
-  }
+  const path = directory === undefined ? undefined : platform.files.canonical(directory);
+  atExit = () => {
+    // A thread that ran on would report the loss of its service and of its directory as failures.
+    node.terminate();
+    if (path !== undefined) {
+      OwnedDirectory.releaseForThread(platform.files, path);
+    }
+  };
   return node;
 }

@@ -134,6 +134,11 @@ export class ThreadedServer {
     return this.close();
   }
 
+  /** Stops the thread at once, without closing its server. */
+  terminate(): void {
+    void this.#thread.terminate();
+  }
+
   holdProcess(isHeld: boolean): void {
     this.#thread.holdProcess(isHeld);
     this.#agentThreads.holdProcess(isHeld);
@@ -183,7 +188,7 @@ export class ThreadedServer {
 
   #onCloseTimeout(): void {
     this.#fail(new AeronError('AERON', `${this.#role} thread did not end in time: name=${this.#thread.name}`));
-    void this.#thread.terminate();
+    this.terminate();
   }
 
   #fail(error: Error): void {
