@@ -3,10 +3,11 @@
 
 export { sessionSettings } from './config/session-settings.ts';
 export type { RunningNode } from './launcher/cluster-node.ts';
+export { trimWhenIdle } from './launcher/idle-trimmer.ts';
 export { type NodeSources, SNAPSHOT_DEFAULTS, withNodeDefaults } from './launcher/node-defaults.ts';
 export { answerNodeProbes } from './launcher/node-health.ts';
 export { nodeSettings } from './launcher/node-settings.ts';
 export { type NodeReporting, startNodeThread } from './launcher/node-thread.ts';
 export { closeInReverse, type Part, startRestartable } from './launcher/start-parts.ts';
-export { limitHeapGrowth, optimiseEarly } from './launcher/v8-options.ts';
+export { optimiseEarly } from './launcher/v8-options.ts';
 export { ClusteredServiceContainer } from './service/service-container.ts';

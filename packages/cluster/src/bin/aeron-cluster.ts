@@ -23,10 +23,11 @@ import { formatClusterMembers } from '../config/cluster-members.ts';
 import { launchNode, NODE_PARTS, type NodePart } from '../launcher/cluster-node.ts';
 import { runDoctor } from '../launcher/container-support.ts';
 import { DevCluster } from '../launcher/dev-cluster.ts';
+import { trimWhenIdle } from '../launcher/idle-trimmer.ts';
 import { answerNodeProbes } from '../launcher/node-health.ts';
 import { nodeSettings } from '../launcher/node-settings.ts';
 import { DEFAULT_BASE_PORT, planMembers } from '../launcher/port-plan.ts';
-import { limitHeapGrowth, optimiseEarly } from '../launcher/v8-options.ts';
+import { optimiseEarly } from '../launcher/v8-options.ts';
 
 const settings = settingsTable({
   parts: list({
@@ -125,7 +126,7 @@ async function runNode({
     properties['aeron.cluster.members'] ??=
       sources.environment.AERON_CLUSTER_MEMBERS ?? formatClusterMembers(planMembers(['localhost']));
   }
-  limitHeapGrowth();
+  trimWhenIdle();
   const node = await launchNode({
     parts: parts as NodePart[],
     sources: { properties, environment: { ...sources.environment } },

@@ -5,19 +5,27 @@ import { trimMalloc } from '@aeron/core/internal';
 /** A process counts as idle if it has used less processor time than this between two checks. */
 const IDLE_CPU_US = 100_000;
 const TRIM_STEP_LENGTH = 1024 ** 2;
+/** In a larger process, a trim takes long and saves little. */
+const MAX_RESIDENT_LENGTH = 256 * 1024 ** 2;
+const CHECK_INTERVAL_MS = 1000;
 
-export class IdleTrimmer {
-  #cpuUs = 0;
-  #trimmedLength = 0;
+let timer: NodeJS.Timeout | undefined;
 
-  check(residentLength: number): void {
+/** Starts the checks, unless this thread runs them already. They do not keep the process alive. */
+export function trimWhenIdle(): void {
+  let cpuUs = 0;
+  let trimmedLength = 0;
+  timer ??= setInterval(() => {
     const { user, system } = process.cpuUsage();
-    const isIdle = user + system - this.#cpuUs < IDLE_CPU_US;
-    this.#cpuUs = user + system;
-    // A process that has shrunk has collected garbage, which frees memory of the C library too.
-    if (isIdle && Math.abs(residentLength - this.#trimmedLength) >= TRIM_STEP_LENGTH) {
+    const isIdle = user + system - cpuUs < IDLE_CPU_US;
+    const residentLength = process.memoryUsage.rss();
+    cpuUs = user + system;
+    if (residentLength >= MAX_RESIDENT_LENGTH) {
+      clearInterval(timer);
+    } else if (isIdle && Math.abs(residentLength - trimmedLength) >= TRIM_STEP_LENGTH) {
+      // A process that has shrunk has collected garbage, which frees memory of the C library too.
       trimMalloc();
-      this.#trimmedLength = process.memoryUsage.rss();
+      trimmedLength = process.memoryUsage.rss();
     }
-  }
+  }, CHECK_INTERVAL_MS).unref();
 }

@@ -1,20 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The options of V8 that a member sets: for its memory (docs/internals/typed-services.md#state), and for a short
- * warm-up (ADR 267).
- */
+/** The options of V8 that our own programs set, for a short warm-up (ADR 267). */
 import v8 from 'node:v8';
 import { isBunOrDeno } from '@aeron/core/internal';
-import { IdleTrimmer } from './idle-trimmer.ts';
-
-/**
- * A small heap may grow by this percentage between two full garbage collections. With a lower limit, the collections
- * would be so frequent that throughput would drop by a tenth.
- */
-const SMALL_GROWTH_PERCENT = 200;
-const LARGE_GROWTH_PERCENT = 30;
-const LARGE_RESIDENT_LENGTH = 256 * 1024 ** 2;
-const CHECK_INTERVAL_MS = 1000;
 
 /**
  * The options that make V8 optimise a function after some hundred calls, and not after many thousand. With less
@@ -28,29 +15,6 @@ const EARLY_OPTIMISATION: Readonly<Record<string, readonly string[]>> = {
   20: ['--interrupt-budget=6000', '--ticks-before-optimization=1', '--max-inlined-bytecode-size-cumulative=30'],
   22: ['--invocation-count-for-turbofan=400', '--max-inlined-bytecode-size-cumulative=30'],
 };
-
-let isLimited = false;
-
-/**
- * Tells V8 how far a heap may grow between two full collections. By default, V8 allows up to 300 percent. The option
- * applies to all threads, so the limit depends on the size of the whole process.
- */
-export function limitHeapGrowth(): void {
-  if (isLimited || !isFree('--heap-growing-percent')) {
-    return;
-  }
-  isLimited = true;
-  v8.setFlagsFromString(`--heap-growing-percent=${SMALL_GROWTH_PERCENT}`);
-  const trimmer = new IdleTrimmer();
-  const timer = setInterval(() => {
-    const residentLength = process.memoryUsage.rss();
-    trimmer.check(residentLength);
-    if (residentLength >= LARGE_RESIDENT_LENGTH) {
-      v8.setFlagsFromString(`--heap-growing-percent=${LARGE_GROWTH_PERCENT}`);
-      clearInterval(timer);
-    }
-  }, CHECK_INTERVAL_MS).unref();
-}
 
 /**
  * Makes V8 optimise functions early. Call it only in a program that owns its process, because it changes how all code

@@ -20,7 +20,6 @@ import {
   answerNodeProbes,
   ClusteredServiceContainer,
   closeInReverse,
-  limitHeapGrowth,
   type NodeReporting,
   type NodeSources,
   nodeSettings,
@@ -29,6 +28,7 @@ import {
   SNAPSHOT_DEFAULTS,
   startNodeThread,
   startRestartable,
+  trimWhenIdle,
   withNodeDefaults,
 } from '@aeron/cluster/launcher';
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
@@ -157,7 +157,6 @@ export interface ServedMember<S extends Shape> extends AsyncDisposable {
 /**
  * Runs one member of a typed service. It resolves when the member has started, which may be before there is a leader.
  * A member that joins first waits for its id.
- * It sets V8's `--heap-growing-percent` for the process, unless Node was started with that option.
  *
  *     await serve(ledger, { self: 'a:9000', peers: ['a:9000', 'b:9000', 'c:9000'], directory: 'data' });
  *
@@ -177,11 +176,9 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
   let gatewayUrl: string | undefined;
   let node: RunningNode;
   preferArenas();
-  const launch = (): Promise<Part> => {
-    // The node's thread runs by now, and the service has no state yet. A thread that starts after a change of V8's
-    // options is slower to start, because it can't use the precompiled code of Node's own modules.
-    limitHeapGrowth();
-    return ClusteredServiceContainer.launch({
+  trimWhenIdle();
+  const launch = (): Promise<Part> =>
+    ClusteredServiceContainer.launch({
       // the service needs the node's storage reserve setting to calculate its default limits
       ...withNodeDefaults(sources),
       service: createTypedService(service, { credentialsSupplier }),
@@ -192,7 +189,6 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
         }
       },
     });
-  };
   const member = await startRestartable(() => [
     () => answerNodeProbes(options.health, sources, logger),
     async () => {
