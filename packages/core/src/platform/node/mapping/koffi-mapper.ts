@@ -3,9 +3,8 @@
  * Maps files with mmap(2), or its counterpart on Windows, called through koffi. Works for all lengths and in all
  * threads, and needs no compiler. Each thread maps files itself.
  *
- * `unmap` releases the file at once. If the runtime can detach the views, the memory is unmapped. Node 20 can't detach
- * views, and a mapping in an arena can't be detached either. In those cases, empty pages replace the file's pages until
- * the garbage collector finds that no view is left.
+ * `unmap` releases the file at once: empty pages replace the file's pages until the garbage collector finds that no
+ * view is left. Where pages can't be replaced, as on Windows, the views are detached if the runtime can do that.
  */
 
 import { AeronError } from '@aeron/base/internal';
@@ -131,11 +130,9 @@ class KoffiMappedFile implements MappedFile {
       return;
     }
     this.#region = undefined;
-    if (this.#unmapMemory !== undefined && detach(this.#memory)) {
+    const isReleased = region.native.release(region.address, region.length);
+    if (!isReleased && this.#unmapMemory !== undefined && detach(this.#memory)) {
       this.#unmapMemory();
-    } else {
-      // The empty pages are unmapped when the last view was collected.
-      region.native.release(region.address, region.length);
     }
     this.#memoryOffset = 0;
     this.#memory = new ArrayBuffer(0); // otherwise this object would keep the pages from being collected

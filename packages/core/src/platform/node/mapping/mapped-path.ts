@@ -103,7 +103,8 @@ interface Transferable {
 }
 
 /**
- * Detaches all views of `memory`: they are empty afterwards.
+ * Detaches all views of `memory`: they are empty afterwards. This is a last resort. At the first detach in a thread, V8
+ * discards all optimised code that touches any typed array, and from then on checks each access.
  *
  * @returns whether that was possible. Only then may the memory be unmapped, because an access to unmapped memory would
  * crash the process.

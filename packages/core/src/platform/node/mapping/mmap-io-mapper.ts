@@ -156,17 +156,16 @@ class MmapIoMappedFile implements MappedFile {
 
   /**
    * Releases the file at once through koffi. mmap-io itself unmaps a Buffer only in a turn of the event loop after the
-   * Buffer was detached or collected, and Node 20 can't detach it.
+   * Buffer was detached or collected.
    */
   unmap(): void {
     const buffer = this.#buffer;
     if (buffer !== undefined) {
       this.#buffer = undefined;
       const native = nativeMemory();
-      if (!(native instanceof Error)) {
-        native.release(buffer, buffer.length);
+      if (native instanceof Error || !native.release(buffer, buffer.length)) {
+        detach(buffer.buffer as ArrayBuffer);
       }
-      detach(buffer.buffer as ArrayBuffer);
     }
   }
 }
