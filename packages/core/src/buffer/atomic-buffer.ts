@@ -81,10 +81,12 @@ export class AtomicBuffer implements Int64Views, CopyViews {
     const aligned = base % ATOMIC_ALIGNMENT === 0;
     const atomicMemory = aligned ? memory : NO_BYTES;
     const atomicBase = aligned ? base : 0;
-    this.capacity = capacity;
+    // The length of a file arrives as a floating-point number. If one buffer stored it so, V8 would switch this field
+    // of all buffers to floating point, and later each offset that is computed from it.
+    this.capacity = capacity | 0;
     this.memory = memory;
     this.memoryOffset = base;
-    this.wordCapacity = aligned ? capacity : 0;
+    this.wordCapacity = aligned ? this.capacity : 0;
     this.bytes = new Uint8Array(memory, base, capacity);
     this.view = new DataView(memory, base, capacity);
     this.int32 = new Int32Array(atomicMemory, atomicBase, aligned ? capacity >> 2 : 0);
