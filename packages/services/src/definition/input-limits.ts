@@ -47,6 +47,7 @@ export function requireBoundedValidation(schema: Schema, input: unknown, maxInpu
       throw new AeronError('INVALID_ARGUMENT', `invalid input: its schema needs too many reads for it: ${details}`);
     }
   };
+  usedByteCounters = 0;
   try {
     validate(schema, proxyOf(input, onReads), 'input', false);
   } catch (error) {
@@ -99,7 +100,7 @@ function proxyOf(value: unknown, onReads: OnReads): unknown {
     );
   }
   if (value instanceof Uint8Array) {
-    return countedBytes(value, onReads);
+    return nextByteCounter().copyOf(value, onReads);
   }
   if (!isRecord(value)) {
     return value instanceof Date ? new Date(value) : value;
@@ -112,13 +113,45 @@ function proxyOf(value: unknown, onReads: OnReads): unknown {
 }
 
 /**
- * A schema for records takes each byte for a field. A proxy would be no byte array to Node's functions, so only the
- * prototype of the copy is one. A `for … in` loop asks that for its names before the first iteration.
+ * Counts the reads of one byte array, because a schema for records takes each byte for a field. A proxy would be no
+ * byte array to Node's functions, so only a prototype of the copy is one. A `for … in` loop asks that for its names
+ * before the first iteration.
  */
-function countedBytes(bytes: Uint8Array, onReads: OnReads): Uint8Array {
-  const ownKeys = (): string[] => {
-    onReads(bytes.length);
+class ByteCounter implements ProxyHandler<object> {
+  readonly #Bytes = class extends Uint8Array {};
+  #length = 0;
+  #onReads: OnReads | undefined;
+
+  constructor() {
+    const { prototype } = this.#Bytes;
+    Reflect.deleteProperty(prototype, 'constructor'); // so that `subarray` and the like return plain arrays
+    Object.setPrototypeOf(prototype, new Proxy(Object.create(Uint8Array.prototype), this));
+  }
+
+  copyOf(bytes: Uint8Array, onReads: OnReads): Uint8Array {
+    this.#length = bytes.length;
+    this.#onReads = onReads;
+    return new this.#Bytes(bytes);
+  }
+
+  ownKeys(): string[] {
+    this.#onReads?.(this.#length);
     return [];
-  };
-  return Object.setPrototypeOf(new Uint8Array(bytes), new Proxy(Object.create(Uint8Array.prototype), { ownKeys }));
+  }
+}
+
+/**
+ * The counters are used again for the next input. V8 keeps the hidden class for a new prototype in the old generation,
+ * so one for each call would survive every young collection, with all that it refers to.
+ */
+const byteCounters: ByteCounter[] = [];
+const MAX_KEPT_BYTE_COUNTERS = 256;
+let usedByteCounters = 0;
+
+function nextByteCounter(): ByteCounter {
+  const counter = byteCounters[usedByteCounters] ?? new ByteCounter();
+  if (usedByteCounters < MAX_KEPT_BYTE_COUNTERS) {
+    byteCounters[usedByteCounters++] = counter;
+  }
+  return counter;
 }

@@ -94,6 +94,22 @@ it('a schema for records does not check each byte of a byte array, and one for b
   expect(outcomesOf(Bytes, bytes).map(codeOf)).toEqual(Array(4).fill('ok'));
 });
 
+it('each byte array of an input counts with its own length', () => {
+  const [short, long] = [new Uint8Array(2), new Uint8Array(5000)];
+  const schema = v.tuple([v.record(v.string(), v.number()), v.instance(Uint8Array)]);
+  expect(outcomesOf(schema, [short, long]).map(codeOf)).toEqual(Array(4).fill('ok'));
+  expect(outcomesOf(schema, [long, short]).map(textOf)).toEqual(refusals('too many reads'));
+});
+
+it('the bytes of a call get no new prototype, which only a full collection would free', () => {
+  const prototypes = new Set<unknown>();
+  const schema = v.custom((bytes) => prototypes.add(Object.getPrototypeOf(bytes)).size > 0);
+  outcomesOf(schema, new Uint8Array(5000));
+  const { size } = prototypes;
+  outcomesOf(schema, new Uint8Array(6000));
+  expect(prototypes.size).toBe(size);
+});
+
 it('a schema that fails on proxies still gets its input', () => {
   const cloning = v.pipe(
     v.any(),

@@ -226,7 +226,9 @@ export class WaitingReaders {
         replies.flush();
       });
     }
-    changed.clear();
+    if (changed.size > 0) {
+      changed.clear(); // allocates a new table in the old generation, even for an empty set
+    }
   }
 
   /**
