@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The entry point for sister packages; no promise of stability. */
+/** The entry point for sister packages; no promise of stability. It does not load the driver's agents. */
 
 export { isLoopbackAddress } from './channels/ip-addresses.ts';
 export * from './config/driver-config.ts';
 export { platformOptions } from './config/driver-config.ts';
 export { securitySettings } from './config/security-settings.ts';
-export * from './index.ts';
 export { inspectKeys, type KeyInspection } from './resources/inspect-keys.ts';
 export { OwnedDirectory } from './shared/owned-directory.ts';

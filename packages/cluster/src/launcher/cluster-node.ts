@@ -28,7 +28,8 @@ import {
   type ThreadPlatform,
   threadPlatform,
 } from '@aeron/core/internal';
-import { MediaDriver, platformOptions, resolveDriverConfig } from '@aeron/driver/internal';
+import { MediaDriver } from '@aeron/driver';
+import { platformOptions, resolveDriverConfig } from '@aeron/driver/internal';
 import { resolveConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { directorySettings } from '../config/directory-settings.ts';
 import { socketDefaults } from '../config/socket-defaults.ts';

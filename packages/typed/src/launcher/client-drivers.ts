@@ -9,7 +9,7 @@ import type { NodeSources } from '@aeron/cluster/launcher';
 import { randomAeronDirectory } from '@aeron/codecs/internal';
 import type { Logger } from '@aeron/core';
 import { type ErrorHandler, loggerOf, nodePlatform, passRecord } from '@aeron/core/internal';
-import { MediaDriver } from '@aeron/driver';
+import type { MediaDriver } from '@aeron/driver';
 import { typedTermDefaults } from './term-defaults.ts';
 
 /** The options of a client that concern its driver. */
@@ -105,7 +105,8 @@ async function launch(options: DriverWishes): Promise<MediaDriver> {
   // The directory is random, and not the one that AERON_DIR names, because another driver may be using that one.
   const aeronDirectoryName = randomAeronDirectory(host);
   const termLength = typedTermDefaults(files.totalSpace(aeronDirectoryName))['aeron.term.buffer.length'];
-  return MediaDriver.launch({
+  // The thread of a member's service needs no driver, so its code is loaded only here.
+  return (await import('@aeron/driver')).MediaDriver.launch({
     aeronDirectoryName,
     logger: options.logger,
     ...(securityKeyFile !== undefined && { securityKeyFile }),
