@@ -31,7 +31,6 @@ const PROGRAMS = [
   'streams',
   'subscriber',
   'sweep',
-  'tail',
   'topics',
   'turns',
   'typed-member',
@@ -47,5 +46,5 @@ export default defineConfig({
     ...Object.fromEntries(PROGRAMS.map((name) => [name, `src/programs/${name}.ts`])),
   }),
   splitting: false,
-  external: ['esbuild', 'execa', 'zeromq', /^@nats-io/, '@observablehq/plot', 'linkedom', 'hdr-histogram-js'],
+  external: ['esbuild', 'execa', 'zeromq', /^@nats-io/, '@observablehq/plot', 'linkedom'],
 });

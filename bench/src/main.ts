@@ -16,7 +16,6 @@ import { textTable } from './report/table.ts';
 import { restart } from './restart.ts';
 import { runAll } from './run.ts';
 import { sweep } from './sweep.ts';
-import { tail } from './tail.ts';
 import { WORKLOADS } from './workloads/all.ts';
 import type { Workload } from './workloads/workload.ts';
 
@@ -24,13 +23,12 @@ const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const COMMANDS = {
   help: () => say(HELP),
   list: () => say(WORKLOADS.flatMap(({ metrics }) => metrics.slice(0, 1).map(({ id }) => id)).join('\n')),
-  docs: () => say(`wrote ${writeDocs(ROOT).join(', ')}`),
+  docs: async () => say(`wrote ${(await writeDocs(ROOT)).join(', ')}`),
   headlines: (options: Options) => measureHeadlines(ROOT, options),
   micro: ({ micro }: Options) => runMicro(ROOT, micro ?? ''),
   sweep,
   overload,
-  tail: (options: Options) => tail(ROOT, options),
-  restart: (options: Options) => restart(ROOT, options),
+  restart,
   run,
 } as const satisfies Record<Options['command'], (options: Options) => number | Promise<number>>;
 

@@ -10,9 +10,7 @@ export const HELP = `npm run bench -- [options]
   --record        with --headlines: saves each measurement in ${RECORD_PATH}, and skips those that are there
   --sweep         looks for cliffs over lengths of messages and numbers of streams; --only takes ways, such as udp or udp.length
   --overload      offers a typed service 0.5 to 10 times its capacity: answered calls, and the p99 of another client
-  --tail          latency at fixed rates, with snapshots, beside NATS and Java Aeron; --only takes rows, such as cluster.typed or archive
   --restart       the longest call while a follower or the leader restarts, beside a bare program
-  --seconds N     how long each run of --tail lasts (default 36)
   --only TEXT     only workloads of which a name, id or group contains one of these texts (several: separated by commas)
   --ours          leaves Java Aeron and the peers out
   --rounds N      how often each is measured
@@ -21,7 +19,7 @@ export const HELP = `npm run bench -- [options]
   --micro [TEXT]  runs the micro-benchmarks of bench/micro, or those whose file name contains the text
   --list          names the workloads`;
 
-const COMMAND_FLAGS = ['help', 'list', 'docs', 'headlines', 'micro', 'sweep', 'overload', 'tail', 'restart'] as const;
+const COMMAND_FLAGS = ['help', 'list', 'docs', 'headlines', 'micro', 'sweep', 'overload', 'restart'] as const;
 
 export interface Options {
   readonly scale: Scale;
@@ -31,7 +29,6 @@ export interface Options {
   readonly json: string | undefined;
   readonly isRecorded: boolean;
   readonly micro: string | undefined;
-  readonly seconds: number | undefined;
   readonly command: (typeof COMMAND_FLAGS)[number] | 'run';
 }
 
@@ -51,9 +48,7 @@ export function parseOptions(args: readonly string[]): Options {
       micro: { type: 'boolean', default: false },
       sweep: { type: 'boolean', default: false },
       overload: { type: 'boolean', default: false },
-      tail: { type: 'boolean', default: false },
       restart: { type: 'boolean', default: false },
-      seconds: { type: 'string' },
       docs: { type: 'boolean', default: false },
       list: { type: 'boolean', default: false },
       help: { type: 'boolean', short: 'h', default: false },
@@ -65,9 +60,6 @@ export function parseOptions(args: readonly string[]): Options {
   if (values.record && !values.headlines) {
     throw new Error('--record needs --headlines');
   }
-  if (values.seconds !== undefined && !values.tail) {
-    throw new Error(`--seconds needs --tail: seconds=${values.seconds}`);
-  }
   const base = values.quick ? QUICK : { ...FULL, ...(values.headlines && { rounds: MIN_ROUNDS }) };
   const command = COMMAND_FLAGS.find((flag) => values[flag]) ?? 'run';
   return {
@@ -78,7 +70,6 @@ export function parseOptions(args: readonly string[]): Options {
     json: values.json,
     isRecorded: values.record,
     micro: values.micro ? (positionals[0] ?? '') : undefined,
-    seconds: values.seconds === undefined ? undefined : countOf('--seconds', values.seconds),
     command,
   };
 }

@@ -3,19 +3,17 @@
  * `npm run bench -- --restart`: the longest call while a member restarts after SIGTERM. See
  * docs/internals/consensus.md#leadership-transfer.
  */
-import { join } from 'node:path';
 import { ours } from './contenders/contender.ts';
 import { Program } from './contenders/program.ts';
 import type { Options } from './options.ts';
 import { describeMachine } from './report/machine.ts';
 
-export async function restart(root: string, { scale }: Options): Promise<number> {
-  const server = join(root, 'packages', 'topics', 'dist', 'bin', 'aeron-topics.js');
+export async function restart({ scale }: Options): Promise<number> {
   const rows = [];
   console.log(describeMachine());
   for (let round = 1; round <= scale.rounds; round++) {
     for (const system of ['ours', 'floor']) {
-      rows.push({ system, ...(await new Program(ours.program('restart', { system, server }, {})).result()) });
+      rows.push({ system, ...(await new Program(ours.program('restart', { system }, {})).result()) });
     }
   }
   console.log('The longest call in ms, by the member that restarts and by the kind of client:');

@@ -148,7 +148,6 @@ export const WEEKLY_STEPS = [
   ['topics-scale', 'npm run topics-scale'],
   ['backup-speed', 'npm run backup-speed'],
   ['networks', 'npm run script -- tests/networks/main.ts'],
-  ['soak', 'npm run hour -- --soak --minutes 10'],
   ['hour', 'npm run hour'],
 ].map(([name, command]) => step(name, command, WEEKLY_STEP_MINUTES));
 

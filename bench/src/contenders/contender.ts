@@ -60,9 +60,6 @@ export interface Contender {
 const DIST = dirname(fileURLToPath(import.meta.url));
 const DRIVER_COLLECTIONS = join(DIST, 'driver-collections.js');
 
-/** All members stop together, so the leader would wait in vain for another to take its role. */
-const QUICK_STOP: DriverProperties = { 'aeron.cluster.leadership.transfer.on.signal': 'false' };
-
 export const ours: Contender = {
   name: OURS,
   driver: (directory, properties, hasEventLog) => ({
@@ -81,12 +78,7 @@ export const ours: Contender = {
   program: (name, args) => ({ command: process.execPath, args: [join(DIST, `${name}.js`), ...pairs(args)] }),
   clusterNode: (properties, service) => ({
     command: process.execPath,
-    args: [
-      aeronCluster(),
-      'node',
-      join(DIST, `${service ?? 'cluster-service'}.js`),
-      ...defines({ ...QUICK_STOP, ...properties }),
-    ],
+    args: [aeronCluster(), 'node', join(DIST, `${service ?? 'cluster-service'}.js`), ...defines(properties)],
     endsBySignal: true,
   }),
 };
@@ -131,6 +123,12 @@ function aeronmd(): string {
 export function aeronArchive(properties: DriverProperties): Command {
   const path = join(dirname(createRequire(import.meta.url).resolve('@aeron/archive')), 'bin', 'aeron-archive.js');
   return { command: process.execPath, args: [path, ...defines(properties)], endsBySignal: true };
+}
+
+/** The command `aeron-topics serve`. */
+export function topicServer(options: readonly string[]): Command {
+  const path = join(dirname(createRequire(import.meta.url).resolve('@aeron/topics')), 'bin', 'aeron-topics.js');
+  return { command: process.execPath, args: [path, 'serve', ...options], endsBySignal: true };
 }
 
 function aeronCluster(): string {

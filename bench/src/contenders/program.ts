@@ -54,6 +54,16 @@ export class Program {
     return this.#errors.trim().split('\n').at(-1) ?? '';
   }
 
+  writeLine(text: string): void {
+    this.#child.process.stdin?.write(`${text}\n`);
+  }
+
+  /** Sends the signal, and waits until the program has exited. */
+  async kill(signal: NodeJS.Signals): Promise<void> {
+    this.#child.signal(signal);
+    await this.#untilEnd();
+  }
+
   /** Waits until it exits. @returns its result. @throws Error with its standard error. */
   async result(): Promise<Values> {
     await this.#untilEnd();

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The published figures: their names, and where the record has their values. */
+import { nameAtRate } from '../programs/tail/offered-rates.ts';
 import { median, type Summary } from '../report/samples.ts';
 import { type Measurement, roundsOf } from './record.ts';
 
@@ -15,9 +16,11 @@ export interface Figure {
 
 export const AGAINST_JAVA = {
   ipcRate: ofJava('IPC: rate', 'million/s', 'ipc-rate', 'ipc.rate.offer.32.1x1.poll'),
+  exclusiveRate: ofJava('IPC: exclusive rate', 'million/s', 'exclusive-rate', 'ipc.rate.exclusive.32.1x1.poll'),
   ipcTrip: ofJava('IPC: round trip', 'µs', 'ipc-trip', 'ipc.ping.32.p50'),
-  udpRate: ofJava('UDP: rate', 'thousand/s', 'udp-rate', 'udp.rate.32.1408'),
+  udpRate: ofJava('UDP: rate, ours with offload', 'thousand/s', 'udp-rate', 'udp.rate.32.1408'),
   udpTrip: ofJava('UDP: round trip', 'µs', 'udp-trip', 'udp.ping.32.1408.p50'),
+  udpTail: ofJava('UDP: p99.9 of a round trip', 'µs', 'udp-trip', 'udp.ping.32.1408.p99.9'),
   recording: ofJava('archive: recording', 'thousand/s', 'archive', 'archive.288.record'),
   replay: ofJava('archive: replay', 'thousand/s', 'archive', 'archive.288.replay'),
   clusterRate: ofJava('synced cluster: rate', 'thousand/s', 'cluster', 'rate'),
@@ -28,22 +31,44 @@ export const AGAINST_NATS = {
   ipc: ofNats('request over IPC', 'µs', 'request.ipc', 'callUs'),
   udp: ofNats('request over UDP', 'µs', 'request.udp', 'callUs'),
   rawCall: ofNats('clustered service: one call', 'ms', 'replicated.raw', 'callMs'),
-  rawTail: ofNats('clustered service: p99 under load', 'ms', 'replicated.raw', 'p99Ms'),
-  rawMemory: ofNats('clustered service: memory', 'MiB', 'replicated.raw', 'memoryMib'),
+  rawRate: ofNats('clustered service: sustained rate', 'calls/s', 'replicated.raw', 'sustainedRate'),
   typedCall: ofNats('typed service: one command', 'ms', 'replicated.typed', 'callMs'),
-  typedTail: ofNats('typed service: p99 under load', 'ms', 'replicated.typed', 'p99Ms'),
-  typedMemory: ofNats('typed service: memory', 'MiB', 'replicated.typed', 'memoryMib'),
+  typedRate: ofNats('typed service: sustained rate', 'calls/s', 'replicated.typed', 'sustainedRate'),
   publish: ofNats('topic: one publish', 'ms', 'replicated.topics', 'publishMs'),
   publishRate: ofNats('topic: publish rate', 'thousand/s', 'replicated.topics', 'publishRate'),
   workRate: ofNats('topic: shared work', 'thousand/s', 'replicated.topics', 'workRate'),
 };
 
 export const COLD_START = {
-  rawStart: ofNats('clustered service: first answer', 's', 'replicated.raw', 'firstAnswerSeconds'),
   rawCall: ofNats('clustered service: cold call', 'ms', 'replicated.raw', 'coldCallMs'),
-  typedStart: ofNats('typed service: first answer', 's', 'replicated.typed', 'firstAnswerSeconds'),
   typedCall: ofNats('typed service: cold command', 'ms', 'replicated.typed', 'coldCallMs'),
 };
+
+/** The names of the rows that are compared with JetStream and etcd, by their values. */
+export const LIFE_CYCLE = {
+  firstAnswerMs: 'first answer of three new members',
+  startCpuMs: 'processor time of a member until then',
+  restartGapMs: 'longest gap: the leader restarts',
+  killGapMs: 'longest gap: the leader is killed',
+};
+
+/** Adds p99 and memory after each sustained rate, at the highest rate that both sides have sustained in all rounds. */
+export function withTails(record: readonly Measurement[], figures: readonly Figure[]): Figure[] {
+  return figures.flatMap((figure) => {
+    if (figure.value !== 'sustainedRate') {
+      return [figure];
+    }
+    const { ours, peer } = compare(record, figure);
+    const perSecond = Math.min(ours.min, peer.min);
+    const nameOf = (what: string): string =>
+      figure.name.replace('sustained rate', `${what} at ${rounded(perSecond)}/s`);
+    return [
+      figure,
+      { ...figure, name: nameOf('p99'), unit: 'ms', value: nameAtRate('p99Ms', perSecond) },
+      { ...figure, name: nameOf('memory'), unit: 'MiB', value: nameAtRate('memoryMib', perSecond) },
+    ];
+  });
+}
 
 export interface Comparison extends Figure {
   readonly ours: Summary;
@@ -65,7 +90,7 @@ export function rounded(value: number, maximumSignificantDigits = 3): string {
   return value.toLocaleString('en', { maximumSignificantDigits });
 }
 
-function summaryOf(values: readonly number[]): Summary {
+export function summaryOf(values: readonly number[]): Summary {
   return { median: median(values), min: Math.min(...values), max: Math.max(...values) };
 }
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What one round of `--headlines` runs. A job starts its own servers, and may measure several figures on them. */
-import { type Contender, ours } from '../contenders/contender.ts';
+import { type Contender, javaContender, ours } from '../contenders/contender.ts';
 import { Program, type Values } from '../contenders/program.ts';
+import type { JavaPrograms } from '../java/maven.ts';
 import { touchMemory } from '../run.ts';
 import { WORKLOADS } from '../workloads/all.ts';
 import { syncedCluster } from '../workloads/cluster.ts';
@@ -12,7 +13,7 @@ import type { Workload } from '../workloads/workload.ts';
 export interface Durations extends Scale {
   readonly replicatedWarmUpMs: number;
   readonly replicatedWindowMs: number;
-  /** For the calls at a fixed rate. */
+  /** For each offered rate. */
   readonly pacedMs: number;
 }
 
@@ -22,9 +23,9 @@ export const PUBLISHED: Durations = {
   warmUpMs: 2000,
   // The first write to a page is slow, so the warm-up sends enough messages to touch each page of an IPC log.
   warmUpPings: 3_200_000,
-  replicatedWarmUpMs: 30_000,
+  replicatedWarmUpMs: 20_000,
   replicatedWindowMs: 2000,
-  pacedMs: 15_000,
+  pacedMs: 4000,
 };
 
 /** Only shows that each job runs. */
@@ -40,7 +41,7 @@ export const BRIEF: Durations = {
 
 export interface Job {
   readonly id: string;
-  run(durations: Durations, java: Contender): Promise<Values>;
+  run(durations: Durations, java: JavaPrograms): Promise<Values>;
 }
 
 /** These workloads use too few new pages after their warm-up for those to matter. */
@@ -49,6 +50,7 @@ const FEW_PAGES = { touchedBytes: 0 };
 /** The jobs of a group are compared with each other, so they run one after the other. */
 const GROUPS: readonly (readonly Job[])[] = [
   besideJava('ipc-rate', workloadOf('ipc.rate.offer.32.1x1.poll')),
+  besideJava('exclusive-rate', workloadOf('ipc.rate.exclusive.32.1x1.poll')),
   besideJava('ipc-trip', workloadOf('ipc.ping.32.p50', FEW_PAGES)),
   besideJava('udp-rate', workloadOf('udp.rate.32.1408', FEW_PAGES)),
   besideJava('udp-trip', workloadOf('udp.ping.32.1408.p50', FEW_PAGES)),
@@ -61,7 +63,8 @@ const GROUPS: readonly (readonly Job[])[] = [
     }),
   ),
   ['request.ipc', 'request.nats', 'request.udp'].map(awaitedJob),
-  ['replicated.raw', 'replicated.typed', 'replicated.nats', 'replicated.topics'].map(awaitedJob),
+  ['replicated.java', 'replicated.raw', 'replicated.typed', 'replicated.nats', 'replicated.topics'].map(awaitedJob),
+  ['life.nats', 'life.ours', 'life.etcd'].map(awaitedJob),
 ];
 
 /** Every other round runs each group backwards, so that no side is always first. */
@@ -74,7 +77,7 @@ type Measure = (contender: Contender, durations: Durations) => Promise<Values>;
 function besideJava(name: string, measure: Measure): Job[] {
   return [
     { id: `${name}.ours`, run: (durations) => measure(ours, durations) },
-    { id: `${name}.java`, run: (durations, java) => measure(java, durations) },
+    { id: `${name}.java`, run: (durations, java) => measure(javaContender(java) as Contender, durations) },
   ];
 }
 
@@ -90,6 +93,7 @@ function workloadOf(metricId: string, changes: Partial<Scale> = {}): Measure {
 function awaitedJob(id: string): Job {
   return {
     id,
-    run: (durations) => new Program(ours.program('awaited', { ...durations, job: id }, {})).result(),
+    run: (durations, java) =>
+      new Program(ours.program('awaited', { java: JSON.stringify(java), ...durations, job: id }, {})).result(),
   };
 }

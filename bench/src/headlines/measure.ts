@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `npm run bench -- --headlines`: measures all figures that the docs publish. */
-import { execFileSync } from 'node:child_process';
-import { type Contender, javaContender } from '../contenders/contender.ts';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { missingPeer } from '../contenders/peers.ts';
 import type { Values } from '../contenders/program.ts';
-import { JAVA_AERON_VERSION, prepareJavaPrograms } from '../java/maven.ts';
+import { JAVA_AERON_VERSION, type JavaPrograms, prepareJavaPrograms } from '../java/maven.ts';
 import type { Options } from '../options.ts';
 import { describeHardware, describeMachine } from '../report/machine.ts';
 import { BRIEF, type Durations, type Job, jobsOfRound, PUBLISHED } from './jobs.ts';
@@ -40,7 +39,7 @@ export async function measureHeadlines(root: string, { isQuick, isRecorded, only
 }
 
 /** Prints the values or the failure. @returns undefined if the job has failed. */
-async function runJob(job: Job, round: number, durations: Durations, java: Contender): Promise<Values | undefined> {
+async function runJob(job: Job, round: number, durations: Durations, java: JavaPrograms): Promise<Values | undefined> {
   const startMs = performance.now();
   try {
     const measured = Object.entries(await job.run(durations, java));
@@ -54,16 +53,19 @@ async function runJob(job: Job, round: number, durations: Durations, java: Conte
   }
 }
 
-function preparePeers(): { java: Contender; versions: string } {
+function preparePeers(): { java: JavaPrograms; versions: string } {
   const programs = prepareJavaPrograms();
-  const reason = 'missing' in programs ? programs.missing : missingPeer('NATS');
+  const missingEtcd = spawnSync('etcd', ['--version']).status === 0 ? undefined : 'etcd is not on the PATH';
+  const reason = 'missing' in programs ? programs.missing : (missingPeer('NATS') ?? missingEtcd);
   if (reason !== undefined) {
-    throw new Error(`--headlines needs Java Aeron and NATS: ${reason}`);
+    throw new Error(`--headlines needs Java Aeron, NATS and etcd: ${reason}`);
   }
-  const [jvm, nats] = ['java', 'nats-server'].map((command) => /\d[\d.]*/.exec(outputOf(command, '--version'))?.[0]);
+  const [jvm, nats, etcd] = ['java', 'nats-server', 'etcd'].map(
+    (command) => /\d[\d.]*/.exec(outputOf(command, '--version'))?.[0],
+  );
   return {
-    java: javaContender(programs) as Contender,
-    versions: `Node ${process.versions.node}, Aeron ${JAVA_AERON_VERSION} on Java ${jvm}, and NATS ${nats}`,
+    java: programs,
+    versions: `Node ${process.versions.node}, Aeron ${JAVA_AERON_VERSION} on Java ${jvm}, NATS ${nats}, and etcd ${etcd}`,
   };
 }
 

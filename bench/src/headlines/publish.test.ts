@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { AGAINST_JAVA, AGAINST_NATS, COLD_START, compare } from './figures.ts';
+import { AGAINST_JAVA, AGAINST_NATS, COLD_START, compare, LIFE_CYCLE } from './figures.ts';
 import { jobsOfRound } from './jobs.ts';
 import { publishedFiles } from './publish.ts';
 import { type Measurement, readRecord } from './record.ts';
 
 const ROOT = join(__dirname, '..', '..', '..');
 const FIGURES = [AGAINST_JAVA, AGAINST_NATS, COLD_START].flatMap((figures) => Object.values(figures));
+const TAILS = [200, 1000].flatMap((perSecond) => ['p50Ms', 'p99Ms', 'memoryMib'].map((name) => `${name}.${perSecond}`));
+const NAMES = [...FIGURES.map(({ value }) => value), ...Object.keys(LIFE_CYCLE), ...TAILS];
 const ORIGIN = { commit: 'a', isDirty: false, isQuick: false, machine: 'm', versions: 'v', date: 'd' };
 
 /** Each of our values is the number of its round, and each value of a peer is 6. */
@@ -16,7 +18,10 @@ const RECORD: readonly Measurement[] = [1, 2, 3, 4, 5].flatMap((round) =>
     ...ORIGIN,
     round,
     job: id,
-    values: Object.fromEntries(FIGURES.map(({ value }) => [value, /java|nats/.test(id) ? 6 : round])),
+    values: {
+      ...Object.fromEntries(NAMES.map((name) => [name, /java|nats/.test(id) ? 6 : round])),
+      sustainedRate: id === 'replicated.typed' && round === 2 ? 200 : 1000,
+    },
   })),
 );
 const FIRST = RECORD[0] as Measurement;
@@ -37,6 +42,19 @@ describe('the published figures', () => {
   it('count a lower rate as worse, and a lower time as better', () => {
     expect(compare(RECORD, AGAINST_JAVA.ipcRate).ratio).toEqual({ median: 0.5, min: 1 / 6, max: 5 / 6 });
     expect(compare(RECORD, AGAINST_JAVA.ipcTrip).ratio).toEqual({ median: 2, min: 1.2, max: 6 });
+  });
+
+  it('compare tails only at a rate that both sides have always sustained', () => {
+    expect(pageOf(RECORD)).toContain('| clustered service: p99 at 1,000/s |');
+    expect(pageOf(RECORD)).toContain('| typed service: p99 at 200/s |');
+  });
+
+  it('claim no difference where the ranges overlap', () => {
+    const chartOf = (record: readonly Measurement[]) => publishedFiles(ROOT, record)['docs/images/against-java.svg'];
+    expect(chartOf(RECORD)).not.toContain('no clear difference');
+    expect(chartOf(RECORD.with(0, { ...FIRST, values: { [AGAINST_JAVA.ipcRate.value]: 7 } }))).toContain(
+      'no clear difference',
+    );
   });
 
   it('name a run that failed and was repeated', () => {

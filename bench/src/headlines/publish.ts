@@ -2,17 +2,31 @@
 /** `npm run bench -- --docs`: generates the figures of docs/performance.md and the README's charts from the record. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { OFFERED_RATES } from '../programs/tail/offered-rates.ts';
 import type { Summary } from '../report/samples.ts';
 import { markdownTable } from '../report/table.ts';
-import { AGAINST_JAVA, AGAINST_NATS, COLD_START, type Comparison, compare, type Figure, rounded } from './figures.ts';
+import {
+  AGAINST_JAVA,
+  AGAINST_NATS,
+  COLD_START,
+  type Comparison,
+  compare,
+  type Figure,
+  LIFE_CYCLE,
+  rounded,
+  summaryOf,
+  withTails,
+} from './figures.ts';
 import { ratioChart } from './ratio-chart.ts';
-import { checkOrigins, type Measurement, readRecord } from './record.ts';
+import { checkOrigins, type Measurement, readRecord, roundsOf } from './record.ts';
+import { type Curve, curvesOf, tailChart } from './tail-curves.ts';
 
 const PAGE = 'docs/performance.md';
 
 /** @returns the paths of the files. */
-export function writeDocs(root: string): string[] {
-  const files = publishedFiles(root, readRecord(root));
+export async function writeDocs(root: string): Promise<string[]> {
+  const record = readRecord(root);
+  const files = { ...publishedFiles(root, record), 'docs/images/tail.svg': await tailChart(curvesOf(record)) };
   for (const [path, content] of Object.entries(files)) {
     writeFileSync(join(root, path), content);
   }
@@ -25,16 +39,19 @@ export function publishedFiles(root: string, record: readonly Measurement[]): Re
   if (record.some(({ isQuick }) => isQuick)) {
     throw new Error('a record of --quick has too little warm-up to be published');
   }
-  const rowsOf = (figures: Record<string, Figure>) => Object.values(figures).map((figure) => compare(record, figure));
+  const rowsOf = (figures: Record<string, Figure>) =>
+    withTails(record, Object.values(figures)).map((figure) => compare(record, figure));
   const [java, nats] = [rowsOf(AGAINST_JAVA), rowsOf(AGAINST_NATS)];
   const method = `medians of ${Math.max(...record.map(({ round }) => round))} alternating rounds`;
   const parts = {
     answer: `${answerOf(record)}\n\n${originOf(record, method)}`,
     java: tableOf('Java Aeron', java),
     nats: tableOf('NATS', nats),
+    tail: tailTable(curvesOf(record)),
+    life: lifeCycleTable(record),
     cold: tableOf('NATS', rowsOf(COLD_START)),
   };
-  const subtitle = `Warm, on one machine; ${method}.`;
+  const subtitle = `Warm, on one machine over loopback; ${method}.`;
   return {
     [PAGE]: Object.entries(parts).reduce(withPart, readFileSync(join(root, PAGE), 'utf8')),
     'docs/images/against-java.svg': ratioChart('Java Aeron', `${subtitle} The programs poll in a loop.`, java),
@@ -74,9 +91,33 @@ function originOf(record: readonly Measurement[], method: string): string {
 }
 
 function tableOf(peerName: string, rows: readonly Comparison[]): string {
-  const cell = ({ median, min, max }: Summary): string => `${rounded(median)} (${rounded(min)}–${rounded(max)})`;
   const lines = rows.map(({ name, unit, ours, peer }) => [name, unit, cell(ours), cell(peer)]);
   return markdownTable(['job', 'unit', 'ours', peerName], lines);
+}
+
+function tailTable(curves: readonly Curve[]): string {
+  const lines = OFFERED_RATES.flatMap((perSecond, index) => {
+    const points = curves.map((curve) => curve.points[index]);
+    const cells = points.map((point) =>
+      point === undefined ? '' : `${rounded(point.p50.median)}; ${cell(point.p99)}`,
+    );
+    return points.some((point) => point !== undefined) ? [[`${rounded(perSecond)}/s: p50; p99`, 'ms', ...cells]] : [];
+  });
+  const rates = ['sustained rate', 'calls/s', ...curves.map(({ sustainedRate }) => cell(sustainedRate))];
+  return markdownTable(['load', 'unit', ...curves.map(({ name }) => name)], [...lines, rates]);
+}
+
+function lifeCycleTable(record: readonly Measurement[]): string {
+  const lines = Object.entries(LIFE_CYCLE).map(([value, name]) => [
+    name,
+    'ms',
+    ...['life.ours', 'life.nats', 'life.etcd'].map((job) => cell(summaryOf(roundsOf(record, job, value)))),
+  ]);
+  return markdownTable(['event', 'unit', 'topics', 'JetStream', 'etcd'], lines);
+}
+
+function cell({ median, min, max }: Summary): string {
+  return `${rounded(median)} (${rounded(min)}–${rounded(max)})`;
 }
 
 function withPart(page: string, [name, text]: [string, string]): string {

@@ -7,8 +7,8 @@ const ROW_HEIGHT = 26;
 const TOP = 84;
 const FOOTER_HEIGHT = 74;
 /** Horizontal positions. */
-const X = { margin: 16, barsStart: 246, barsEnd: 536, verdict: 550, ours: 690, peer: 786, unit: 798 };
-const COLORS = { better: '#6baed6', worse: '#fd8d3c', mixed: '#c4c4c4' };
+const X = { margin: 16, barsStart: 256, barsEnd: 506, verdict: 520, ours: 690, peer: 786, unit: 798 };
+const COLORS = { better: '#6baed6', worse: '#fd8d3c', unclear: '#c4c4c4' };
 
 /** @returns the text of an SVG file. */
 export function ratioChart(peer: string, subtitle: string, rows: readonly Comparison[]): string {
@@ -16,8 +16,7 @@ export function ratioChart(peer: string, subtitle: string, rows: readonly Compar
   const bottom = TOP + rows.length * ROW_HEIGHT;
   const height = bottom + FOOTER_HEIGHT;
   const { ticks, xOf } = scaleOf(rows);
-  const legend =
-    'Blue: better in every round. Orange: worse in every round. Grey: mixed. Black line: range of the rounds.';
+  const legend = 'Grey: the ranges of both sides overlap. Black line: range of the ratio over the rounds.';
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${WIDTH}" height="${height}" viewBox="0 0 ${WIDTH} ${height}"`,
     ' font-family="Helvetica, Arial, sans-serif" font-size="13" fill="#222">',
@@ -51,13 +50,14 @@ function scaleOf(rows: readonly Comparison[]): { ticks: number[]; xOf: (ratio: n
 }
 
 function rowOf({ name, unit, ours, peer, ratio }: Comparison, y: number, xOf: (ratio: number) => number): string[] {
-  const color = ratio.min > 1 ? COLORS.better : ratio.max < 1 ? COLORS.worse : COLORS.mixed;
-  const factor = factorOf(ratio.median);
+  const isClear = ours.min > peer.max || ours.max < peer.min;
+  const verdict = ratio.median > 1 ? 'better' : 'worse';
+  const color = COLORS[isClear ? verdict : 'unclear'];
   return [
     text(X.margin, y + 4, name),
     `<path d="M${xOf(1)} ${y}H${xOf(ratio.median)}" stroke="${color}" stroke-width="18"/>`,
     `<path d="M${xOf(ratio.min)} ${y - 4}v8m0 -4H${xOf(ratio.max)}m0 -4v8" stroke="#222"/>`,
-    text(X.verdict, y + 4, factor === '1×' ? 'equal' : `${factor} ${ratio.median > 1 ? 'better' : 'worse'}`),
+    text(X.verdict, y + 4, isClear ? `${factorOf(ratio.median)} ${verdict}` : 'no clear difference'),
     text(X.ours, y + 4, rounded(ours.median), 'end'),
     text(X.peer, y + 4, rounded(peer.median), 'end'),
     text(X.unit, y + 4, unit),

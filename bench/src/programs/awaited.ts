@@ -1,24 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One job of `--headlines` that is compared with NATS. Both sides run the same code, with `await`. */
+/** One job of `--headlines` with default settings. All sides but Java Aeron run the same code, with `await`. */
+
+import { type Contender, javaContender } from '../contenders/contender.ts';
 import type { Values } from '../contenders/program.ts';
 import { integer, text } from './arguments.ts';
 import { nextMessage, timeCalls } from './everyday/call-times.ts';
 import { NATS_JOBS } from './everyday/nats-jobs.ts';
 import { OUR_JOBS } from './everyday/our-jobs.ts';
 import { type Call, JobSite, onceStarted } from './everyday/site.ts';
-import { startPacedCalls } from './tail/paced-calls.ts';
+import { measureLifeCycle, SYSTEMS } from './life-cycle.ts';
+import { startJavaCalls } from './tail/java-calls.ts';
+import { CALL_LENGTH, measureTail } from './tail/offered-rates.ts';
+import { timePacedCalls } from './tail/paced-calls.ts';
 import { type OpenLog, startJetStream, startOurs } from './topics/logs.ts';
 import { BACKLOG_COUNT, IN_FLIGHT, MESSAGE_LENGTH, publishWhile, rateOf } from './topics/rates.ts';
 
-const HEAVY_LOAD = { perSecond: 5000, length: 2048 };
+const WARM_UP_RATE = 2000;
 const WARM_UP_CALLERS = 20;
 /** Less than the time after which the benchmark kills this program, which would leave the servers running. */
 const LIMIT_MS = 115_000;
 
 const warmUpMs = integer('replicatedWarmUpMs');
 const windowMs = integer('replicatedWindowMs');
+const pacedMs = integer('pacedMs');
 const site = new JobSite();
-const startMs = performance.now();
 
 const JOBS = {
   'request.ipc': async () => measureRequests(await OUR_JOBS.ipc(site)),
@@ -33,6 +38,10 @@ const JOBS = {
     // A short warm-up suffices here, because the calls above were publishes to the same servers.
     return { ...calls, ...(await measureTopics(open, warmUpMs / 5)) };
   },
+  'replicated.java': measureJavaTail,
+  'life.ours': async () => measureLifeCycle(site, await SYSTEMS.ours(site)),
+  'life.nats': async () => measureLifeCycle(site, await SYSTEMS.nats(site)),
+  'life.etcd': async () => measureLifeCycle(site, await SYSTEMS.etcd(site)),
 };
 
 setTimeout(() => {
@@ -51,24 +60,29 @@ async function measureRequests(call: Call): Promise<Values> {
 /** The warm-up has each kind of load that is measured afterwards. Its first tenth shows the cost of a cold start. */
 async function measureCalls(call: Call): Promise<Values> {
   await onceStarted(() => call(nextMessage(32)));
-  const firstAnswerSeconds = (performance.now() - startMs) / 1000;
+  const paced = (perSecond: number, durationMs = pacedMs) =>
+    timePacedCalls(call, { perSecond, length: CALL_LENGTH, warmUpMs: 0, durationMs });
   const coldCallMs = await medianMs(call, 0.1 * warmUpMs);
   await timeCalls(call, WARM_UP_CALLERS, 0.2 * warmUpMs);
-  await timeCalls(call, WARM_UP_CALLERS, 0.3 * warmUpMs, 0, HEAVY_LOAD.length);
-  await p99UnderLoadMs(call, 0.15 * warmUpMs);
+  await timeCalls(call, WARM_UP_CALLERS, 0.3 * warmUpMs, 0, CALL_LENGTH);
+  await paced(WARM_UP_RATE, 0.15 * warmUpMs);
   await medianMs(call, 0.25 * warmUpMs);
   const callMs = await medianMs(call, windowMs);
-  const p99Ms = await p99UnderLoadMs(call, integer('pacedMs'));
-  return { firstAnswerSeconds, coldCallMs, callMs, p99Ms, memoryMib: site.total('proportionalBytes') / 2 ** 20 };
+  const tail = await measureTail({ timeCalls: paced, memoryBytes: () => site.total('proportionalBytes') });
+  return { coldCallMs, callMs, ...tail };
+}
+
+async function measureJavaTail(): Promise<Values> {
+  const paced = await startJavaCalls(site, javaContender(JSON.parse(text('java'))) as Contender);
+  await paced(WARM_UP_RATE, warmUpMs);
+  return measureTail({
+    timeCalls: (perSecond) => paced(perSecond, pacedMs),
+    memoryBytes: () => site.total('proportionalBytes', false), // this process only watches
+  });
 }
 
 async function medianMs(call: Call, durationMs: number, length?: number): Promise<number> {
   return (await timeCalls(call, 1, durationMs, 0, length)).p50Us / 1000;
-}
-
-async function p99UnderLoadMs(call: Call, durationMs: number): Promise<number> {
-  const timesMs = await startPacedCalls(call, { ...HEAVY_LOAD, warmUpMs: durationMs / 20, durationMs }).timesMs;
-  return timesMs.sort()[Math.floor(0.99 * timesMs.length)] as number;
 }
 
 async function measureTopics(open: OpenLog, topicsWarmUpMs: number): Promise<Values> {

@@ -3,7 +3,7 @@
 import { createSocket } from 'node:dgram';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '@aeron/topics';
-import { ours } from '../contenders/contender.ts';
+import { ours, topicServer } from '../contenders/contender.ts';
 import type { Command } from '../contenders/program.ts';
 import { text } from './arguments.ts';
 import { JobSite } from './everyday/site.ts';
@@ -65,9 +65,7 @@ function longestCallsMs(calls: Clients['calls'], during: Promise<void>): Promise
 function commandOf(id: number): Command {
   const path = `${site.disk}/${id}`;
   const options = [`--self=${PEERS[id]}`, `--gateway=${PEERS[id]}`, `--peers=${PEERS}`, `--directory=${path}`];
-  const command = isFloor
-    ? ours.program('restart-floor', { id, ports: PORTS.join(), path }, {})
-    : { command: process.execPath, args: [text('server'), 'serve', ...options] };
+  const command = isFloor ? ours.program('restart-floor', { id, ports: PORTS.join(), path }, {}) : topicServer(options);
   return { ...command, endsBySignal: true };
 }
 

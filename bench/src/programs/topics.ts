@@ -7,7 +7,7 @@ import { serve } from '@aeron/topics';
 import { median } from '../report/samples.ts';
 import { integer, text } from './arguments.ts';
 import { JobSite } from './everyday/site.ts';
-import { startPacedCalls } from './tail/paced-calls.ts';
+import { timePacedCalls } from './tail/paced-calls.ts';
 import { type Log, PEERS, startBareLog, startJetStream, startOurs } from './topics/logs.ts';
 import { BACKLOG_COUNT, IN_FLIGHT, MESSAGE_LENGTH, message, publishWhile, rateOf } from './topics/rates.ts';
 
@@ -80,7 +80,7 @@ async function timeDelivery(log: Log, durationMs: number): Promise<number> {
       log.publish(sent).catch(reject);
     });
   const pace = { perSecond: PACED_PER_SECOND, length: MESSAGE_LENGTH, warmUpMs: durationMs / 3, durationMs };
-  const timesMs = await startPacedCalls(deliver, pace).timesMs;
+  const timesMs = await timePacedCalls(deliver, pace);
   await Promise.all([log.publish(Buffer.alloc(4, 255)), reading]);
   return 1000 * percentileOf(timesMs, 0.99);
 }

@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '@aeron/typed';
 import { integer, text } from './arguments.ts';
-import { Snapshots } from './tail/snapshots.ts';
+import { Snapshots } from './snapshots.ts';
 import { accounts } from './typed-service.ts';
 
 const ACCOUNT_COUNT = 1_000_000;

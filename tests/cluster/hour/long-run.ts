@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What both modes of `main.ts` share: the command line, the members, and the supervision of all processes. */
+/** The command line of `main.ts`, the members, and the supervision of all processes. */
 import { strictEqual } from 'node:assert/strict';
 import { appendFileSync, mkdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,25 +13,8 @@ import type { Line } from './verdict.ts';
 
 type Ending = 'SIGTERM' | 'SIGKILL' | 'end of input';
 
-const { values } = parseArgs({
-  options: {
-    minutes: { type: 'string', default: '60' },
-    soak: { type: 'boolean', default: false },
-    rate: { type: 'string', default: '1000' },
-    length: { type: 'string', default: '2048' },
-    'limit-ms': { type: 'string', default: '100' },
-  },
-});
-
-export const SETTINGS = {
-  isSoak: values.soak,
-  minutes: positive('minutes'),
-  rate: positive('rate'),
-  length: positive('length'),
-  limitMs: positive('limit-ms'),
-};
 export const ROOT = join(import.meta.dirname, '..', '..', '..');
-export const OUTPUT = join(ROOT, '.build', 'hour', values.soak ? 'soak' : 'production');
+export const OUTPUT = join(ROOT, '.build', 'hour');
 
 /** A run that throws an error kills its processes, and leaves the files of the members for inspection. */
 export class LongRun {
@@ -122,10 +105,11 @@ export class LongRun {
   }
 }
 
-function positive(name: Exclude<keyof typeof values, 'soak'>): number {
-  const value = Number(values[name]);
+export function givenMinutes(): number {
+  const { minutes } = parseArgs({ options: { minutes: { type: 'string', default: '60' } } }).values;
+  const value = Number(minutes);
   if (!(value > 0 && Number.isFinite(value))) {
-    throw new Error(`expected a number above 0: --${name}=${values[name]}`);
+    throw new Error(`expected a number above 0: --minutes=${minutes}`);
   }
   return value;
 }

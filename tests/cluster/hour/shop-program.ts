@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A program of the shop that `production.ts` runs for an hour. It has default settings, so the client prints what a
+ * A program of the shop that `main.ts` runs for an hour. It has default settings, so the client prints what a
  * user would see. It closes when its input ends.
  *
  *     shop-program.ts shop|worker NAME OPTIONS_OF_CONNECT

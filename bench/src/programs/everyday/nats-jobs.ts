@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { jetstream, jetstreamManager } from '@nats-io/jetstream';
 import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { freePort } from '../../../../tests/support/ports.ts';
+import type { Command } from '../../contenders/program.ts';
 import { text } from '../arguments.ts';
 import { type Call, type JobSite, onceStarted } from './site.ts';
 
@@ -38,10 +39,17 @@ async function stored(site: JobSite, replicaCount: number): Promise<Call> {
 }
 
 export async function startServers(site: JobSite, count: number): Promise<NatsConnection> {
+  const { commands, listens } = await planServers(site, count);
+  commands.forEach((command) => void site.start(command));
+  return site.own(await onceStarted(() => connect({ servers: listens.slice(0, 1) })));
+}
+
+/** Writes the settings of the servers, whose names are `n0`, `n1` and so on. */
+export async function planServers(site: JobSite, count: number): Promise<{ commands: Command[]; listens: string[] }> {
   const addresses = (): Promise<string[]> =>
     Promise.all(Array.from({ length: count }, async () => `127.0.0.1:${await freePort()}`));
   const [listens, routes] = [await addresses(), await addresses()];
-  for (const [id, listen] of listens.entries()) {
+  const commands = listens.map((listen, id) => {
     const config = {
       server_name: `n${id}`,
       listen,
@@ -51,7 +59,7 @@ export async function startServers(site: JobSite, count: number): Promise<NatsCo
       }),
     };
     writeFileSync(`${site.disk}/${id}.conf`, JSON.stringify(config, undefined, 1));
-    site.start({ command: 'nats-server', args: ['-c', `${site.disk}/${id}.conf`], endsBySignal: true });
-  }
-  return site.own(await onceStarted(() => connect({ servers: listens.slice(0, 1) })));
+    return { command: 'nats-server', args: ['-c', `${site.disk}/${id}.conf`], endsBySignal: true };
+  });
+  return { commands, listens };
 }

@@ -12,32 +12,15 @@ import { type Call, type JobSite, onceStarted } from './site.ts';
 
 const STREAMS = { requestStreamId: 1, responseStreamId: 2 };
 const ENDPOINTS_PER_MEMBER = 5;
-const ROWS_PER_CALL = 1000;
 /** `serve` also uses the ports after its own, so these can't be chosen by the system. */
 const TYPED_PEERS = ['localhost:19340', 'localhost:19350', 'localhost:19360'];
 
 const echo = typedCluster
-  .defineService({
-    version: 1,
-    state: {
-      last: typedCluster.table<Uint8Array, number>(),
-      accounts: typedCluster.table<{ balance: bigint; held: bigint }>(),
-    },
-  })
-  .command('open', v.number(), ({ state }, first) => {
-    for (let id = first; id < first + ROWS_PER_CALL; id++) {
-      state.accounts.set(`account-${id}`, { balance: BigInt(1000 + id), held: 0n });
-    }
-  })
+  .defineService({ version: 1, state: { last: typedCluster.table<Uint8Array, number>() } })
   .command('echo', v.instance(Uint8Array), ({ state }, bytes) => {
     state.last.set(0, bytes);
     return bytes;
   });
-
-interface JobOptions {
-  /** Rows of the typed service that the calls do not touch, but a snapshot has to write. */
-  readonly rowCount?: number;
-}
 
 export const OUR_JOBS = {
   ipc: (site: JobSite) => requests(site, false),
@@ -86,7 +69,6 @@ export async function startMembers(site: JobSite, contender: Contender, properti
     [0, 1, 2].map(() => Promise.all(Array.from({ length: ENDPOINTS_PER_MEMBER }, freeEndpoint))),
   );
   for (const [id, own] of members.entries()) {
-    site.clusterDirectories.push(`${site.disk}/cluster${id}`);
     site.start(
       contender.clusterNode({
         ...properties,
@@ -113,15 +95,11 @@ async function cluster(site: JobSite): Promise<Call> {
   return (message) => client.request(message, message.readUInt32LE());
 }
 
-async function typed(site: JobSite, { rowCount = 0 }: JobOptions = {}): Promise<Call> {
+async function typed(site: JobSite): Promise<Call> {
   for (const [id, self] of TYPED_PEERS.entries()) {
-    site.clusterDirectories.push(`${site.disk}/member${id}/cluster`);
     site.startResponder({ system: 'typed', self, data: `${site.disk}/member${id}` });
   }
   const client = site.own(await onceStarted(() => typedCluster.connect(echo, { peers: TYPED_PEERS })));
-  for (let first = 0; first < rowCount; first += ROWS_PER_CALL) {
-    await client.open(first);
-  }
   return (message) => client.echo(new Uint8Array(message));
 }
 

@@ -19,8 +19,6 @@ export class JobSite {
   /** For data that is meant to last. */
   readonly disk = mkdtempSync(join(tmpdir(), 'aeron-bench-'));
   readonly memory = newDirectory('everyday');
-  /** Those of our members or of Java Aeron's, if the job has any. */
-  readonly clusterDirectories: string[] = [];
   readonly #programs: Program[] = [];
   readonly #clients: { close(): Promise<void> }[] = [];
 

@@ -7,22 +7,18 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { nextMessage } from '../everyday/call-times.ts';
 import type { Call } from '../everyday/site.ts';
 
-export interface Pace {
+interface Pace {
   readonly perSecond: number;
   readonly length: number;
   readonly warmUpMs: number;
   readonly durationMs: number;
 }
 
-/** Calls that are under way. */
-export interface PacedCalls {
-  /** When the first call after the warm-up is due, by `performance.now`. */
-  readonly startMs: number;
-  /** The time of each call after the warm-up, in the order of the schedule. It rejects if a call has failed. */
-  readonly timesMs: Promise<Float64Array>;
-}
-
-export function startPacedCalls(call: Call, { perSecond, length, warmUpMs, durationMs }: Pace): PacedCalls {
+/** @returns the time of each call after the warm-up, in ms, in the order of the schedule. */
+export async function timePacedCalls(
+  call: Call,
+  { perSecond, length, warmUpMs, durationMs }: Pace,
+): Promise<Float64Array> {
   const warmUpCount = Math.round((perSecond * warmUpMs) / 1000);
   const timesMs = new Float64Array(warmUpCount + Math.round((perSecond * durationMs) / 1000));
   const firstMs = performance.now();
@@ -36,16 +32,13 @@ export function startPacedCalls(call: Call, { perSecond, length, warmUpMs, durat
     };
     call(nextMessage(length)).then(onEnd, (error) => failures.push(error));
   };
-  const run = async (): Promise<Float64Array> => {
-    for (let index = 0; endedCount < timesMs.length; await sleep(1)) {
-      if (failures.length > 0) {
-        throw failures[0];
-      }
-      while (index < timesMs.length && dueMs(index) <= performance.now()) {
-        begin(index++);
-      }
+  for (let index = 0; endedCount < timesMs.length; await sleep(1)) {
+    if (failures.length > 0) {
+      throw failures[0];
     }
-    return timesMs.subarray(warmUpCount);
-  };
-  return { startMs: dueMs(warmUpCount), timesMs: run() };
+    while (index < timesMs.length && dueMs(index) <= performance.now()) {
+      begin(index++);
+    }
+  }
+  return timesMs.subarray(warmUpCount);
 }

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+import { measureTail } from './offered-rates.ts';
+
+/** Five seconds of a server that answers 3,800 calls a second, and pauses from 1 s to 1.5 s. */
+async function timeCalls(perSecond: number): Promise<Float64Array> {
+  let freeAtMs = 0;
+  return Float64Array.from({ length: 5 * perSecond }, (_, index) => {
+    const dueMs = (1000 * index) / perSecond;
+    freeAtMs = Math.max(freeAtMs, dueMs, dueMs >= 1000 ? 1500 : 0) + 1000 / 3800;
+    return freeAtMs - dueMs;
+  });
+}
+
+it('a pause shows in the tail, and a growing backlog gives no figure', async () => {
+  const values = await measureTail({ timeCalls, memoryBytes: () => 0 });
+  expect(values['sustainedRate']).toBe(2000);
+  expect(values['p50Ms.2000']).toBeLessThan(1);
+  expect(values['p99Ms.2000']).toBeGreaterThan(450);
+  expect(values['p99Ms.4000']).toBeUndefined();
+});
