@@ -46,7 +46,7 @@ function peakMiB({ pid }: Child): number {
   return peakResidentBytes(pid) / 2 ** 20;
 }
 
-itUnless(NOT_LINUX)('a million resting orders take at most 500 MiB', async () => {
+itUnless(NOT_LINUX)('a million resting orders take at most 500 MiB, with the option that the guide names', async () => {
   const { folder } = nodes;
   const newKey = (...args: string[]) =>
     execFileSync(join(ROOT, 'node_modules/.bin/aeron-key'), ['new', ...args, '--peers', 'peers.txt'], { cwd: folder });
@@ -55,7 +55,8 @@ itUnless(NOT_LINUX)('a million resting orders take at most 500 MiB', async () =>
   const [self, http] = [nodes.addresses[0] as string, await freeAddress()];
   const securityPeersFile = join(folder, 'peers.txt');
   const keys = [`--security-key-file=${folder}/node0.key`, `--security-peers-file=${securityPeersFile}`];
-  const startMember = () => nodes.serveSample(0, 'exchange-member', [`--http=${http}`, ...keys]);
+  const startMember = () =>
+    nodes.serveSample(0, 'exchange-member', [`--http=${http}`, ...keys], { execArgv: ['--heap-growing-percent=30'] });
   const securityKeyFile = join(folder, 'operator.key');
   const newClient = () =>
     connect(v2, { peers: [self], securityKeyFile, securityPeersFile, connectTimeoutMs: LIMIT_MS });

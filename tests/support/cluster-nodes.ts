@@ -210,8 +210,13 @@ export class ClusterNodes implements AsyncDisposable {
    * Runs a program of the samples as a node, and does not wait. It chooses its driver directory, which only an orderly
    * stop deletes.
    */
-  serveSample(memberId: number, name: 'ledger-member' | 'exchange-member', args: readonly string[]): Child {
-    return this.run(memberId, join(SAMPLES, `${name}.js`), [...this.#placeArgs(memberId), ...args]);
+  serveSample(
+    memberId: number,
+    name: 'ledger-member' | 'exchange-member',
+    args: readonly string[],
+    options: ChildOptions = {},
+  ): Child {
+    return this.run(memberId, join(SAMPLES, `${name}.js`), [...this.#placeArgs(memberId), ...args], options);
   }
 
   /**
