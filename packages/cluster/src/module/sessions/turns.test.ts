@@ -106,3 +106,23 @@ it('does not fill the room with the slack of a caller with many sessions', () =>
   const meanLatencyMs = RUN_MS / (light.usedMs / light.costMs);
   expect(meanLatencyMs).toBeLessThan(AHEAD_MS / 2);
 });
+
+it.each([
+  [300, 1],
+  [300, 3],
+  [1000, 1],
+])('%d costly sessions of %d callers do not use up the aging of another caller', (count, callerCount) => {
+  const many = clientsOf(count, callerCount);
+  for (const client of many) {
+    client.costMs = 100;
+    client.priceMs = 100;
+  }
+  const fleet = clientsOf(100, 1);
+  const mixed = fleet[0] as Client;
+  overload([...many, ...fleet], new SeededRandom(1), (client) => {
+    if (client === mixed) {
+      client.costMs = client.costMs === 1 ? 100 : 1;
+    }
+  });
+  expect(Math.max(...fleet.map(({ longestWaitMs }) => longestWaitMs))).toBeLessThan(4000);
+});

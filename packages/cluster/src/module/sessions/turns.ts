@@ -27,7 +27,7 @@ const SLACK_PER_SESSION_NS = 0.2 * NS_PER_MS;
 const MAX_SLACK_NS = 50 * NS_PER_MS;
 /** An account is overdue when it has waited this long without any work ahead. */
 const OVERDUE_NS = 1000 * NS_PER_MS;
-/** The part of the service's time that aging may give to all overdue accounts together. */
+/** The part of the service's time that aging may give to the overdue accounts of one queue together. */
 const AGING_SHARE = 0.25;
 /** That share is saved up for this long, so that several cheap messages can use it in one pass. */
 const AGING_BURST_NS = 200 * NS_PER_MS;
@@ -114,6 +114,8 @@ class Line {
   /** The lowest total time that any waiting account will have used after its next message. */
   turnNs = Number.POSITIVE_INFINITY;
   #lowestNs = Number.POSITIVE_INFINITY;
+  /** Until this time, aging has used up its share. Each queue has its own, so no caller can use up that of another. */
+  #nextAgingAtNs = Number.NEGATIVE_INFINITY;
 
   clear(): void {
     this.turnNs = Number.POSITIVE_INFINITY;
@@ -141,16 +143,20 @@ class Line {
   }
 
   /**
-   * Gives an account a turn, and forgets the time that it has used beyond its share. The others keep their turns,
-   * because a pass over many sessions is costly and must be able to admit many messages.
-   *
-   * @returns the service time that the account gains.
+   * Gives an overdue account a turn, and forgets the time that it has used beyond its share. The others keep their
+   * turns, because a pass over many sessions is costly and must be able to admit many messages.
    */
-  promote(account: Account): number {
-    const excessNs = Math.max(-this.leftNsOf(account), 0);
-    account.spentNs -= excessNs;
-    account.isPromoted = true;
-    return Math.max(excessNs, account.wantedNs);
+  promoteIfOverdue(account: Account, nowNs: number): void {
+    if (account.aheadCount === 0) {
+      account.overdueAtNs = Math.min(account.overdueAtNs, nowNs + OVERDUE_NS);
+    }
+    if (nowNs >= Math.max(account.overdueAtNs, this.#nextAgingAtNs) && !this.isTurnOf(account, account.wantedNs)) {
+      const excessNs = Math.max(-this.leftNsOf(account), 0);
+      account.spentNs -= excessNs;
+      account.isPromoted = true;
+      const givenNs = Math.max(excessNs, account.wantedNs);
+      this.#nextAgingAtNs = Math.max(this.#nextAgingAtNs, nowNs - AGING_BURST_NS) + givenNs / AGING_SHARE;
+    }
   }
 }
 
@@ -244,8 +250,6 @@ export class Turns {
   #aheadLength = 0;
   #nowNs = 0;
   #pass = 0;
-  /** Until this time, aging has used up its share. */
-  #nextAgingAtNs = Number.NEGATIVE_INFINITY;
   /**
    * How long a message takes to reach the services. It is added to the limit on the work ahead, because work that is
    * still on its way does not keep the services busy.
@@ -447,19 +451,8 @@ export class Turns {
    */
   #age(): void {
     for (const session of this.held) {
-      this.#promoteIfOverdue(session, session.caller.line);
-      this.#promoteIfOverdue(session.caller, this.#line);
-    }
-  }
-
-  #promoteIfOverdue(account: Account, line: Line): void {
-    const nowNs = this.#nowNs;
-    if (account.aheadCount === 0) {
-      account.overdueAtNs = Math.min(account.overdueAtNs, nowNs + OVERDUE_NS);
-    }
-    if (nowNs >= Math.max(account.overdueAtNs, this.#nextAgingAtNs) && !line.isTurnOf(account, account.wantedNs)) {
-      const givenNs = line.promote(account);
-      this.#nextAgingAtNs = Math.max(this.#nextAgingAtNs, nowNs - AGING_BURST_NS) + givenNs / AGING_SHARE;
+      session.caller.line.promoteIfOverdue(session, this.#nowNs);
+      this.#line.promoteIfOverdue(session.caller, this.#nowNs);
     }
   }
 
