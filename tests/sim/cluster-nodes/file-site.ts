@@ -18,7 +18,7 @@ export class FileSite {
   readonly leader: FileNode;
   readonly followers: readonly [FileNode, FileNode];
   readonly lengths = new Map<string, number>();
-  readonly #client: ClusterClient;
+  #client: ClusterClient;
   readonly #trace: readonly string[];
 
   constructor(cluster: SimulatedCluster<FileService>, client: ClusterClient, trace: readonly string[]) {
@@ -27,6 +27,12 @@ export class FileSite {
     this.leader = cluster.leader as FileNode;
     this.followers = cluster.nodes.filter((node) => node !== this.leader) as [FileNode, FileNode];
     this.#client = client;
+  }
+
+  /** A restart of all members ends the session. */
+  async reconnect(): Promise<void> {
+    await this.#client.close();
+    this.#client = await this.cluster.connect();
   }
 
   /** Only reads are repeated after a failover. */

@@ -5,7 +5,13 @@ import { type ArchiveSession, AsyncConnect, resolveArchiveClientOptions } from '
 import { type Aeron, FragmentAssembler, type Publication, type Subscription } from '@aeron/client';
 import { addPublication } from '@aeron/client/internal';
 import { type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client/low-level';
-import { type BackupOriginFields, type BackupResponseFields, CLUSTER_SCHEMA, EventCode } from '@aeron/codecs/cluster';
+import {
+  type BackupOriginFields,
+  type BackupResponseFields,
+  type BackupSummaryFields,
+  CLUSTER_SCHEMA,
+  EventCode,
+} from '@aeron/codecs/cluster';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, type Task, toError, until, within } from '@aeron/core/internal';
@@ -29,6 +35,8 @@ export interface BackupSource {
    * which does not report them.
    */
   readonly origin: BackupOriginFields | undefined;
+  /** What the member remembers about its log. It is undefined for a Java member too. */
+  readonly summary: BackupSummaryFields | undefined;
 }
 
 export type QueryDependencies = Pick<BackupDependencies, 'aeron' | 'config' | 'credentialsSupplier' | 'subscription'>;
@@ -73,7 +81,7 @@ export function* askMember(
 ): Task<BackupSource> {
   const { config, subscription } = dependencies;
   const configurations = new Map<number, MemberConfiguration>();
-  const origins: BackupOriginFields[] = [];
+  const preface: BackupQuery['preface'] = { origin: undefined, summary: undefined };
   const response = yield* queryBackup({
     ...dependencies,
     channel: withEndpoint(config.consensusChannel, endpoint),
@@ -81,7 +89,7 @@ export function* askMember(
     responseChannel: yield* until('RESOLVE_PORT', () => subscription.tryResolveChannelEndpointPort()),
     timeoutNs: config.responseTimeoutNs,
     configurations,
-    origins,
+    preface,
     logPosition,
   });
   const { memberId, clusterMembers } = response;
@@ -95,7 +103,7 @@ export function* askMember(
     endpoint,
     member,
     response,
-    origin: origins[0],
+    ...preface,
     configuration: configurations.get(memberId) ?? initialMembersOf(members),
   };
 }
@@ -142,8 +150,8 @@ export interface BackupQuery {
   readonly timeoutNs: number;
   /** The query stores here each configuration that arrives before the answer, by the member id of its sender. */
   readonly configurations: Map<number, MemberConfiguration>;
-  /** The query stores here the member's BackupOrigin message, which arrives before the answer. */
-  readonly origins: BackupOriginFields[];
+  /** The query stores here the other messages that arrive before the answer. */
+  readonly preface: { origin: BackupSource['origin']; summary: BackupSource['summary'] };
   readonly credentialsSupplier?: CredentialsSupplier | undefined;
   /**
    * Asks for the newest snapshots up to this log position. By default, the query asks for the newest snapshots of all.
@@ -193,7 +201,7 @@ function* exchange(query: BackupQuery, publication: Publication): Task<BackupRes
 type Answer = BackupResponseFields | { readonly clusterSessionId: number; readonly encodedChallenge: Uint8Array };
 
 function* nextAnswer(
-  { channel, configurations, origins, subscription }: BackupQuery,
+  { channel, configurations, preface, subscription }: BackupQuery,
   correlationId: number,
 ): Task<Answer> {
   let answer: Answer | Error | undefined;
@@ -205,7 +213,12 @@ function* nextAnswer(
     BackupOrigin: (message) => {
       if (message.correlationId === correlationId) {
         const origin = message.toObject();
-        origins.push({ ...origin, directory: Uint8Array.from(origin.directory) });
+        preface.origin = { ...origin, directory: Uint8Array.from(origin.directory) };
+      }
+    },
+    BackupSummary: (message) => {
+      if (message.correlationId === correlationId) {
+        preface.summary = message.toObject();
       }
     },
     BackupResponse: take,

@@ -26,6 +26,7 @@ import {
 import type { StoredMembership } from '../consensus/addresses.ts';
 import { votersOf } from '../consensus/configuration.ts';
 import { REMEDIES } from '../consensus/refusals.ts';
+import { LogSummary } from './log-summary.ts';
 import {
   COMMIT_POSITION_OFFSET,
   COPY_NAMES,
@@ -54,7 +55,7 @@ const [FIRST_COPY, SECOND_COPY] = COPY_NAMES;
 const NAMES = [...COPY_NAMES, RECORDING_LOG_NAME, NODE_STATE_FILE_NAME] as const;
 
 type Name = (typeof NAMES)[number];
-type Changes = Partial<Omit<MemberRecord, 'diskId' | 'generation' | 'latestTermId' | 'recordingLog'>>;
+type Changes = Partial<Omit<MemberRecord, 'diskId' | 'generation' | 'summary' | 'latestTermId' | 'recordingLog'>>;
 
 interface PlannedChange {
   readonly record: MemberRecord;
@@ -78,6 +79,7 @@ export interface MemberFilesOptions {
 
 export class MemberFiles {
   readonly recordingLog: RecordingLog;
+  readonly summary: LogSummary;
   readonly #files: Files;
   readonly #directory: string;
   readonly #onError: (error: Error) => void;
@@ -116,6 +118,7 @@ export class MemberFiles {
     const path = this.#pathOf(RECORDING_LOG_NAME);
     this.#logFile = new MemoryFile(path, this.#record.recordingLog, () => this.#isChanging || this.change({}));
     this.recordingLog = new RecordingLog(this.#logFile);
+    this.summary = new LogSummary(this.#record.summary);
   }
 
   /** The record as of the last change. */
@@ -248,6 +251,7 @@ export class MemberFiles {
       return undefined;
     }
     record.generation++;
+    record.summary = this.summary.copy();
     record.latestTermId = Math.max(old.latestTermId, this.recordingLog.terms.at(-1)?.leadershipTermId ?? -1);
     const names: Name[] = [
       FIRST_COPY,

@@ -27,6 +27,7 @@ import type { MemberConfiguration } from '../consensus/addresses.ts';
 import { isSeed, type RepairCause } from '../consensus/plan-recovery.ts';
 import { seededIncarnation } from '../consensus/plan-rejoin.ts';
 import type { StartRecord } from '../consensus/plan-start.ts';
+import { type StoredSummary, SUMMARY_NAMES } from './log-summary.ts';
 import { MemoryFile } from './memory-file.ts';
 import { NO_VOTE, type Vote } from './node-state-file.ts';
 import { RECORDING_LOG_NAME, readAll } from './recording-log.ts';
@@ -75,6 +76,9 @@ export interface MemberRecord extends StartRecord {
    * has happened. See docs/internals/recovery.md#divergence.
    */
   readonly divergence?: { readonly logPosition: number; readonly count: number } | undefined;
+  readonly summary?: StoredSummary | undefined;
+  /** How far cluster time was last found ahead of the wall clocks, and from which position it was right again. */
+  readonly timeAhead?: { readonly aheadMs: number; readonly endPosition?: number | undefined } | undefined;
 }
 
 /** The content of a cluster directory. */
@@ -109,6 +113,8 @@ const FIELDS = storedForm<Omit<MemberRecord, 'recordingLog'>>({
   pendingCopies: ['pendingCopies', { minRecordingId: 'minRecordingId', sessionId: 'sessionId' }],
   retiredRecordingIds: 'retiredRecordingIds',
   divergence: ['divergence', { logPosition: 'logPosition', count: 'count' }],
+  summary: ['summary', SUMMARY_NAMES],
+  timeAhead: ['timeAhead', { aheadMs: 'aheadMs', endPosition: 'endPosition' }],
   incarnationId: 'incarnationId',
   origin: ['origin', { sourceId: 'sourceId', initialDiskIds: 'initialDiskIds', copiedPosition: 'copiedPosition' }],
   memberId: 'memberId',

@@ -4,6 +4,7 @@
  * docs/internals/recovery.md#backups.
  *
  *     points/ID.point        the manifests
+ *     points/ID.contradicted an empty file: a run has found that the cluster lacks log of this point
  *     points/unfinished      the files that a run has copied for a point that it has not completed
  *     archive/               parts of log and snapshots
  *     service-files/ID/      parts of the files of a service
@@ -139,10 +140,20 @@ export class BackupDirectory {
     );
   }
 
+  markContradicted(id: number): void {
+    this.parts.writing(() => this.#files.write(this.#contradictionPath(id), new Uint8Array()));
+  }
+
+  isContradicted(id: number): boolean {
+    return this.#files.kind(this.#contradictionPath(id)) === 'file';
+  }
+
   /** Deletes manifests. Their parts stay until `sweep`. */
   remove(ids: readonly number[]): void {
     for (const id of ids) {
-      this.parts.writing(() => deleteIfPresent(this.#files, this.manifestPath(id)));
+      for (const path of [this.manifestPath(id), this.#contradictionPath(id)]) {
+        this.parts.writing(() => deleteIfPresent(this.#files, path));
+      }
     }
     this.points = this.points.filter(({ id }) => !ids.includes(id));
     this.damagedIds = this.damagedIds.filter((id) => !ids.includes(id));
@@ -201,6 +212,10 @@ export class BackupDirectory {
 
   get #unfinishedPath(): string {
     return `${this.path}/points/unfinished`;
+  }
+
+  #contradictionPath(id: number): string {
+    return this.manifestPath(id).replace(/point$/, 'contradicted');
   }
 
   #listIds(): number[] {

@@ -3,6 +3,7 @@
 import { AeronError } from '@aeron/core/internal';
 import type { BackupDirectory } from './backup-directory.ts';
 import { olderOf, partsWithin, type RestorePoint, timeText } from './manifest.ts';
+import { agesMsOf } from './point-times.ts';
 
 /** What to restore. If no field is set, the newest point is restored. */
 export interface RestoreTarget {
@@ -146,7 +147,7 @@ function pointWithId(backup: BackupDirectory, id: number): RestorePoint {
 
 /**
  * Returns the ids of the points that no rule keeps. The rules apply only to the incarnation of the newest point, and
- * that point always stays. Ages count back from its time, so the clock of this machine plays no part.
+ * that point always stays. Ages count back from it, so the present time plays no part.
  *
  * @throws AeronError INVALID_ARGUMENT if the dropped incarnation is not an earlier one.
  */
@@ -165,17 +166,15 @@ export function expiredIds(
     return droppedIds;
   }
   const own = points.filter(({ incarnation }) => incarnation === newest.incarnation);
+  const agesMs = agesMsOf(own);
   // The last point before the period stays too. It has the state with which the period began, and after a quiet month
   // it may have been taken only yesterday.
-  const isOld = (point = newest): boolean => keepWithinMs === undefined || point.timeMs <= newest.timeMs - keepWithinMs;
   const expired = own
     .slice(0, -(keepLast ?? 1))
-    .filter((point, index) => isOld(point) && isOld(own[index + 1]))
+    .filter((_, index) => (agesMs[index + 1] as number) >= (keepWithinMs ?? 0))
     .map(({ id }) => id);
-  // A damaged manifest does not tell its incarnation. It goes only if a neighbour shows that it is of the newest one.
-  const isOwn = (id: number): boolean =>
-    own.some(({ bridge }) => bridge?.afterId === id) ||
-    points.findLast((point) => point.id < id)?.incarnation === newest.incarnation;
+  // A damaged manifest does not tell its incarnation. It goes only if a point of the newest one continues it.
+  const isOwn = (id: number): boolean => own.some(({ continuedId }) => continuedId === id);
   return [...damagedIds.filter((id) => id < (expired.at(-1) ?? 0) && isOwn(id)), ...droppedIds, ...expired];
 }
 

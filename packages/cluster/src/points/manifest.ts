@@ -16,6 +16,7 @@ import {
   storedForm,
 } from '@aeron/core/internal';
 import type { MemberConfiguration } from '../consensus/addresses.ts';
+import type { TermIdentity } from '../files/log-history.ts';
 import { CONFIGURATION_NAMES } from '../files/member-record.ts';
 import { isFileName, type ListedFile } from '../files/service-file-list.ts';
 
@@ -73,7 +74,7 @@ export interface PointFile extends ListedFile {
 
 /** The files that a run has copied. An interrupted run leaves this list for the next run. */
 export interface CopiedFiles {
-  /** Identifies the cluster and its incarnation. If that has lost committed log, a suffix such as `.1` follows. */
+  /** Identifies the cluster and its incarnation. If that may have lost log, a suffix such as `.1` follows. */
   readonly incarnation: string;
   readonly files: readonly PointFile[];
 }
@@ -95,10 +96,25 @@ export interface SnapshotsAndLog {
   readonly stepsBack?: readonly StepBack[] | undefined;
 }
 
+export interface PointTerm extends TermIdentity {
+  /** The commit position at which the leader has answered the backup. */
+  readonly queryPosition?: number | undefined;
+}
+
 export interface RestorePoint extends CopiedFiles, SnapshotsAndLog {
   readonly id: number;
   /** The cluster's time of the last entry. The point contains every command that was answered before this time. */
   readonly timeMs: number;
+  /** When the point was stored, by the clock of the backup's machine. */
+  readonly takenAtMs?: number | undefined;
+  /** The member has found cluster time ahead of the wall clocks, up to this position. */
+  readonly timeAhead?: { readonly aheadMs: number; readonly endPosition: number } | undefined;
+  /** The earlier point that this one is proven to continue. */
+  readonly continuedId?: number | undefined;
+  /** The earlier points for which that proof is missing, until the operator accepts this incarnation. */
+  readonly uncomparedIds?: readonly number[] | undefined;
+  /** The member's last leadership term, if the member can identify it. */
+  readonly term?: PointTerm | undefined;
   /** Where the member's last leadership term began. Undefined for a point from a mirror. */
   readonly termBaseLogPosition?: number | undefined;
   /** The members of the cluster. Undefined for a point from a mirror of Java Aeron, which does not know the members. */
@@ -175,6 +191,14 @@ const MANIFEST = storedForm<CopiedFiles & Partial<RestorePoint>>({
   id: 'id',
   incarnation: 'incarnation',
   timeMs: 'timeMs',
+  takenAtMs: 'takenAtMs',
+  timeAhead: ['timeAhead', { aheadMs: 'aheadMs', endPosition: 'endPosition' }],
+  continuedId: 'continuedId',
+  uncomparedIds: 'uncomparedIds',
+  term: [
+    'term',
+    { leadershipTermId: 'leadershipTermId', logSessionId: 'logSessionId', queryPosition: 'queryPosition' },
+  ],
   configuration: ['configuration', CONFIGURATION_NAMES],
   termBaseLogPosition: 'termBaseLogPosition',
   ...SNAPSHOTS_AND_LOG_NAMES,

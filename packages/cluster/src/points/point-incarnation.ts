@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Decides whether a member continues the cluster of the last restore point. */
 import { AeronError } from '@aeron/core/internal';
+import type { BackupDirectory } from './backup-directory.ts';
+import type { Continuity } from './compare-logs.ts';
 import type { RestorePoint } from './manifest.ts';
 
 /** Another attempt can't help, because only the operator can accept another incarnation. */
 export class OtherIncarnationError extends AeronError {}
+
+/** How a point relates to the earlier ones. */
+export type Ancestry = Pick<RestorePoint, 'continuedId' | 'incarnation' | 'uncomparedIds'>;
 
 /** The newest point of a cluster with this id, whatever its suffix. */
 export function lastPointOf(points: readonly RestorePoint[], id: string): RestorePoint | undefined {
@@ -12,29 +17,51 @@ export function lastPointOf(points: readonly RestorePoint[], id: string): Restor
 }
 
 /**
- * Returns the incarnation of the next point. A cluster whose disks were put back to an older state keeps its id, but
- * not its history. Its further points get a suffix, so that restoring and pruning keep the two histories apart.
+ * A point gets the incarnation of earlier points only on proof that it continues them. A cluster whose disks were put
+ * back keeps its id, but not its history. So without proof, the id gets a new suffix, and restoring and pruning keep
+ * the points before and after it apart.
  *
- * @param hasOtherLog whether the member lacks log of the last point with its id.
- * @throws OtherIncarnationError if that is neither the incarnation of the last point, nor the accepted one.
+ * @param continuity how the member's log compares with the last point that has its id, if there is such a point.
+ * @throws OtherIncarnationError if the cluster is known not to continue the last point, and is not the accepted one.
  */
-export function nextIncarnation(
-  points: readonly RestorePoint[],
+export function nextAncestry(
+  { points, damagedIds }: Pick<BackupDirectory, 'points' | 'damagedIds'>,
   id: string,
-  hasOtherLog: boolean,
+  continuity: Continuity | undefined,
   accepted: string | undefined,
-): string {
-  const known = lastPointOf(points, id)?.incarnation ?? id;
-  const incarnation = hasOtherLog ? `${id}.${Number(known.split('.')[1] ?? 0) + 1}` : known;
-  const last = points.at(-1);
-  if (last === undefined || incarnation === last.incarnation || incarnation === accepted) {
-    return incarnation;
+): Ancestry {
+  const [known, last] = [lastPointOf(points, id), points.at(-1)];
+  // Each later point whose manifest is damaged may have more log, and may have taken a suffix.
+  const unreadIds = damagedIds.filter((each) => each > (known?.id ?? 0));
+  const step = unreadIds.length + Number(known !== undefined && continuity !== 'continues');
+  const suffix = Number(known?.incarnation.split('.')[1] ?? 0) + step;
+  const incarnation = suffix === 0 ? id : `${id}.${suffix}`;
+  const continuedId = step === 0 ? known?.id : undefined;
+  if (incarnation === accepted) {
+    return { incarnation, continuedId };
   }
-  const problem = hasOtherLog ? 'the cluster lacks log that the backup has' : 'this is another cluster than last time';
+  if (last === undefined || (last === known && continuity !== 'differs')) {
+    const ids = [...(last?.uncomparedIds ?? []), ...(last && continuity === 'unknown' ? [last.id] : []), ...unreadIds];
+    return { incarnation, continuedId, uncomparedIds: ids };
+  }
+  const problem =
+    continuity === 'differs' ? 'the cluster lacks log that the backup has' : 'this is another cluster than last time';
   const sentences = [
     `${problem}: incarnation=${incarnation} lastIncarnation=${last.incarnation}`,
     'It may have been restored, it may have lost its disks, or the address may be wrong',
     `If it has the data that you expect, run the backup with --accept-incarnation ${incarnation} once`,
   ];
   throw new OtherIncarnationError('CLUSTER', sentences.join('. '));
+}
+
+/** Describes the points that the cluster is not proven to continue, until the operator accepts that or deletes them. */
+export function missingProofOf({ points, damagedIds }: BackupDirectory): string | undefined {
+  const { incarnation, uncomparedIds = [] } = points.at(-1) ?? {};
+  const ids = uncomparedIds.filter((id) => damagedIds.includes(id) || points.some((point) => point.id === id));
+  const sentences = [
+    `the cluster can't be compared with earlier points, so they are not pruned: ids=[${ids}]`,
+    'What would prove that it has their data is purged or damaged',
+    `If it has the data that you expect, run the backup with --accept-incarnation ${incarnation} once`,
+  ];
+  return ids.length > 0 ? sentences.join('. ') : undefined;
 }

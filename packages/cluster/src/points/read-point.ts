@@ -34,6 +34,8 @@ export class SnapshotAndLogReader {
   logPosition = 0;
   timeMs = 0;
   startTimeMs = 0;
+  /** The time of the entry before which `readEntries` has stopped. */
+  nextTimeMs = Number.POSITIVE_INFINITY;
   /** The entries with an earlier time than their predecessor. A Java leader writes them if its clock is behind. */
   readonly stepsBack: StepBack[] = [];
   #hasEntry = false;
@@ -79,6 +81,7 @@ export class SnapshotAndLogReader {
       const isOfExtension = buffer.getUint16(offset + SCHEMA_ID_OFFSET) !== CLUSTER_SCHEMA.id;
       const timeMs = (isOfExtension ? undefined : router.route(buffer, offset, length, undefined)) ?? this.timeMs;
       if (timeMs > untilMs) {
+        this.nextTimeMs = timeMs;
         return;
       }
       if (isFromService) {

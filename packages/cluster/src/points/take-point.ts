@@ -8,23 +8,14 @@
  * log afterwards.
  */
 import type { RecordingDescriptor } from '@aeron/archive';
-import { messagesOf } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import { AeronError, ignoring, isAeronError, type Task, within } from '@aeron/core/internal';
+import { AeronError, isAeronError, type Task, within } from '@aeron/core/internal';
 import { askMember, type BackupSource, connectToSource, findSource } from '../backup/find-source.ts';
 import { incarnationText, NO_INCARNATION } from '../consensus/plan-rejoin.ts';
 import { recordedPosition } from '../recordings/archive-calls.ts';
-import { type OnMessage, readRecording } from '../recordings/read-recording.ts';
+import { LogComparison, lastTermOf } from './compare-logs.ts';
 import { copyFiles } from './file-parts.ts';
-import {
-  lengthOf,
-  type PointFile,
-  type PointRecording,
-  type PointSnapshot,
-  partsOf,
-  partsWithin,
-  type RestorePoint,
-} from './manifest.ts';
+import { lengthOf, type PointFile, type PointSnapshot, partsOf, partsWithin, type RestorePoint } from './manifest.ts';
 import {
   type CopyDependencies,
   describeKept,
@@ -34,9 +25,9 @@ import {
   snapshotPositionOf,
 } from './member-copies.ts';
 import { MemberSources } from './member-sources.ts';
-import { lastPointOf, nextIncarnation } from './point-incarnation.ts';
+import { type Ancestry, lastPointOf, nextAncestry } from './point-incarnation.ts';
 import { PointReader } from './read-point.ts';
-import { framesOf, RecordingWriter } from './recording-parts.ts';
+import { RecordingWriter } from './recording-parts.ts';
 import { ReplayCopy } from './replay-copy.ts';
 
 /**
@@ -83,8 +74,7 @@ export class PointTaker {
   readonly #dependencies: TakerDependencies;
   readonly #memory: RunMemory;
   #copies!: MemberCopies;
-  /** The incarnation that the points get. */
-  #incarnation = '';
+  #ancestry!: Ancestry;
   #source!: BackupSource;
   #archive!: ArchiveSession;
   #stream!: RecordingDescriptor;
@@ -129,12 +119,10 @@ export class PointTaker {
     this.#archive = yield* connectToSource(dependencies, this.#source.member);
     this.#stream = yield* describeKept(this.#archive, this.#source.response.logRecordingId);
     yield* this.#setGoal();
-    const { points } = dependencies.backup;
-    const known = lastPointOf(points, this.#memberIncarnation);
-    const hasOtherLog = known !== undefined && (yield* this.#lacksLogOf(known));
-    this.#incarnation = nextIncarnation(points, this.#memberIncarnation, hasOtherLog, dependencies.acceptedIncarnation);
+    const comparison = new LogComparison(dependencies, this.#archive, this.#source, this.#stream, this.#goalPosition);
+    this.#ancestry = yield* this.#findAncestry(comparison);
     this.#copies = new MemberCopies(dependencies, this.#archive, this.#incarnation);
-    this.#previous = yield* this.#continuedPoint();
+    this.#previous = yield* this.#continuedPoint(comparison);
     dependencies.progress.begin('backing up');
     const snapshots = yield* this.#copies.snapshots(this.#source);
     yield* this.#startLog();
@@ -176,6 +164,11 @@ export class PointTaker {
     return this.#source?.endpoint;
   }
 
+  /** The incarnation that the points get. */
+  get #incarnation(): string {
+    return this.#ancestry.incarnation;
+  }
+
   get #snapshotPosition(): number {
     return snapshotPositionOf(this.#source);
   }
@@ -191,6 +184,16 @@ export class PointTaker {
       : incarnationText(incarnationId);
   }
 
+  *#findAncestry(comparison: LogComparison): Task<Ancestry> {
+    const { acceptedIncarnation, backup } = this.#dependencies;
+    const known = lastPointOf(backup.points, this.#memberIncarnation);
+    const continuity = known && (yield* comparison.compare(known));
+    if (known !== undefined && continuity === 'differs') {
+      backup.markContradicted(known.id);
+    }
+    return nextAncestry(backup, this.#memberIncarnation, continuity, acceptedIncarnation);
+  }
+
   *#setGoal(): Task<void> {
     const position = yield* recordedPosition(this.#archive, this.#stream.recordingId);
     this.#goalPosition = Math.max(position, this.#snapshotPosition);
@@ -200,18 +203,14 @@ export class PointTaker {
    * Returns the newest point if the member's log continues it. Equal positions don't prove that two logs are equal, so
    * the last entry is compared, which includes its term and time.
    */
-  *#continuedPoint(): Task<RestorePoint | undefined> {
+  *#continuedPoint(comparison: LogComparison): Task<RestorePoint | undefined> {
     const { backup } = this.#dependencies;
-    const { endpoint, response } = this.#source;
+    const { endpoint } = this.#source;
     const point = backup.points.findLast(({ incarnation }) => incarnation === this.#incarnation);
     if (point === undefined || point.log.startPosition > this.#snapshotPosition) {
       return undefined;
     }
     const { log } = point;
-    if (log.stopPosition > this.#goalPosition && response.memberId !== response.leaderMemberId) {
-      const details = `backupPosition=${log.stopPosition} sourcePosition=${this.#goalPosition}`;
-      throw new AeronError('CLUSTER', `the member has a shorter log than the backup: ${details}`);
-    }
     const isKept = log.stopPosition >= this.#stream.startPosition && log.stopPosition <= this.#goalPosition;
     const isBridgeGivenUp =
       log.stopPosition < this.#snapshotPosition && this.#memory.failedBridgeCount >= MAX_FAILED_BRIDGE_COUNT;
@@ -221,74 +220,7 @@ export class PointTaker {
     if (log.parts.length === 0) {
       return hasSnapshots(point, yield* askMember(this.#dependencies, endpoint, log.startPosition)) ? point : undefined;
     }
-    return (yield* this.#hasLastEntryOf(log)) ? point : undefined;
-  }
-
-  /** Whether the member is known to lack committed log that the point has. */
-  *#lacksLogOf({ log, older, termBaseLogPosition }: RestorePoint): Task<boolean> {
-    const { memberId, leaderMemberId, lastTermBaseLogPosition: termBase } = this.#source.response;
-    // Each later leader begins its term behind all committed log.
-    const hasTermInside = termBase !== (termBaseLogPosition ?? termBase) && termBase < log.stopPosition;
-    if (hasTermInside || this.#goalPosition < log.stopPosition) {
-      return memberId === leaderMemberId;
-    }
-    // A log that was put back may have grown again, and clusters with Java members have no id. Only entries show that.
-    const compared = log.parts.length > 0 ? log : older?.log;
-    return (
-      compared !== undefined &&
-      (yield* this.#dependencies.backup.parts.findDamaged(compared.parts.slice(-1))).length === 0 &&
-      (yield* this.#hasLastEntryOf(compared)) === false &&
-      (yield* this.#isReadableAt(compared.stopPosition))
-    );
-  }
-
-  /** Tells a different log from a damaged one. It starts with a term buffer, where every log has a frame. */
-  #isReadableAt(endPosition: number): Task<boolean> {
-    const { startPosition, termBufferLength } = this.#stream;
-    const termStartPosition = Math.floor((endPosition - 1) / termBufferLength) * termBufferLength;
-    return this.#findsEntry(
-      Math.max(startPosition, termStartPosition),
-      this.#goalPosition,
-      (_buffer, _offset, _length, position) => position >= endPosition,
-    );
-  }
-
-  /** @returns undefined if the member has purged that part of its log. */
-  *#hasLastEntryOf(log: PointRecording): Task<boolean | undefined> {
-    const { backup } = this.#dependencies;
-    let [startPosition, last]: [number, Uint8Array] = [
-      Math.max(log.startPosition, log.parts.at(-1)?.position ?? 0),
-      new Uint8Array(),
-    ];
-    for (const { buffer, offset, length, position } of messagesOf(framesOf(backup.parts, log, startPosition))) {
-      [startPosition, last] =
-        position < log.stopPosition ? [position, last] : [startPosition, buffer.subarray(offset, length)];
-    }
-    if (startPosition < this.#stream.startPosition) {
-      return undefined;
-    }
-    return yield* this.#findsEntry(
-      startPosition,
-      log.stopPosition,
-      (buffer, offset, length) => Buffer.compare(last, buffer.subarray(offset, length)) === 0,
-    );
-  }
-
-  /** Whether the member delivers a matching entry from this range of its log. */
-  *#findsEntry(startPosition: number, stopPosition: number, matches: OnMessage): Task<boolean> {
-    const { config, platform } = this.#dependencies;
-    let isFound = false;
-    const range = { ...placeOf(config, this.#stream), startPosition, stopPosition };
-    const comparing = readRecording(this.#archive, range, (...entry) => {
-      isFound = matches(...entry);
-      return isFound;
-    });
-    // The archive refuses a position at which its log has no frame, and ends a replay at a damaged frame.
-    yield* ignoring(
-      'ARCHIVE',
-      within(platform.clock, config.progressTimeoutNs, 'the comparison of the logs has stalled:', comparing),
-    );
-    return isFound;
+    return (yield* comparison.hasLastEntryOf(log)) ? point : undefined;
   }
 
   *#startLog(): Task<void> {
@@ -362,7 +294,7 @@ export class PointTaker {
   }
 
   *#complete({ snapshots, files, reader, older }: Base, checksAll: boolean): Task<RestorePoint> {
-    const { backup } = this.#dependencies;
+    const { backup, platform } = this.#dependencies;
     const { configuration, response } = this.#source;
     yield* this.#reachGoal();
     const log = this.#writer.recording(this.#stream, snapshots[0]?.logPosition ?? 0);
@@ -380,14 +312,17 @@ export class PointTaker {
     const times = { startTimeMs: reader.startTimeMs, timeMs: reader.timeMs, stepsBack: [...reader.stepsBack] };
     const point = {
       id: backup.nextId,
-      incarnation: this.#incarnation,
+      ...this.#ancestry,
       ...times,
+      takenAtMs: Math.floor(platform.clock.epochMs()),
+      timeAhead: timeAheadOf(this.#source, log.stopPosition),
       configuration,
       snapshots,
       log,
       files,
       older,
       termBaseLogPosition: response.lastTermBaseLogPosition,
+      term: lastTermOf(this.#source, this.#stream),
       replaced: [],
     };
     if (checksAll && (yield* backup.parts.findDamaged(partsOf(point))).length > 0) {
@@ -411,12 +346,22 @@ export class PointTaker {
       backup.add(point);
     } else if (previous.id !== this.#memory.pointId || previous.log.startPosition !== point.log.startPosition) {
       const parts = partsWithin(this.#writer.parts, previous.log.stopPosition, point.log.startPosition);
-      backup.add({ ...point, bridge: { afterId: previous.id, parts } });
+      backup.add({ ...point, continuedId: previous.id, bridge: { afterId: previous.id, parts } });
     } else if (isDue || previous.log.stopPosition < point.log.stopPosition) {
       const replaced = [...previous.replaced, { id: previous.id, logPosition: previous.log.stopPosition }];
-      backup.add({ ...point, bridge: previous.bridge, replaced: replaced.slice(-MAX_REPLACED_COUNT) });
+      backup.add({
+        ...point,
+        continuedId: previous.continuedId,
+        bridge: previous.bridge,
+        replaced: replaced.slice(-MAX_REPLACED_COUNT),
+      });
       backup.remove([previous.id]);
     }
     return backup.points.at(-1) as RestorePoint;
   }
+}
+
+function timeAheadOf({ summary }: BackupSource, stopPosition: number): RestorePoint['timeAhead'] {
+  const { aheadMs = 0, aheadEndPosition = -1 } = summary ?? {};
+  return aheadMs > 0 ? { aheadMs, endPosition: aheadEndPosition < 0 ? stopPosition : aheadEndPosition } : undefined;
 }

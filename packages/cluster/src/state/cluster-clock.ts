@@ -26,7 +26,7 @@ const LASTING_MS = 60_000;
  */
 const MAX_DRIFT_RATE = 0.01;
 /** A clock is reported as wrong if it is off by this much, for `WRONG_FOR_MS`. */
-const WRONG_OFFSET_MS = 2000;
+export const WRONG_OFFSET_MS = 2000;
 /**
  * A clock must be off for this long before it is reported. One reading proves nothing, because a delayed message
  * carries an old reading.
@@ -176,12 +176,7 @@ export class WallClocks {
    */
   agreedMs(nowMs: number, hasSilentClocks: boolean, loggedMs = Number.NEGATIVE_INFINITY): number | undefined {
     const { ids, quorum } = this.#voters;
-    const offsets: number[] = [];
-    for (const { offsetMs, atMs } of this.#readings.values()) {
-      if (nowMs - atMs < READING_LIFE_MS) {
-        offsets.push(offsetMs);
-      }
-    }
+    const offsets = this.#freshOffsets(nowMs);
     if (quorum > 1 && offsets.length >= quorum) {
       const lateCount = offsets.filter((offsetMs) => nowMs + offsetMs < loggedMs - WRONG_OFFSET_MS).length;
       const usableCount = offsets.length - (lateCount <= ids.length - quorum ? lateCount : 0);
@@ -189,6 +184,21 @@ export class WallClocks {
     }
     const isAlone = (quorum === 1 || hasSilentClocks) && offsets.length > 0;
     return isAlone ? nowMs + Math.min(this.#lastingOffsetMs, ...offsets) : undefined;
+  }
+
+  /**
+   * Returns how far cluster time is ahead of both this member's clock and the clocks of a quorum.
+   *
+   * @returns undefined if too few members have reported their time. For `hasSilentClocks`, see `agreedMs`.
+   */
+  aheadMs(clusterMs: number, nowMs: number, hasSilentClocks: boolean): number | undefined {
+    const ownAheadMs = clusterMs - nowMs - (this.#readings.get(this.#memberId) as Reading).offsetMs;
+    if (ownAheadMs < WRONG_OFFSET_MS / 2) {
+      return 0;
+    }
+    const offsets = this.#freshOffsets(nowMs).sort((left, right) => left - right);
+    const offsetMs = offsets[this.#voters.quorum - 1] ?? (hasSilentClocks ? offsets.at(-1) : undefined);
+    return offsetMs === undefined ? undefined : Math.round(Math.min(ownAheadMs, clusterMs - nowMs - offsetMs));
   }
 
   /** Compares the clocks with cluster time. @returns the first finding that it has not returned before. */
@@ -208,6 +218,16 @@ export class WallClocks {
 
   get wrongCount(): number {
     return [...this.#readings.values()].filter(({ isReported }) => isReported).length;
+  }
+
+  #freshOffsets(nowMs: number): number[] {
+    const offsets: number[] = [];
+    for (const { offsetMs, atMs } of this.#readings.values()) {
+      if (nowMs - atMs < READING_LIFE_MS) {
+        offsets.push(offsetMs);
+      }
+    }
+    return offsets;
   }
 
   /**

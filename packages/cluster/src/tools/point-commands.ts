@@ -7,6 +7,7 @@ import { BackupDirectory, isMirror } from '../points/backup-directory.ts';
 import { choosePoint, earlierIncarnations, expiredIds, type RestoreTarget } from '../points/choose-points.ts';
 import { importMirror } from '../points/import-mirror.ts';
 import { lengthOf, partsOf, positionsText, timeText } from '../points/manifest.ts';
+import { missingProofOf } from '../points/point-incarnation.ts';
 import { restoredBytesOf } from '../points/write-point.ts';
 import { whileStopped } from './mark-files.ts';
 import { scratchDirectoryOf } from './own-archive.ts';
@@ -73,10 +74,16 @@ export async function prunePoints(call: ClusterToolCall): Promise<number> {
     }
     await runPointTask(call, prune(call, backup));
     print(`kept points: count=${backup.points.length}`);
-    return EXIT_SUCCESS;
+    return reportMissingProof(call, backup);
   } finally {
     backup.close();
   }
+}
+
+/** Says which points stay because the cluster can't be compared with them. @returns the status of the command. */
+export function reportMissingProof(call: ClusterToolCall, backup: BackupDirectory): number {
+  const problem = missingProofOf(backup);
+  return problem === undefined ? EXIT_SUCCESS : fail(call, problem);
 }
 
 /** Deletes the points that the settings don't keep, and the parts that nothing needs. */

@@ -18,6 +18,7 @@ import {
 } from '../points/choose-points.ts';
 import { positionsText, type RestorePoint, timeText } from '../points/manifest.ts';
 import { DamagedPartError } from '../points/part-store.ts';
+import { checkClusterTime } from '../points/point-times.ts';
 import { PointReader } from '../points/read-point.ts';
 import { checkRoom, LOG_RECORDING_ID, type PointTarget, writePoint } from '../points/write-point.ts';
 import { describeIncarnation, type NewIncarnation, prepareIncarnation, replaceEntries } from './new-incarnation.ts';
@@ -85,6 +86,11 @@ export async function openPoint(
   }
   const point = { ...endingAt(chosen, reader.logPosition), timeMs: reader.timeMs };
   checkNothingIsLeftOut(backup.points, point, wanted);
+  const warning =
+    wanted.timeMs === undefined ? undefined : checkClusterTime(backup.points, point, wanted.timeMs, reader.nextTimeMs);
+  if (warning !== undefined) {
+    call.print(warning);
+  }
   return { backup, reader, point };
 }
 

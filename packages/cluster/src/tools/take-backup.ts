@@ -5,16 +5,7 @@
  */
 import { findOwnAddress } from '@aeron/archive/internal';
 import { delay } from '@aeron/client/internal';
-import {
-  EXIT_SUCCESS,
-  isAeronError,
-  NS_PER_MS,
-  polling,
-  type Task,
-  toError,
-  until,
-  within,
-} from '@aeron/core/internal';
+import { isAeronError, NS_PER_MS, polling, type Task, toError, until, within } from '@aeron/core/internal';
 import { type BackupPlan, isLocalEndpoint, planBackup } from '../backup/backup-options.ts';
 import { withToolDriver } from '../launcher/tool-driver.ts';
 import { BackupDirectory } from '../points/backup-directory.ts';
@@ -25,7 +16,7 @@ import { namesTopicFile } from '../points/service-kind.ts';
 import { PointTaker, type RunMemory, type TakerDependencies } from '../points/take-point.ts';
 import { restoredBytesOf } from '../points/write-point.ts';
 import { ownDriverOptions, toolLogger } from './own-archive.ts';
-import { progressOf, prune, runPointTask } from './point-commands.ts';
+import { progressOf, prune, reportMissingProof, runPointTask } from './point-commands.ts';
 import { type ClusterToolCall, fail } from './tool-call.ts';
 
 /**
@@ -122,7 +113,7 @@ class BackupRun {
       const { addedBytes } = backup.parts;
       try {
         await this.#attempt(count);
-        return EXIT_SUCCESS;
+        return reportMissingProof(call, backup);
       } catch (error) {
         // The point exists already, so don't retry. Another attempt would add a second point, and so push an older
         // point out.
@@ -146,7 +137,7 @@ class BackupRun {
       }
     }
     return this.#hasPoint && this.#outage === undefined
-      ? EXIT_SUCCESS
+      ? reportMissingProof(call, backup)
       : fail(call, 'backup is incomplete: run the command again to continue it');
   }
 
@@ -198,6 +189,7 @@ class BackupRun {
     for (let point = first; ; point = await this.#run(taker, taker.takeNext(true))) {
       call.print(`backup is up to date: logPosition=${point.log.stopPosition} point=${point.id}`);
       await this.#run(taker, prune(call, backup, taker.isInUse));
+      reportMissingProof(call, backup);
       const askAtNs = clock.nanoTime() + config.intervalNs;
       const askAtPosition = point.log.stopPosition + point.log.stream.segmentFileLength;
       while (clock.nanoTime() < askAtNs && point.log.stopPosition < askAtPosition) {

@@ -5,19 +5,11 @@
  */
 import { SlewedClock } from '@aeron/cluster/state/cluster-clock';
 import { variants } from '../../../support/variants.ts';
-import { type FileSite, PURGING, writeAndPurge } from '../file-site.ts';
-import { inVault } from './vault.ts';
+import { PURGING, writeAndPurge } from '../file-site.ts';
+import { inVault, momentOf } from './vault.ts';
 
 const RESTORE = 'restore /new/cluster /new/archive';
 const DAY_MS = 86_400_000;
-
-/** A time at which nothing is written, and the files at that time. */
-async function momentOf({ cluster, leader, lengths }: FileSite) {
-  await cluster.advance(50);
-  const to = new Date(leader.host.epochMs()).toISOString();
-  await cluster.advance(50);
-  return { to, lengths: new Map(lengths) };
-}
 
 afterEach(() => jest.restoreAllMocks());
 

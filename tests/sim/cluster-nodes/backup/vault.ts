@@ -74,3 +74,11 @@ export function inVault(
 ) {
   return onFileSite({ nodes: 1, stepMs: 8, ...options }, (site) => script(new Vault(site), site));
 }
+
+/** A time at which nothing is written, and the files at that time. */
+export async function momentOf({ cluster, leader, lengths }: FileSite) {
+  await cluster.advance(50);
+  const to = new Date(leader.host.epochMs()).toISOString();
+  await cluster.advance(50);
+  return { to, lengths: new Map(lengths) };
+}

@@ -4,6 +4,7 @@
  * goes back while no other member can tell it, and an initial member with an empty disk that hears nobody.
  */
 import type { FileCopy } from '@aeron/cluster/testing';
+import { VAULT } from '../backup/backup-stage.ts';
 import type { MemberMachine } from './machine.ts';
 import type { MembershipOperator } from './operator.ts';
 
@@ -124,6 +125,10 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
       machine.start();
     },
   },
+  'rolls all machines back between two backups': {
+    weight: () => 1,
+    run: ({ operator }) => rollBackBetweenBackups(operator),
+  },
   'restores one member of a running cluster': {
     weight: (scene) => (hasSpareVoter(scene) && scene.operator.backups.length > 0 ? 3 : 0),
     async run(scene) {
@@ -181,6 +186,28 @@ async function startEmptyMajority(
   await operator.cluster.until(() => survivor.node.electionState === 'CANVASS');
   others.map((machine) => machine.start());
   await operator.watch(8000);
+}
+
+/** The cluster loses a term without writes. The backup may have lost the log with which it would compare. */
+async function rollBackBetweenBackups(operator: MembershipOperator): Promise<void> {
+  const { cluster, members } = operator;
+  const directory = `/scheduled-${cluster.nowMs}`;
+  await Promise.all(members.map(({ node }) => node.stop()));
+  const images = new Map(members.map((machine) => [machine, structuredClone(machine.image())]));
+  members.forEach((machine) => void machine.start());
+  await cluster.until(() => operator.leader !== undefined && members.every(({ node }) => node.isReady));
+  await operator.tryBackUp(directory);
+  images.forEach((image, machine) => void machine.rollBack(image));
+  members.forEach((machine) => void machine.start());
+  await operator.recover();
+  const { files } = cluster.world.platform(VAULT);
+  if (cluster.random.chance(0.5)) {
+    files.deleteTree(`${directory}/archive`);
+  }
+  const { isDone, text } = await operator.tryBackUp(directory, { keepLast: 1 });
+  if (isDone || files.kind(`${directory}/points/00000001.point`) !== 'file') {
+    throw new Error(`a backup has not noticed that all disks went back: ${text}`);
+  }
 }
 
 async function readdress(machines: readonly MemberMachine[]): Promise<void> {

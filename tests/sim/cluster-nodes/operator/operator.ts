@@ -4,10 +4,11 @@
  * the remedies that a message offers, and carries it out, until all members are ready again. See
  * docs/internals/testing.md#random-runs.
  */
+import type { ClusterToolOptions } from '@aeron/cluster';
 import { addressOf, memberAt, memberWith } from '@aeron/cluster/config/cluster-members';
 import { REMEDIES, type Remedy } from '@aeron/cluster/consensus/refusals';
 import { VAULT } from '../backup/backup-stage.ts';
-import { type Cluster, MemberMachine, runTool } from './machine.ts';
+import { type Cluster, MemberMachine, runTool, type ToolResult } from './machine.ts';
 import { Witness } from './writes.ts';
 
 const LOOK_INTERVAL_MS = 200;
@@ -138,18 +139,19 @@ export class MembershipOperator {
 
   async backUp(): Promise<void> {
     const backup = { directory: `/backup-${this.backups.length}`, writes: this.witness.answered };
-    const endpoints = [this.leader as MemberMachine, ...this.members].map(
-      ({ address }) => memberAt(0, address).consensusEndpoint,
-    );
-    const { isDone, text } = await runTool(this.cluster, VAULT, [
-      backup.directory,
-      'backup',
-      [...new Set(endpoints)].join(),
-    ]);
+    const { isDone, text } = await this.tryBackUp(backup.directory);
     if (!isDone) {
       throw new Error(`the backup has failed: ${text}`);
     }
     this.backups.push(backup);
+  }
+
+  tryBackUp(directory: string, options?: ClusterToolOptions): Promise<ToolResult> {
+    const endpoints = [this.leader as MemberMachine, ...this.members].map(
+      ({ address }) => memberAt(0, address).consensusEndpoint,
+    );
+    const words = [directory, 'backup', [...new Set(endpoints)].join()];
+    return runTool(this.cluster, VAULT, words, undefined, undefined, options);
   }
 
   async restore(machine: MemberMachine, backup: Backup, named: readonly string[], killAfterMs?: number): Promise<void> {

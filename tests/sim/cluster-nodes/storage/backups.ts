@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The episodes with backups. The end of the run restores each point that they have made. */
 import { VAULT } from '../backup/backup-stage.ts';
+import { MemberMachine } from '../operator/machine.ts';
 import { skewed } from '../swarm/faults.ts';
 import { setUpTopics } from './full-disks.ts';
 import type { StorageOperator } from './operator.ts';
@@ -98,6 +99,69 @@ export async function backUpWithWrongClocks(site: StorageSite, operator: Storage
     hosts.forEach((host) => void host.setClockBy(-errorMs));
   };
   await withWrongClocks(() => operator.backUp({ keepWithinMs: '14d' }));
+  const moment = await publishAroundMoment(site);
+  await withWrongClocks(() => operator.backUpToRescue(moment, { keepWithinMs: '14d' }));
+}
+
+/** All members start once with a wrong clock. The backup may run meanwhile, and may share that clock. */
+export async function startWithWrongClock(site: StorageSite, operator: StorageOperator): Promise<void> {
+  const { nodes, random, world } = site.cluster;
+  const hosts = [...nodes.map(({ host }) => host), ...(random.chance(0.5) ? [world.host(VAULT)] : [])];
+  const errorMs = random.pick([-720, 2, 720]) * HOUR_MS;
+  const restart = async (stepMs: number): Promise<void> => {
+    site.stop();
+    hosts.forEach((host) => void host.setClockBy(stepMs));
+    await resume(site, operator);
+  };
+  await operator.backUp();
+  await operator.backUp();
+  site.hadWrongClock = true;
+  await restart(errorMs);
+  if (random.chance(0.5)) {
+    await operator.backUp({ keepWithinMs: '14d' });
+  }
+  await restart(-errorMs);
+  await operator.backUpToRescue(await publishAroundMoment(site), { keepWithinMs: '14d' });
+}
+
+/** All disks go back to images of running or stopped members. The log may be purged before the next backup. */
+export async function rollBackAllDisks(site: StorageSite, operator: StorageOperator): Promise<void> {
+  const { cluster } = site;
+  const { nodes, random } = cluster;
+  const restartByChance = async (): Promise<void> => {
+    if (random.chance(0.5)) {
+      site.stop();
+      await resume(site, operator);
+    }
+  };
+  const machines = nodes.map((node) => new MemberMachine(cluster as never, node as never));
+  const images = new Map(machines.map((machine) => [machine, structuredClone(machine.image())]));
+  const model = site.model.at(Number.MAX_SAFE_INTEGER);
+  await restartByChance();
+  await site.publish('orders', 3 * VALUE_LENGTH);
+  await operator.backUp();
+  site.stop();
+  cluster.permitLoss();
+  images.forEach((image, machine) => void machine.rollBack(image));
+  site.model = model;
+  site.incarnation++;
+  await resume(site, operator);
+  await site.publish('churn', random.pick([UNIT_LENGTH, PURGING_LENGTH, PURGING_LENGTH]));
+  await restartByChance();
+  await operator.tryBackUp(random.pick([undefined, 1 + skewed(random, 6000)]), { keepLast: 1 });
+  await operator.backUp({ keepLast: 1 });
+}
+
+async function resume(site: StorageSite, operator: StorageOperator): Promise<void> {
+  site.start();
+  await operator.awaitService();
+  await site.reconnect();
+}
+
+/** Returns a true time between two publishes, with the state at that time. */
+async function publishAroundMoment(site: StorageSite) {
+  const { cluster } = site;
+  const { random, world } = cluster;
   await site.publish('orders', 3 * VALUE_LENGTH);
   await cluster.awaitLeader();
   const logPosition = site.commitPosition ?? 0;
@@ -106,7 +170,7 @@ export async function backUpWithWrongClocks(site: StorageSite, operator: Storage
   const to = new Date(world.host('clients').epochMs()).toISOString();
   await cluster.advance(QUIET_MS);
   await site.publish('churn', random.pick([VALUE_LENGTH, UNIT_LENGTH]));
-  await withWrongClocks(() => operator.backUpToRescue({ logPosition, model, to }, { keepWithinMs: '14d' }));
+  return { logPosition, model, to };
 }
 
 /** All members come back with empty disks, and the scheduled backups go on before anybody notices. */

@@ -37,6 +37,8 @@ export interface Point {
 export class StorageOperator {
   points: Point[] = [];
   readonly #site: StorageSite;
+  /** The incarnation of the last backup that has ended well. */
+  #acceptedIncarnation = 0;
 
   constructor(site: StorageSite) {
     this.#site = site;
@@ -61,9 +63,14 @@ export class StorageOperator {
         ...(acceptedIncarnation && { acceptedIncarnation }),
       });
       if (isDone) {
+        this.#acceptedIncarnation = this.#site.incarnation;
         return;
       }
-      if (this.#isReplaced && acceptedIncarnation === undefined && ACCEPT_ADVICE.test(text)) {
+      if (
+        this.#acceptedIncarnation !== this.#site.incarnation &&
+        acceptedIncarnation === undefined &&
+        ACCEPT_ADVICE.test(text)
+      ) {
         acceptedIncarnation = ACCEPT_ADVICE.exec(text)?.[1];
       } else if (crashCount === this.#site.crashCount) {
         throw new Error(`no way back to service: the backup of a healthy server fails: ${text}`);
@@ -95,7 +102,7 @@ export class StorageOperator {
     if (result.isDone && logPosition < answeredPosition) {
       throw new Error(`a point lacks answered entries: answeredPosition=${answeredPosition}: ${result.text}`);
     }
-    if (logPosition >= 0 && this.#isReplaced && options.acceptedIncarnation === undefined) {
+    if (result.isDone && this.#isReplaced && options.acceptedIncarnation === undefined) {
       throw new Error(`a backup takes another cluster unasked: ${result.text}`);
     }
     if (logPosition >= 0) {
@@ -160,6 +167,9 @@ export class StorageOperator {
       volumeOf(node).capacity = point.diskBytes;
       const words = [this.#mountBackup(node), 'restore', CLUSTER_DIRECTORY, '/data/archive', ...addresses];
       const { isDone, text } = await this.#clusterTool(node.host.name, words, options);
+      if (!isDone && site.hadWrongClock && to?.endsWith('Z') && /cluster time was ahead|does not cover/.test(text)) {
+        return this.restore({ ...point, to: String(point.logPosition) }, nodes);
+      }
       if (!isDone) {
         throw new Error(`restore fails: ${text}`);
       }

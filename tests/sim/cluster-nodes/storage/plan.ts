@@ -18,7 +18,9 @@ const EPISODE_NAMES = [
   'following-backup',
   'mistaken-deletion',
   'wrong-clocks',
+  'start-with-wrong-clock',
   'emptied-server',
+  'rolled-back-disks',
   'damage-on-one',
   'damage-in-other-places',
   'damage-on-all',
@@ -34,6 +36,14 @@ const NEEDED_NODES: Partial<Record<EpisodeName, number>> = {
   'damage-in-other-places': 3,
   'damaged-recording': 1,
 };
+
+/** The checker of the programs allows no loss but that of a restore, and no jump of cluster time. */
+const WITHOUT_PROGRAMS: readonly EpisodeName[] = [
+  'damaged-recording',
+  'emptied-server',
+  'rolled-back-disks',
+  'start-with-wrong-clock',
+];
 
 export interface StoragePlan {
   readonly nodes: number;
@@ -64,10 +74,6 @@ export function chooseStoragePlan(seed: number, features: readonly string[]): St
     nodes,
     episodes,
     hasCrashes: draw('crashes', 'no-crashes', 0.4),
-    // Their checker allows no loss but that of a restore.
-    hasPrograms:
-      draw('programs', 'no-programs', 0.15) &&
-      !episodes.includes('damaged-recording') &&
-      !episodes.includes('emptied-server'),
+    hasPrograms: draw('programs', 'no-programs', 0.15) && !episodes.some((name) => WITHOUT_PROGRAMS.includes(name)),
   };
 }

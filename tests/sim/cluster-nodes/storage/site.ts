@@ -58,6 +58,8 @@ export class StorageSite {
   crashCount = 0;
   /** Rises whenever the cluster is replaced by one with other data. */
   incarnation = 0;
+  /** Whether all members have once started with a wrong clock. */
+  hadWrongClock = false;
   readonly #topics = new Map<string, Topic>();
   readonly #connect: () => Promise<Client>;
 

@@ -22,6 +22,8 @@ import {
   deleteByMistake,
   followWithBackup,
   interruptBackups,
+  rollBackAllDisks,
+  startWithWrongClock,
 } from './backups.ts';
 import { damageAll, damageOne, damageOtherPlaces, damageRecording } from './damage.ts';
 import {
@@ -50,6 +52,8 @@ const EPISODES: Readonly<Record<EpisodeName, (site: StorageSite, operator: Stora
   'mistaken-deletion': deleteByMistake,
   'wrong-clocks': backUpWithWrongClocks,
   'emptied-server': backUpEmptiedServer,
+  'rolled-back-disks': rollBackAllDisks,
+  'start-with-wrong-clock': startWithWrongClock,
   'damage-on-one': damageOne,
   'damage-in-other-places': damageOtherPlaces,
   'damage-on-all': damageAll,

@@ -83,7 +83,7 @@ export function* joinLogAsLeader(
  * Appends the first entry of a term. Once this entry is committed, all earlier entries are permanently committed too.
  */
 export function* appendTermEvent(
-  { clusterClock, config, publisher }: LogDependencies,
+  { clusterClock, config, memberFiles, publisher }: LogDependencies,
   { leadershipTermId, termBaseLogPosition }: AppendTermEvent,
 ): Task<TermEventAppended> {
   const logPosition = yield* until('APPEND_TERM_EVENT', () =>
@@ -96,5 +96,7 @@ export function* appendTermEvent(
       timeUnit: config.timeUnit,
     }),
   );
+  assert(publisher.publication !== undefined, 'an entry was appended without a log publication');
+  memberFiles.summary.onTerm({ leadershipTermId, logSessionId: publisher.publication.sessionId });
   return { type: 'termEventAppended', logPosition };
 }

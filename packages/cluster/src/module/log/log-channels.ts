@@ -61,6 +61,7 @@ export function publicationChannel(
   const uri = ChannelUri.parse(config.logChannel);
   uri.put('alias', 'log');
   uri.put('tags', tags.join());
+  uri.remove('session-id'); // A backup tells terms apart by the id that the driver chooses.
   if (uri.isUdp) {
     uri.put('ssc', String(membership.voters.quorum === 1));
     if (hasDestinations(config)) {

@@ -17,6 +17,7 @@ import { AgentTerminationError } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { ClusterActionName, Input } from '../../consensus/inputs.ts';
+import type { MemberFiles } from '../../files/member-files.ts';
 import { newSessionRun } from '../../protocol/session-batch.ts';
 import { isSessionMessage, SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
 import type { ClusterTime } from '../../state/cluster-clock.ts';
@@ -117,6 +118,7 @@ export interface LogEntryTargets extends EventOrigin {
   readonly view: ConsensusView;
   /** The time of the monotonic clock. */
   readonly nowMs: () => number;
+  readonly memberFiles: Pick<MemberFiles, 'summary'>;
   readonly submit: (input: Input) => void;
 }
 
@@ -162,6 +164,7 @@ export function logEntryHandlers(targets: LogEntryTargets): LogEntryHandlers {
       logEvent(targets, 'REPLAY_NEW_LEADERSHIP_TERM', { ...event.toObject(), isInElection });
       checkCompatible(targets.config, event);
       clusterClock.advanceTo(event.timestamp);
+      targets.memberFiles.summary.onTerm(event);
     },
   };
 }

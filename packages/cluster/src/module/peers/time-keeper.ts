@@ -5,9 +5,15 @@ import { AeronError, elapsedNs, NS_PER_MS, OpenProblems } from '@aeron/core/inte
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Effect } from '../../consensus/effects.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
-import { type ClockFinding, SlewedClock, WallClocks } from '../../state/cluster-clock.ts';
+import { type ClockFinding, SlewedClock, WallClocks, WRONG_OFFSET_MS } from '../../state/cluster-clock.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { Origin } from './member-inbox.ts';
+
+/** Cluster time is slowed only until it is ahead by half of `WRONG_OFFSET_MS`, so this limit lies above that. */
+const RIGHT_AGAIN_MS = 0.75 * WRONG_OFFSET_MS;
+const AHEAD_ADVICE =
+  'If that clock is right, the cluster has once run with a clock that was ahead, and cluster time never goes back. ' +
+  'To correct it, stop all members for that long, or restore a backup from before. Otherwise check the time service';
 
 /** Lets the leader's cluster time follow the wall clocks of a quorum, and reports the clocks that are wrong. */
 export class TimeKeeper {
@@ -61,19 +67,38 @@ export class TimeKeeper {
     const loggedMs = this.#isStarting ? clusterClock.timeMs() : undefined;
     this.#isStarting &&= this.#view.electionState !== 'CLOSED';
     clusterClock.follow(isLeader ? this.#clocks.agreedMs(nowMs, this.#hasJavaPeer(), loggedMs) : undefined);
+    const aheadMs = this.#clocks.aheadMs(clusterClock.timeMs(), nowMs, this.#hasJavaPeer());
+    if (aheadMs !== undefined && this.#view.electionState === 'CLOSED') {
+      this.#storeTimeAhead(aheadMs);
+    }
     const finding = isLeader ? this.#clocks.check(clusterClock.timeMs(), nowMs) : undefined;
     if (finding !== undefined) {
-      this.#report(finding);
+      this.#report(finding, aheadMs);
     }
     counters.wrongClocks.set(isLeader ? this.#clocks.wrongCount : 0);
   }
 
-  #report({ memberId, offsetMs, isWrong }: ClockFinding): void {
+  /** Stores when cluster time begins and ceases to be ahead. A backup must learn of it, even after it has ended. */
+  #storeTimeAhead(aheadMs: number): void {
+    const { memberFiles } = this.#dependencies;
+    const { timeAhead } = memberFiles.record;
+    const wasAhead = timeAhead !== undefined && timeAhead.endPosition === undefined;
+    if (aheadMs >= (wasAhead ? timeAhead.aheadMs : 0) + WRONG_OFFSET_MS) {
+      memberFiles.change({ timeAhead: { aheadMs } });
+    } else if (wasAhead && aheadMs < RIGHT_AGAIN_MS) {
+      memberFiles.change({ timeAhead: { ...timeAhead, endPosition: this.#view.commitPosition } });
+    }
+  }
+
+  #report({ memberId, offsetMs, isWrong }: ClockFinding, aheadMs = 0): void {
     const { config, logger, onError } = this.#dependencies;
     if (isWrong) {
       // A late message carries an old reading, which looks like a clock that is behind.
       const doubt = offsetMs < 0 && memberId !== config.clusterMemberId ? ', unless its messages only arrive late' : '';
-      const text = `the wall clock of member ${memberId} differs from cluster time: offsetMs=${offsetMs}; check its time service${doubt}`;
+      const text =
+        offsetMs < 0 && aheadMs >= WRONG_OFFSET_MS
+          ? `cluster time is ahead of the wall clock of member ${memberId}: aheadMs=${-offsetMs}. ${AHEAD_ADVICE}`
+          : `the wall clock of member ${memberId} differs from cluster time: offsetMs=${offsetMs}; check its time service${doubt}`;
       this.#problems.begin(memberId, logger, 'CLUSTER_CLOCK');
       onError(new AeronError('CLUSTER_CLOCK', text, { category: 'WARN' }));
     } else {

@@ -74,6 +74,7 @@ export function* installSnapshot(disk: Disk, installation: Installation): Task<b
   memberFiles.change({ ...cleared, vote, isRejoining, retiredRecordingIds }, () => {
     const { snapshots, logRecordingId: recordingId } = start;
     recordingLog.truncate(NULL_VALUE, 0);
+    memberFiles.summary.forgetFrom(0);
     for (const snapshot of snapshots) {
       recordingLog.appendSnapshot(snapshot);
     }

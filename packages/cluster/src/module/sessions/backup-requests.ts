@@ -5,7 +5,7 @@
  *
  * @source aeron-cluster/SessionManager
  */
-import { CLUSTER_SCHEMA, EventCode } from '@aeron/codecs/cluster';
+import { type BackupSummaryFields, CLUSTER_SCHEMA, EventCode } from '@aeron/codecs/cluster';
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import { NS_PER_MS, toError } from '@aeron/core/internal';
 import { formatClusterMembers } from '../../config/cluster-members.ts';
@@ -91,7 +91,11 @@ export class BackupRequests {
 
   /** Call it every few milliseconds. */
   poll(nowNs: number): void {
-    this.#standby.poll(this.#dependencies.view.commitPosition, nowNs);
+    const { memberFiles, view } = this.#dependencies;
+    if (view.role === 'LEADER' && view.electionState === 'CLOSED') {
+      memberFiles.summary.onLeading(view.leadershipTermId, view.commitPosition);
+    }
+    this.#standby.poll(view.commitPosition, nowNs);
     if (this.#pending.length === 0) {
       return;
     }
@@ -180,6 +184,7 @@ export class BackupRequests {
   #answerQuery({ stream, correlationId }: ConnectingClient, logPosition: number): boolean {
     const { config, counters, memberFiles, recordingLog, membership, view } = this.#dependencies;
     const term = recordingLog.terms.at(-1);
+    memberFiles.summary.onBackupQuery();
     return (
       term !== undefined &&
       // After a change of the members, the answer waits for the next term. Until then the change may be undone.
@@ -194,6 +199,7 @@ export class BackupRequests {
         isSeeded: recordingLog.entries.some(isSeed),
         directory: Buffer.from(config.servicesDirectoryName),
       }) &&
+      stream.send('BackupSummary', { correlationId, ...this.#summary() }) &&
       stream.send('BackupResponse', {
         correlationId,
         logRecordingId: term.recordingId,
@@ -208,6 +214,25 @@ export class BackupRequests {
         clusterMembers: formatClusterMembers(membership.members),
       })
     );
+  }
+
+  #summary(): Omit<BackupSummaryFields, 'correlationId'> {
+    const { memberFiles, recordingLog, view } = this.#dependencies;
+    const { terms, unqueriedRanges } = memberFiles.summary.copy();
+    const { aheadMs = 0, endPosition: aheadEndPosition = -1 } = memberFiles.record.timeAhead ?? {};
+    const endPositions = new Map(
+      recordingLog.terms.map((term, index, all) => [term.leadershipTermId, all[index + 1]?.termBaseLogPosition ?? -1]),
+    );
+    return {
+      commitPosition: view.commitPosition,
+      aheadMs,
+      aheadEndPosition,
+      terms: terms.flatMap((term) => {
+        const endPosition = endPositions.get(term.leadershipTermId);
+        return endPosition === undefined ? [] : { ...term, endPosition };
+      }),
+      unqueriedRanges,
+    };
   }
 
   /** Runs an action for one request. If it throws, the error is reported and only this request is refused. */

@@ -11,6 +11,7 @@ import { AppendPositionFlyweight } from './append-position.ts';
 import { BackupOriginFlyweight } from './backup-origin.ts';
 import { BackupQueryFlyweight } from './backup-query.ts';
 import { BackupResponseFlyweight } from './backup-response.ts';
+import { BackupSummaryFlyweight } from './backup-summary.ts';
 import { CallPriceFlyweight } from './call-price.ts';
 import { CancelTimerFlyweight } from './cancel-timer.ts';
 import { CanvassPositionFlyweight } from './canvass-position.ts';
@@ -207,5 +208,6 @@ export const CLUSTER_SCHEMA = {
     RewriteRequest: { templateId: 1178, sinceVersion: 0, Flyweight: RewriteRequestFlyweight },
     RewriteRefusal: { templateId: 1179, sinceVersion: 0, Flyweight: RewriteRefusalFlyweight },
     BackupOrigin: { templateId: 1257, sinceVersion: 0, Flyweight: BackupOriginFlyweight },
+    BackupSummary: { templateId: 1258, sinceVersion: 0, Flyweight: BackupSummaryFlyweight },
   },
 } as const satisfies SbeSchema;

@@ -11,6 +11,7 @@ export * from './append-position.ts';
 export * from './backup-origin.ts';
 export * from './backup-query.ts';
 export * from './backup-response.ts';
+export * from './backup-summary.ts';
 export * from './call-price.ts';
 export * from './cancel-timer.ts';
 export * from './candidate-term.ts';

@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Looks for proof that the log of a member continues a restore point. See docs/internals/recovery.md#backups. */
+import type { RecordingDescriptor } from '@aeron/archive';
+import { messagesOf } from '@aeron/archive/internal';
+import type { ArchiveSession } from '@aeron/archive/low-level';
+import { AeronError, ignoring, type Task, toError, within } from '@aeron/core/internal';
+import { askMember, type BackupSource } from '../backup/find-source.ts';
+import { parseClusterMembers } from '../config/cluster-members.ts';
+import { type OnMessage, readRecording } from '../recordings/read-recording.ts';
+import type { PointRecording, PointTerm, RestorePoint } from './manifest.ts';
+import { type CopyDependencies, placeOf } from './member-copies.ts';
+import { framesOf } from './recording-parts.ts';
+
+export type Continuity = 'continues' | 'differs' | 'unknown';
+
+/** The member's last term. A Java member does not identify it, but a leader records the publication of its own term. */
+export function lastTermOf(source: BackupSource, stream: RecordingDescriptor): PointTerm | undefined {
+  const { summary, response } = source;
+  const leadershipTermId = response.lastLeadershipTermId;
+  if (summary === undefined) {
+    return isLeader(source) ? { leadershipTermId, logSessionId: stream.sessionId } : undefined;
+  }
+  const term = summary.terms.find((each) => each.leadershipTermId === leadershipTermId);
+  const queryPosition = isLeader(source) ? summary.commitPosition : undefined;
+  return term && { leadershipTermId, logSessionId: term.logSessionId, queryPosition };
+}
+
+function isLeader({ response }: BackupSource): boolean {
+  return response.memberId === response.leaderMemberId;
+}
+
+/** One leader has written all of a term. So a log has a point's entries if it has the point's term up to their end. */
+function compareSummary({ log, term }: RestorePoint, { summary }: BackupSource): Continuity {
+  const found = summary?.terms.find(({ leadershipTermId }) => leadershipTermId === term?.leadershipTermId);
+  if (summary === undefined || term === undefined || found === undefined) {
+    return 'unknown';
+  }
+  const { leadershipTermId, logSessionId, queryPosition = -1 } = term;
+  const endsEarly = found.endPosition >= 0 && found.endPosition < log.stopPosition;
+  // A machine that is put back with its memory goes on in the same term, but has never answered the point's query.
+  const lacksQuery = summary.unqueriedRanges.some(
+    (range) =>
+      range.leadershipTermId === leadershipTermId &&
+      range.startPosition < queryPosition &&
+      queryPosition < range.endPosition,
+  );
+  return found.logSessionId !== logSessionId || endsEarly || lacksQuery ? 'differs' : 'continues';
+}
+
+export class LogComparison {
+  readonly #dependencies: CopyDependencies;
+  readonly #archive: ArchiveSession;
+  readonly #source: BackupSource;
+  readonly #stream: RecordingDescriptor;
+  readonly #endPosition: number;
+
+  /** @param endPosition how far the member has recorded its log. */
+  constructor(
+    dependencies: CopyDependencies,
+    archive: ArchiveSession,
+    source: BackupSource,
+    stream: RecordingDescriptor,
+    endPosition: number,
+  ) {
+    this.#dependencies = dependencies;
+    this.#archive = archive;
+    this.#source = source;
+    this.#stream = stream;
+    this.#endPosition = endPosition;
+  }
+
+  /** A sign of a difference outweighs all agreement. @throws AeronError if a follower is behind the point. */
+  *compare(point: RestorePoint): Task<Continuity> {
+    const byTerms = this.#compareTerms(point);
+    if (byTerms === 'differs') {
+      return byTerms;
+    }
+    const byEntries = yield* this.#compareEntries(point);
+    // The sign that an earlier run has seen may be gone by now, so only the entries can overrule that run.
+    if (byEntries !== 'unknown' || this.#dependencies.backup.isContradicted(point.id)) {
+      return byEntries;
+    }
+    return byTerms === 'unknown' ? yield* this.#askOtherMembers(point) : byTerms;
+  }
+
+  #compareTerms(point: RestorePoint): Continuity {
+    const { log, term, termBaseLogPosition } = point;
+    const source = this.#source;
+    const termBase = source.response.lastTermBaseLogPosition;
+    // Each later leader begins its term behind all committed log.
+    const hasTermInside = termBase !== (termBaseLogPosition ?? termBase) && termBase < log.stopPosition;
+    if (hasTermInside || this.#endPosition < log.stopPosition) {
+      if (isLeader(source)) {
+        return 'differs';
+      }
+      const details = `backupPosition=${log.stopPosition} sourcePosition=${this.#endPosition}`;
+      throw new AeronError('CLUSTER', `the member has a shorter log than the backup: ${details}`);
+    }
+    if (source.summary !== undefined || term === undefined) {
+      return compareSummary(point, source);
+    }
+    const last = lastTermOf(source, this.#stream);
+    return last?.leadershipTermId === term.leadershipTermId && last.logSessionId === term.logSessionId
+      ? 'continues'
+      : 'unknown';
+  }
+
+  *#compareEntries({ log, older }: RestorePoint): Task<Continuity> {
+    const compared = log.parts.length > 0 ? log : older?.log;
+    if (
+      compared === undefined ||
+      (yield* this.#dependencies.backup.parts.findDamaged(compared.parts.slice(-1))).length > 0
+    ) {
+      return 'unknown';
+    }
+    const hasEntry = yield* this.hasLastEntryOf(compared);
+    if (hasEntry === true) {
+      return 'continues';
+    }
+    return hasEntry === false && (yield* this.#isReadableAt(compared.stopPosition)) ? 'differs' : 'unknown';
+  }
+
+  /** A member that has copied a snapshot lacks the earlier terms. Others in its present term may have them. */
+  *#askOtherMembers(point: RestorePoint): Task<Continuity> {
+    const { clusterMembers, memberId } = this.#source.response;
+    const last = lastTermOf(this.#source, this.#stream);
+    for (const { consensusEndpoint } of parseClusterMembers(clusterMembers).filter(({ id }) => id !== memberId)) {
+      try {
+        const other = yield* askMember(this.#dependencies, consensusEndpoint);
+        const hasSameLog = other.summary?.terms.some(
+          (term) => term.leadershipTermId === last?.leadershipTermId && term.logSessionId === last.logSessionId,
+        );
+        const continuity = hasSameLog ? compareSummary(point, other) : 'unknown';
+        if (continuity !== 'unknown') {
+          return continuity;
+        }
+      } catch (error) {
+        this.#dependencies.print(`a member can't be asked for its terms: ${toError(error).message}`);
+      }
+    }
+    return 'unknown';
+  }
+
+  /** Tells a different log from a damaged one. It starts with a term buffer, where every log has a frame. */
+  #isReadableAt(endPosition: number): Task<boolean> {
+    const { startPosition, termBufferLength } = this.#stream;
+    const termStartPosition = Math.floor((endPosition - 1) / termBufferLength) * termBufferLength;
+    return this.#findsEntry(
+      Math.max(startPosition, termStartPosition),
+      this.#endPosition,
+      (_buffer, _offset, _length, position) => position >= endPosition,
+    );
+  }
+
+  /** @returns undefined if the member has purged that part of its log. */
+  *hasLastEntryOf(log: PointRecording): Task<boolean | undefined> {
+    const { backup } = this.#dependencies;
+    let [startPosition, last]: [number, Uint8Array] = [
+      Math.max(log.startPosition, log.parts.at(-1)?.position ?? 0),
+      new Uint8Array(),
+    ];
+    for (const { buffer, offset, length, position } of messagesOf(framesOf(backup.parts, log, startPosition))) {
+      [startPosition, last] =
+        position < log.stopPosition ? [position, last] : [startPosition, buffer.subarray(offset, length)];
+    }
+    if (startPosition < this.#stream.startPosition) {
+      return undefined;
+    }
+    return yield* this.#findsEntry(
+      startPosition,
+      log.stopPosition,
+      (buffer, offset, length) => Buffer.compare(last, buffer.subarray(offset, length)) === 0,
+    );
+  }
+
+  /** Whether the member delivers a matching entry from this range of its log. */
+  *#findsEntry(startPosition: number, stopPosition: number, matches: OnMessage): Task<boolean> {
+    const { config, platform } = this.#dependencies;
+    let isFound = false;
+    const range = { ...placeOf(config, this.#stream), startPosition, stopPosition };
+    const comparing = readRecording(this.#archive, range, (...entry) => {
+      isFound = matches(...entry);
+      return isFound;
+    });
+    // The archive refuses a position at which its log has no frame, and ends a replay at a damaged frame.
+    yield* ignoring(
+      'ARCHIVE',
+      within(platform.clock, config.progressTimeoutNs, 'the comparison of the logs has stalled:', comparing),
+    );
+    return isFound;
+  }
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The rules that keep a wrong clock from pruning a fresh point, and from shortening a restore. */
+import { AeronError } from '@aeron/core/internal';
+import { WRONG_OFFSET_MS } from '../state/cluster-clock.ts';
+import { type RestorePoint, timeText } from './manifest.ts';
+
+/** An interval up to this length is never taken for a jump of a clock. */
+const TRUSTED_INTERVAL_MS = 60_000;
+
+type PointTimes = Pick<RestorePoint, 'takenAtMs' | 'timeMs'>;
+
+/** The age of each point when the last one was taken, by cluster time or by the backup's clock, whichever is less. */
+export function agesMsOf(points: readonly PointTimes[]): number[] {
+  const byCluster = agesByOneClock(points.map(({ timeMs }) => timeMs));
+  const byBackup = agesByOneClock(points.map(({ takenAtMs, timeMs }) => takenAtMs ?? timeMs));
+  return byCluster.map((ageMs, index) => Math.min(ageMs, byBackup[index] as number));
+}
+
+/**
+ * Adds up the intervals between the points. The longest counts only as much as the second longest, because it may be a
+ * jump of the clock. If the backup runs on the machine of a single member, both clocks make the same jump.
+ */
+function agesByOneClock(timesMs: readonly number[]): number[] {
+  const agesMs: number[] = [];
+  let [sumMs, longestMs, secondMs] = [0, TRUSTED_INTERVAL_MS, TRUSTED_INTERVAL_MS];
+  let laterMs = timesMs.at(-1) ?? 0;
+  for (const timeMs of timesMs.toReversed()) {
+    const intervalMs = Math.max(laterMs - timeMs, 0);
+    sumMs += intervalMs;
+    secondMs = Math.max(secondMs, Math.min(longestMs, intervalMs));
+    longestMs = Math.max(longestMs, intervalMs);
+    agesMs.push(sumMs - longestMs + secondMs);
+    laterMs = timeMs;
+  }
+  return agesMs.reverse();
+}
+
+/**
+ * Checks whether a restore to a time may leave out entries only because cluster time was ahead.
+ *
+ * @param restored the point, ending with the last entry that is to be restored.
+ * @param nextTimeMs the time of the first entry that is left out.
+ * @returns a warning if cluster time has probably jumped only later, or if the backup's own clock may be the wrong one.
+ * @throws AeronError INVALID_ARGUMENT.
+ */
+export function checkClusterTime(
+  points: readonly RestorePoint[],
+  restored: RestorePoint,
+  toMs: number,
+  nextTimeMs: number,
+): string | undefined {
+  const { stopPosition } = restored.log;
+  const later = points.filter(
+    ({ incarnation, log }) => incarnation === restored.incarnation && log.stopPosition > stopPosition,
+  );
+  const reportedMsOf = ({ timeAhead }: RestorePoint): number =>
+    timeAhead !== undefined && timeAhead.endPosition > stopPosition ? timeAhead.aheadMs : 0;
+  const [first] = later;
+  const trusted = later.find((point) => reportedMsOf(point) > 0 || hasClusterTimeJumped(points, point));
+  const witness = trusted ?? later.find(isAheadOfBackup);
+  if (first === undefined || witness === undefined) {
+    return undefined;
+  }
+  const aheadMs = reportedMsOf(witness) || aheadOfBackupMs(witness);
+  const text = [
+    `entries from before --to=${timeText(toMs)} may have a later time: point=${witness.id} aheadMs=${aheadMs}`,
+    `By cluster time, that moment is --to ${stopPosition}`,
+    `If you have read the time from a right clock, it is about --to ${timeText(toMs + aheadMs)}, or the end of a point`,
+  ].join('. ');
+  // A jump leaves a gap between the times of two entries. Half of it is enough, since a clock may jump more than once.
+  const hasJumpedLater = nextTimeMs - restored.timeMs < aheadMs / 2 && witness.timeMs - first.timeMs >= aheadMs / 2;
+  if (trusted !== undefined && !hasJumpedLater) {
+    throw new AeronError('INVALID_ARGUMENT', `give --to a position, because cluster time was ahead, and ${text}`);
+  }
+  return `warning: cluster time was found ahead of another clock, so ${text}`;
+}
+
+/** Whether cluster time is ahead of the backup's clock, which has not gone back since the two last agreed. */
+function hasClusterTimeJumped(points: readonly RestorePoint[], point: RestorePoint): boolean {
+  if (!isAheadOfBackup(point)) {
+    return false;
+  }
+  const agreed = points.findLast((each) => each.id < point.id && !isAheadOfBackup(each));
+  return agreed?.takenAtMs !== undefined && agreed.takenAtMs <= (point.takenAtMs ?? 0);
+}
+
+function isAheadOfBackup(point: PointTimes): boolean {
+  return aheadOfBackupMs(point) >= WRONG_OFFSET_MS;
+}
+
+function aheadOfBackupMs({ timeMs, takenAtMs = timeMs }: PointTimes): number {
+  return timeMs - takenAtMs;
+}
