@@ -14,6 +14,7 @@ import {
   BroadcastReceiver,
   CountersReader,
   invokeServer,
+  NS_PER_MS,
   toError,
 } from '@aeron/core/internal';
 import { type SimulatedPlatform, testLogger, wokenPlatform } from '@aeron/core/testing';
@@ -88,14 +89,15 @@ export class NodeProcess {
   #notificationCount = 0;
   #traffic: DriverTraffic | undefined;
   #isEnding = false;
-  /** The time at which a blocking sync began to block the main thread. */
-  #heldSinceMs: number | undefined;
+  /** Whether the main thread waits for a blocking sync. */
+  #isBlocked = false;
   #cpuPeriodStartMs = 0;
 
   constructor(timeline: Timeline, plan: NodeProcessPlan) {
     this.#timeline = timeline;
     this.#plan = plan;
     this.#platform = timeline.world.platform(plan.hostName);
+    this.#platform.process.onBlockingSync = () => this.#block();
     this.#launch(plan.createCode()).catch((error) => this.#end(toError(error)));
   }
 
@@ -217,7 +219,7 @@ export class NodeProcess {
   ): () => void {
     const { polledAgents } = this.#timeline;
     const work = (): number => {
-      if (this.paused.has(name) || this.#isThrottled() || (name !== 'service' && this.#isHeld())) {
+      if (this.paused.has(name) || this.#isThrottled() || (name !== 'service' && this.#isBlocked)) {
         return 0;
       }
       const workCount = invoker?.invoke() ?? 0;
@@ -254,22 +256,28 @@ export class NodeProcess {
   }
 
   /**
-   * Whether the main thread is blocked by syncs on a slow disk. The simulation applies this delay after the duty cycle
-   * that has made the blocking syncs.
+   * Stops the main thread for the time of one more sync: its driver, archive, module and timers. The calling code sees
+   * that time pass at once, and what it sends leaves the machine afterwards.
    */
-  #isHeld(): boolean {
+  #block(): void {
     const { process } = this.#platform;
-    if (process.blockingSyncCount === 0) {
-      return false;
+    const { faults } = process.host.disk;
+    const { world } = this.#timeline;
+    const isStalled = (): boolean => faults.syncMs === Number.POSITIVE_INFINITY;
+    if (!isStalled()) {
+      // The first millisecond is part of the duty cycle.
+      process.blockedUntilNs = Math.max(process.blockedUntilNs, world.nowNs) + (faults.syncMs - 1) * NS_PER_MS;
     }
-    const { nowMs } = this.#timeline;
-    this.#heldSinceMs ??= nowMs;
-    if (nowMs - this.#heldSinceMs < process.blockingSyncCount * (process.host.disk.faults.syncMs - 1)) {
-      return true;
+    const isOver = (): boolean => !this.isAlive || (!isStalled() && world.nowNs >= process.blockedUntilNs);
+    if (!this.#isBlocked && !isOver()) {
+      this.#isBlocked = true;
+      const resume = this.#platform.block();
+      void this.#timeline.when(isOver).then(() => {
+        this.#isBlocked = false;
+        this.#notificationCount++; // wakes all parts
+        resume();
+      });
     }
-    process.blockingSyncCount = 0;
-    this.#heldSinceMs = undefined;
-    return false;
   }
 
   /** Stops all parts when one part ends, as a real node does. */

@@ -87,7 +87,7 @@ export class SimulatedFiles implements Files {
 
   syncDirectory(path: string): void {
     this.#disk.syncDirectory(canonicalPath(path));
-    this.#process.blockingSyncCount++;
+    this.#process.onBlockingSync?.();
   }
 
   startDirectorySync(path: string): FileSync {
@@ -273,7 +273,7 @@ class SimulatedOpenFile implements OpenFile {
   sync(): void {
     const inode = this.#use('read');
     this.#process.host.disk.strikeSync(this.path, inode);
-    this.#process.blockingSyncCount++;
+    this.#process.onBlockingSync?.();
     inode.sync();
   }
 

@@ -96,11 +96,13 @@ export class SimulatedProcess {
   readonly host: SimulatedHost;
   readonly pid: number;
   readonly startedNs: number;
+  /** Called in each blocking sync. Such a sync takes no virtual time, unless this function lets it. */
+  onBlockingSync: (() => void) | undefined;
   /**
-   * The number of blocking syncs that the process has made. They take no virtual time, so a simulation can use this
-   * count to pause the process afterwards.
+   * The time of the world at which a blocking call ends. The call returns at once, so the clocks of the process show
+   * this time until the world has reached it.
    */
-  blockingSyncCount = 0;
+  blockedUntilNs = 0;
   #isAlive = true;
   readonly #owned = new Set<() => void>();
   readonly #exitCallbacks = new Set<() => void>();

@@ -74,7 +74,7 @@ export class SimulatedMapper implements FileMapper {
       } catch (error) {
         throw asFileError(error, 'sync', path);
       }
-      this.#process.blockingSyncCount++;
+      this.#process.onBlockingSync?.();
       inode.sync();
     };
     return new SimulatedMappedFile(path, length, pinned, { release, sync });

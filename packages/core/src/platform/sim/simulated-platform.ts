@@ -80,16 +80,18 @@ export class SimulatedPlatform implements Platform {
     options: SimulatedProcessOptions,
   ) {
     this.process = owner;
+    const aheadNs = (): number => Math.max(0, owner.blockedUntilNs - shared.events.nowNs);
     this.clock = {
-      epochMs: () => owner.host.epochMs(),
-      nanoTime: () => shared.events.nowNs - owner.startedNs, // each process has its own zero, as real ones do
+      epochMs: () => owner.host.epochMs() + Math.floor(aheadNs() / NS_PER_MS),
+      nanoTime: () => shared.events.nowNs + aheadNs() - owner.startedNs, // each process has its own zero, as real ones do
     };
     this.cryptography = new SimulatedCryptography(random, shared.nonces);
     this.mapper = new SimulatedMapper(owner);
     this.datagrams = new SimulatedDatagrams(owner, shared);
     this.names = { lookup: (host) => shared.names.lookup(host) };
     this.scheduler = this.#scheduler = new SimulatedScheduler(owner, shared, options.minTimerMs);
-    this.files = new SimulatedFiles(owner, this.scheduler);
+    // The disk has a scheduler of its own, because it goes on while the event loop is blocked.
+    this.files = new SimulatedFiles(owner, new SimulatedScheduler(owner, shared, options.minTimerMs));
     this.wakePipes = new SimulatedWakePipes(owner, this.scheduler);
     this.threads = new SimulatedThreads(owner, this.scheduler, shared.threadFunctions, shared.newLag);
     const offered = new Map<string, SharedArrayBuffer>();
@@ -153,7 +155,8 @@ class SimulatedScheduler implements Scheduler {
   }
 
   after(delayMs: number, callback: () => void): unknown {
-    return this.#add(Math.max(this.#minTimerMs?.() ?? 1, Math.ceil(delayMs)) * NS_PER_MS, callback);
+    const aheadNs = this.#isBlocked ? Math.max(0, this.#process.blockedUntilNs - this.#shared.events.nowNs) : 0;
+    return this.#add(aheadNs + Math.max(this.#minTimerMs?.() ?? 1, Math.ceil(delayMs)) * NS_PER_MS, callback);
   }
 
   cancel(handle: unknown): void {
