@@ -60,7 +60,8 @@ export class CommitRecords {
         // would seem to have lost its commit file.
         this.#records.delete(recordingId);
       } else if (waitsForDisk) {
-        this.store(record);
+        // The catalog has just synced the directory.
+        this.store(record, this.#files.kind(commitFilePath(this.#directory, recordingId)) === 'file');
       } else {
         this.#append(record);
       }
@@ -71,11 +72,13 @@ export class CommitRecords {
   }
 
   /** Appends the record to its commit file, and blocks until it is on the disk. */
-  store(record: CommitRecord): void {
+  store(record: CommitRecord, isNameDurable = false): void {
     this.#append(record);
     this.#written.delete(record);
     syncFile(this.#files, commitFilePath(this.#directory, record.descriptor.recordingId));
-    this.#files.syncDirectory(this.#directory);
+    if (!isNameDurable) {
+      this.#files.syncDirectory(this.#directory);
+    }
     this.#durable.add(record);
   }
 

@@ -102,7 +102,9 @@ export class Deletions {
     // Note the deletion first, so that the files are deleted even if the archive is killed right after the catalog has
     // changed.
     try {
-      pendingChanges.add(change);
+      if (fileNames.length > 0) {
+        pendingChanges.add(change);
+      }
     } catch (error) {
       ignoreFullDisk(error);
     }
