@@ -583,7 +583,13 @@ export class JavaRules implements ConsensusView {
 
   #onCanvassPosition(message: CanvassPosition): void {
     const member = this.#update(message.followerMemberId, message.logLeadershipTermId, message.logPosition);
-    if (member === undefined || this.role !== 'LEADER' || message.logLeadershipTermId > this.leadershipTermId) {
+    if (member === undefined || this.role !== 'LEADER') {
+      return;
+    }
+    if (message.logLeadershipTermId > this.leadershipTermId) {
+      if (this.electionState === 'LEADER_LOG_REPLICATION' || this.electionState === 'LEADER_READY') {
+        this.#restart('a canvass with a later log');
+      }
       return;
     }
     if (member.isReplayed) {

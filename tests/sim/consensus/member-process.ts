@@ -40,6 +40,8 @@ export class MemberProcess {
   hasEnded = false;
   readonly #stage: ClusterStage;
   readonly #inputs: Input[] = [];
+  readonly #electionTimeoutMs: number;
+  #nominatedMs = 0;
   #workedAtMs = 0;
   #isStepping = false;
   /** The log operation; see effects.ts. */
@@ -54,6 +56,7 @@ export class MemberProcess {
 
   constructor(stage: ClusterStage, settings: ConsensusSettings, disk: MemberDisk) {
     this.#stage = stage;
+    this.#electionTimeoutMs = settings.electionTimeoutMs;
     this.disk = disk;
     this.memberId = settings.memberId;
     const { log } = disk;
@@ -86,6 +89,7 @@ export class MemberProcess {
     }
     this.handle({
       type: 'localStatus',
+      syncMs: 0,
       intervalMs: this.#stage.nowMs - this.#workedAtMs,
       diskLevel: this.disk.isLow ? 1 : 0,
       hasHeardClient: false,
@@ -94,7 +98,20 @@ export class MemberProcess {
       receivesLiveLog: this.#image?.hasLiveLog === true,
     });
     this.#workedAtMs = this.#stage.nowMs;
-    this.handle({ type: 'tick' });
+    if (!this.#letsPreferredGoFirst()) {
+      this.handle({ type: 'tick' });
+    }
+  }
+
+  /** A member campaigns only at a tick. So it gets none for a while, if the script prefers another leader. */
+  #letsPreferredGoFirst(): boolean {
+    const { nowMs, preferredLeaderId = this.memberId } = this.#stage;
+    if (this.rules.electionState !== 'NOMINATE' || this.rules instanceof JavaRules) {
+      this.#nominatedMs = nowMs;
+      return false;
+    }
+    const hasRival = preferredLeaderId !== this.memberId && this.#stage.processOf(preferredLeaderId) !== undefined;
+    return hasRival && nowMs - this.#nominatedMs < this.#electionTimeoutMs;
   }
 
   handle(input: Input): void {

@@ -144,12 +144,11 @@ describe('a member with a new disk', () => {
   });
 });
 
-it('in a quick failover, the lowest id wins among equal logs, without a second ballot', () => {
+it('in a failover, the lowest id wins among equal logs, without a second ballot', () => {
   const cluster = started(3, { settings: { ...DEFAULTS, shortestLeaderTimeoutMs: 1000 } });
   const { leadershipTermId } = cluster.member(0).rules;
   cluster.run(500);
-  cluster.preferredLeaderId = 2; // the random delays alone would elect this member
-  cluster.kill(0);
+  cluster.kill(0); // the others draw the same random delay, which alone would split the vote
   cluster.until('a leader', () => cluster.leaders.length > 0);
   expect([cluster.leaders[0]?.memberId, cluster.leaders[0]?.rules.leadershipTermId]).toEqual([1, leadershipTermId + 1]);
 });

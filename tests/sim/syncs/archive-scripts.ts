@@ -59,7 +59,11 @@ export const RECORDING_SCRIPTS: readonly Script[] = [
   inModes(
     'confirmed messages survive',
     {
-      level0: ['catalog-file.ts pollDurable startSync', 'catalog-file.ts constructor syncNamesAbove'],
+      level0: [
+        'catalog-file.ts pollDurable startSync',
+        'catalog-file.ts constructor syncNamesAbove',
+        'durable-files.ts syncNamesAbove syncEachNameAbove',
+      ],
       level1: [
         'recording-sync.ts #startSync startSync',
         'recording-sync.ts #startSync startFileSync',

@@ -89,8 +89,8 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
     needs: [
       'member-files.ts #write syncData',
       'member-files.ts #putFile replaceFile',
-      'member-files.ts #recover syncNamesAbove',
-      'durable-files.ts syncNamesAbove syncDirectory',
+      'member-files.ts #rewrite syncEachNameAbove',
+      'durable-files.ts syncEachNameAbove syncDirectory',
     ],
     async run(cuts) {
       const { host, platform } = newMachine();
@@ -120,7 +120,7 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
       'recording-log.ts storeTerm sync 2',
       'recording-log.ts truncate sync',
       'recording-log.ts sync syncData',
-      'member-files.ts storeInBackground startSync',
+      'member-files.ts #advance startSync',
     ],
     async run(cuts) {
       const { world, member } = watchMember(cuts);
@@ -136,7 +136,7 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
   },
   {
     title: 'a start after a kill syncs the newer copy of the record before it writes the other files',
-    needs: ['member-files.ts #recover syncFile'],
+    needs: ['member-files.ts #rewrite syncFile'],
     async run(cuts) {
       const { host, platform } = newMachine();
       const member = openMember(platform);
@@ -148,7 +148,7 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
   },
   {
     title: 'a start after a kill makes the names of both copies of the record durable',
-    needs: ['member-files.ts #recover syncDirectory'],
+    needs: ['member-files.ts #rewrite syncDirectory'],
     async run(cuts) {
       const { host, platform } = newMachine();
       const [first, second] = COPY_NAMES;
@@ -167,7 +167,7 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
   },
   {
     title: 'a member does not forget that it has lost data, and keeps the damaged file',
-    needs: ['member-files.ts #recover replaceFile'],
+    needs: ['member-files.ts #rewrite replaceFile'],
     async run(cuts) {
       const { host, platform } = watchMember(cuts);
       host.disk.plantFile(`${MEMBER}/recording.log`, Buffer.alloc(64, 'x'), 64);
@@ -277,6 +277,30 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
       await cuts.change('whole', () => finish(new FileCopier(platform, DIRECTORY).copy([[file]], []), world));
     },
   },
+  ...[0, 1, 2].map(
+    (syncCount): Script => ({
+      title: `votes and terms survive with one sync each, if ${syncCount} background syncs end between them`,
+      needs: [],
+      async run(cuts) {
+        const { world, member } = watchMember(cuts);
+        const storeTerm = (id: number) => member.changeWithOneSync({}, () => member.recordingLog.storeTerm(term(id)));
+        const changes = {
+          'vote=0': () => member.propose(0, 0, 1),
+          'vote=0 term:0-': () => storeTerm(0),
+          'vote=1 term:0-': () => member.propose(1, 0, 1),
+          'vote=2 term:0-': () => member.propose(2, 0, 1),
+          'vote=2 term:0-512 term:512-': () => storeTerm(1),
+        };
+        for (const [state, change] of Object.entries(changes)) {
+          await cuts.change(state, change);
+          for (let i = 0; i < syncCount; i++) {
+            world.step(2e6);
+            member.poll();
+          }
+        }
+      },
+    }),
+  ),
   {
     title: 'a vote during a change in the background loses neither of them',
     needs: [],

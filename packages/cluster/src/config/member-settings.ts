@@ -27,7 +27,7 @@ export const electionSettings = settingsTable(
       property: 'aeron.cluster.election.timeout',
       default: '1s',
       min: '1ms',
-      doc: 'How long a candidate waits for votes. While ballots keep expiring, it doubles up to eight times this value.',
+      doc: 'How long a candidate waits for votes, besides syncs. While ballots keep expiring, it doubles up to eight times this value.',
     }),
     electionStatusIntervalNs: duration({
       property: 'aeron.cluster.election.status.interval',
@@ -77,7 +77,7 @@ export const operatingSettings = settingsTable(
       property: 'aeron.cluster.leadership.transfer.timeout',
       default: '5s',
       min: '1ms',
-      doc: 'How long a leadership transfer waits for the new leader.',
+      doc: 'How long a leadership transfer waits for the new leader, besides syncs.',
     }),
     leadershipTransferOnSignal: boolean({
       property: 'aeron.cluster.leadership.transfer.on.signal',

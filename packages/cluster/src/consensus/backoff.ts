@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A member's recent failures, which delay its next attempt. Safety does not depend on them. */
+/** A member's recent failures and the speed of its disk, which decide how long it waits in an election. */
 import type { ConsensusSettings } from './member-setup.ts';
 
 export const MOST_BALLOT_DOUBLINGS = 3;
@@ -11,9 +11,19 @@ const DEGRADED_TIMEOUTS = 6;
  * this many heartbeat timeouts, even if its disk is slow.
  */
 const LAST_RESORT_TIMEOUTS = 60;
+/** The most syncs in a row for which one step of an election waits, such as closing the log or extending its recording. */
+const SYNCS_PER_STEP = 4;
+
+/** No ballot lasts this long. A member that has lost its disk relies on that, because it has forgotten its last vote. */
+export function ballotLimitMs(
+  settings: Pick<ConsensusSettings, 'electionTimeoutMs' | 'leaderHeartbeatTimeoutMs'>,
+): number {
+  return Math.max(settings.leaderHeartbeatTimeoutMs, (2 ** MOST_BALLOT_DOUBLINGS + 1) * settings.electionTimeoutMs);
+}
 
 export class Backoff {
   readonly #settings: ConsensusSettings;
+  #syncMs = 0;
   #failureCount = 0;
   #expiredBallotCount = 0;
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
@@ -24,14 +34,34 @@ export class Backoff {
     this.#settings = settings;
   }
 
+  /** The time of one sync. The member takes its own disk as the measure of the others. */
+  get syncMs(): number {
+    return this.#syncMs;
+  }
+
+  /** How long one step of an election may wait for a disk. A leader may wait no longer than this for a commit either. */
+  get diskWaitMs(): number {
+    return Math.min(SYNCS_PER_STEP * this.#syncMs, this.#settings.leaderHeartbeatTimeoutMs);
+  }
+
   /**
-   * The time that a ballot may take. A ballot needs several disk writes in a row, and with a fixed timeout and slow
-   * disks no ballot would ever succeed. So the timeout doubles when ballots keep expiring. The first expired ballot
-   * does not count, because it is usually a split vote.
+   * The election timeout. It doubles when ballots keep expiring, because the network or the disks of the others may be
+   * slow. The first expired ballot does not count, because it is usually a split vote.
    */
-  get ballotTimeoutMs(): number {
+  get electionTimeoutMs(): number {
     const doublings = Math.min(Math.max(this.#expiredBallotCount - 1, 0), MOST_BALLOT_DOUBLINGS);
     return this.#settings.electionTimeoutMs * 2 ** doublings;
+  }
+
+  /** The time that a ballot may take. */
+  get ballotTimeoutMs(): number {
+    const longestMs = ballotLimitMs(this.#settings) - this.#settings.electionTimeoutMs;
+    return Math.min(this.electionTimeoutMs + this.diskWaitMs, longestMs);
+  }
+
+  /** A disk that is slower than the heartbeat timeout can't commit, so nobody waits that long for it. */
+  onSyncTimed(syncMs: number): void {
+    this.#syncMs = Math.min(syncMs, this.#settings.leaderHeartbeatTimeoutMs);
   }
 
   get hasBallotExpired(): boolean {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The states in which there is no leader. Members compare their logs (CANVASS). A member whose log is new enough
- * campaigns after a random delay (NOMINATE, CANDIDATE_BALLOT), and the others vote for it (FOLLOWER_BALLOT).
+ * campaigns after a delay (NOMINATE, CANDIDATE_BALLOT), and the others vote for it (FOLLOWER_BALLOT).
  */
 import { MEMBER_PROTOCOL_VERSION } from '../config/versions.ts';
 import { type ConflictingSuffix, compareWithLeader } from './compare-with-leader.ts';
@@ -17,7 +17,13 @@ import { startElection } from './start-election.ts';
 import type { StateRules } from './state-rules.ts';
 
 const comparing: StateRules = {
-  CanvassPosition: onCanvassPosition,
+  CanvassPosition: (member, message) => {
+    // A member that has just joined the election has missed all earlier messages.
+    if (member.peers.get(message.followerMemberId).log === undefined) {
+      member.makeSendDue();
+    }
+    onCanvassPosition(member, message);
+  },
   RequestVote: onRequestVote,
   NewLeadershipTerm: meetLeader,
 };
@@ -48,7 +54,7 @@ export const CANVASS: StateRules = {
 export const NOMINATE: StateRules = {
   ...comparing,
   enter: (member) => {
-    member.asElector.randomDelayMs = (member.settings.random() * member.backoff.ballotTimeoutMs) / 2;
+    member.asElector.randomDelayMs = (member.settings.random() * member.backoff.electionTimeoutMs) / 2;
   },
   tick: (member) => {
     if (!hasPreVotes(member)) {
@@ -96,20 +102,25 @@ export const FOLLOWER_BALLOT: StateRules = {
 
 /**
  * How long a member waits before it campaigns. All followers lose their leader at the same moment, and a split vote
- * costs a whole ballot. So in a quick failover, the member with the newest log campaigns first, and the lowest id
- * breaks a tie. That member waits only long enough to hear from the others.
+ * costs a whole ballot. So the member with the newest log campaigns first, and the lowest id breaks a tie. That member
+ * waits only until it has heard from the others. Nobody hears of a candidate before it has synced its vote, so each
+ * further member waits for two more syncs. Java members keep no such order, and it may have failed if a ballot expires.
  */
-function nominationDelayMs({ asElector, backoff, detector, log, memberId, peers, settings }: Member): number {
-  if (!detector.isQuickFailover || backoff.hasBallotExpired) {
-    return asElector.randomDelayMs;
-  }
-  const goesFirst = peers.voters.every(
-    (peer) =>
-      peer.log === undefined ||
-      peer.memberId === asElector.departedLeaderId ||
-      (compareLogs(log.end, peer.log) || peer.memberId - memberId) > 0,
+function nominationDelayMs({ asElector, backoff, log, memberId, peers, settings }: Member): number {
+  const rivals = peers.voters.filter(
+    (peer) => peer.memberId !== asElector.departedLeaderId && settings.appointedLeaderId === NULL_VALUE,
   );
-  return goesFirst ? settings.electionStatusIntervalMs : settings.electionTimeoutMs / 2 + asElector.randomDelayMs;
+  const rank = rivals.filter(
+    (peer) => peer.log !== undefined && (compareLogs(log.end, peer.log) || peer.memberId - memberId) < 0,
+  ).length;
+  const delayMs = asElector.randomDelayMs + 2 * rank * backoff.syncMs;
+  if (peers.hasJava || backoff.hasBallotExpired) {
+    return delayMs;
+  }
+  if (rank > 0) {
+    return settings.electionTimeoutMs / 2 + delayMs;
+  }
+  return rivals.every((peer) => peer.log !== undefined) ? 0 : settings.electionStatusIntervalMs;
 }
 
 function begin(member: Member): void {

@@ -34,11 +34,6 @@ export class FailureDetector {
     return this.#peers.hasJava ? longestMs : Math.min(longestMs, Math.max(shortestLeaderTimeoutMs, neededMs));
   }
 
-  /** Whether the short timeouts apply: the member has had a leader, and need not keep Java Aeron's timing. */
-  get isQuickFailover(): boolean {
-    return this.#heardTermId !== undefined && this.timeoutMs < this.#settings.leaderHeartbeatTimeoutMs;
-  }
-
   isLeaderSilent(nowMs: number): boolean {
     return nowMs - this.#heardMs >= this.timeoutMs;
   }

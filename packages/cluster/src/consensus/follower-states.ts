@@ -231,7 +231,7 @@ function checkJoining(member: Member): void {
 }
 
 function checkProgress(member: Member, timeoutMs: number, reason: string): void {
-  if (member.module.isReading && member.stalledMs >= timeoutMs) {
+  if (member.module.isReading && member.stalledMs >= timeoutMs + member.termStartMs) {
     failElection(member, reason);
   }
 }

@@ -60,11 +60,11 @@ export const FOLLOWING: StateRules = {
 
 /** @returns whether there still is a leader. */
 export function checkLeader(member: Member): boolean {
-  const { detector, nowMs } = member;
-  if (!detector.isLeaderSilent(nowMs)) {
+  const { detector, nowMs, termStartMs } = member;
+  if (!detector.isLeaderSilent(nowMs - termStartMs)) {
     return true;
   }
-  startElection(member, `the leader was silent for ${Math.round(detector.timeoutMs)} ms`);
+  startElection(member, `the leader was silent for ${Math.round(detector.timeoutMs + termStartMs)} ms`);
   return false;
 }
 

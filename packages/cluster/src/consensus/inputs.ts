@@ -42,6 +42,8 @@ export interface LocalStatus {
   readonly type: 'localStatus';
   /** Real time since the last status. It is long if the member has waited for a processor or a disk. */
   readonly intervalMs: number;
+  /** The measured time of one sync of the member's disk. */
+  readonly syncMs: number;
   readonly diskLevel: DiskLevel;
   /** A client has sent this member a message since the last status. */
   readonly hasHeardClient: boolean;

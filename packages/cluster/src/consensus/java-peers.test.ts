@@ -30,6 +30,16 @@ describe('with Java members, the member', () => {
     expect(ofThis.step({ type: 'tick' }).rules.electionState).not.toBe('LEADER_LOG_REPLICATION');
   });
 
+  it.each([
+    [2, JAVA_PROTOCOL_VERSION, [{ type: 'CanvassPosition', logLeadershipTermId: 3 }]],
+    [3, JAVA_PROTOCOL_VERSION, []],
+    [2, OWN_VERSION, []],
+  ])('deposes only a Java leader of an earlier term: termId=%i version=%i', (termId, version, answers) => {
+    const member = new LoneMember().winElection(version);
+    member.saidTo(1);
+    expect(member.step(leaderOf(termId)).saidTo(1)).toMatchObject(answers);
+  });
+
   it('answers about the last term of their own log, also if it does not have that term', () => {
     const member = new LoneMember().winElection(JAVA_PROTOCOL_VERSION);
     member.saidTo(1);

@@ -34,6 +34,16 @@ export function joinMixedBallot(member: Member, { candidateMemberId, candidateTe
 }
 
 /**
+ * Tells a Java member that the term which it has won is over. It waits for a quorum without a timeout, and ignores a
+ * later leader meanwhile. Only a canvass with a later log makes it give up.
+ */
+export function deposeJavaLeader(member: Member, { leaderMemberId, leadershipTermId }: NewLeadershipTerm): void {
+  if (leadershipTermId < member.leadershipTermId && member.peers.get(leaderMemberId).isJava) {
+    member.send(leaderMemberId, member.canvassPosition());
+  }
+}
+
+/**
  * Whether a peer's log position counts for the quorum. A member of this implementation counts once it has stored the
  * leader's term. A Java member stores the term later, so it counts whenever its log is a prefix of the leader's log.
  */

@@ -93,7 +93,7 @@ export function watchReplay(member: Member): void {
 }
 
 export function stepDownIfStalled(member: Member): void {
-  if (member.stalledMs >= member.settings.leaderHeartbeatTimeoutMs && haveOthersQuorum(member)) {
+  if (member.stalledMs >= member.settings.leaderHeartbeatTimeoutMs + member.termStartMs && haveOthersQuorum(member)) {
     failElection(member, stallReason(member));
   }
 }

@@ -51,8 +51,8 @@ export const leadershipTransferRules: Handlers = {
 };
 
 /** The member that may campaign at once while all others wait, or -1. */
-export function transfereeId({ nowMs, announcedTransfer }: Member): number {
-  return announcedTransfer !== undefined && nowMs < announcedTransfer.deadlineMs
+export function transfereeId({ backoff, nowMs, announcedTransfer }: Member): number {
+  return announcedTransfer !== undefined && nowMs < announcedTransfer.deadlineMs + backoff.diskWaitMs
     ? announcedTransfer.message.transfereeMemberId
     : NULL_VALUE;
 }
@@ -63,12 +63,12 @@ export function transfereeId({ nowMs, announcedTransfer }: Member): number {
  * members may wait that long for a silent member before they campaign.
  */
 export function defersToTransferee(member: Member): boolean {
-  const { detector, memberId, nowMs, announcedTransfer } = member;
+  const { backoff, detector, memberId, nowMs, announcedTransfer } = member;
   if (
     announcedTransfer?.message.leaderMemberId === memberId &&
     announcedTransfer.message.transfereeMemberId !== memberId
   ) {
-    return nowMs < announcedTransfer.deadlineMs + detector.timeoutMs;
+    return nowMs < announcedTransfer.deadlineMs + backoff.diskWaitMs + detector.timeoutMs;
   }
   const id = transfereeId(member);
   return id !== NULL_VALUE && id !== memberId;

@@ -7,7 +7,7 @@
 
 import { DISK_EXHAUSTED, type DiskLevel } from './disk-levels.ts';
 import type { LogAppended } from './inputs.ts';
-import { countsForQuorum, joinMixedBallot, termsToName } from './java-peers.ts';
+import { countsForQuorum, deposeJavaLeader, joinMixedBallot, termsToName } from './java-peers.ts';
 import { onFollowerPosition, timeDisks, watchLeadership } from './leader-progress.ts';
 import type { Member } from './member.ts';
 import {
@@ -37,8 +37,10 @@ export const leading: StateRules = {
   RequestVote: onRequestVote,
   Vote: (member, { candidateTermId, followerMemberId }) =>
     leaveForLaterTerm(member, candidateTermId, `member ${followerMemberId} has voted in`),
-  NewLeadershipTerm: (member, { leadershipTermId, leaderMemberId }) =>
-    leaveForLaterTerm(member, leadershipTermId, `member ${leaderMemberId} leads`),
+  NewLeadershipTerm: (member, message) => {
+    deposeJavaLeader(member, message);
+    leaveForLaterTerm(member, message.leadershipTermId, `member ${message.leaderMemberId} leads`);
+  },
   CommitPosition: (member, { leadershipTermId, leaderMemberId }) =>
     leaveForLaterTerm(member, leadershipTermId, `member ${leaderMemberId} leads`),
   logAppended: onLogAppended,
@@ -93,8 +95,9 @@ export function announceTerm(member: Member): void {
 }
 
 /** @returns whether a quorum was heard in time. If not, the member steps down. */
-export function checkQuorum(member: Member, timeoutMs: number): boolean {
-  const { nowMs, peers, voters } = member;
+export function checkQuorum(member: Member, usualTimeoutMs: number): boolean {
+  const { nowMs, peers, termStartMs, voters } = member;
+  const timeoutMs = usualTimeoutMs + termStartMs;
   if (!member.hasBeenInStateFor(timeoutMs) || peers.countVotersHeardAfter(nowMs - timeoutMs) + 1 >= voters.quorum) {
     return true;
   }

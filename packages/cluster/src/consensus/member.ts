@@ -141,6 +141,12 @@ export class Member {
     return this.#nowMs - this.#lastProgressMs;
   }
 
+  /** The time that is added to the timeouts of a term until its first commit, because its start waits for the disks. */
+  get termStartMs(): number {
+    const { quorumPosition, terms } = this.log;
+    return this.electionState === 'CLOSED' && quorumPosition > terms.lastBasePosition ? 0 : this.backoff.diskWaitMs;
+  }
+
   get timeInStateMs(): number {
     return this.#nowMs - this.#stateEnteredMs;
   }
@@ -164,7 +170,7 @@ export class Member {
     }
     this.#stateEnteredMs = this.#nowMs;
     this.#lastProgressMs = this.#nowMs;
-    this.#lastSentMs = Number.NEGATIVE_INFINITY;
+    this.makeSendDue();
     this.#isFirstCanvass &&= from !== 'CANVASS';
     // A leader closes old sessions only after a restart of the whole cluster. A catch-up shows that the cluster was
     // already running, so this member keeps the sessions if it leads next.
@@ -233,11 +239,12 @@ export class Member {
     this.enter('CLOSED', isLeader ? 'leads' : `follows member ${leaderMemberId}`);
   }
 
-  onLocalStatus({ hasSnapshotAdvanced, intervalMs, diskLevel }: LocalStatus): void {
+  onLocalStatus({ hasSnapshotAdvanced, intervalMs, diskLevel, syncMs }: LocalStatus): void {
     if (hasSnapshotAdvanced) {
       this.onProgress();
     }
     this.#diskLevel = diskLevel;
+    this.backoff.onSyncTimed(syncMs);
     if (this.electionState === 'CLOSED') {
       this.detector.onDelay(this.#nowMs, intervalMs);
     }
@@ -258,6 +265,10 @@ export class Member {
       this.onSent();
     }
     return isDue;
+  }
+
+  makeSendDue(): void {
+    this.#lastSentMs = Number.NEGATIVE_INFINITY;
   }
 
   onSent(): void {

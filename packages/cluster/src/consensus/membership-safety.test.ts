@@ -192,6 +192,7 @@ describe('a member that has lost its disk', () => {
   const STOP = { type: 'StopCatchup', leadershipTermId: 3, followerMemberId: 0 } as const;
   const LIVE: LocalStatus = {
     type: 'localStatus',
+    syncMs: 0,
     intervalMs: 0,
     diskLevel: DISK_OK,
     hasHeardClient: false,

@@ -6,7 +6,7 @@
  * docs/internals/recovery.md#repairing-a-member.
  */
 
-import { MOST_BALLOT_DOUBLINGS } from './backoff.ts';
+import { ballotLimitMs } from './backoff.ts';
 import type { ConsensusSettings } from './member-setup.ts';
 import { type DiskReport, NULL_VALUE } from './messages.ts';
 import type { RepairCause } from './plan-recovery.ts';
@@ -224,10 +224,10 @@ function hasIntactCopy(
  * must have answered that every quorum with this member also contains one of them.
  */
 function knowsLatestTerm(settings: Settings, { disks, hasJavaMember, waitedMs }: ProbeResult): boolean {
-  const { electionTimeoutMs, leaderHeartbeatTimeoutMs, memberIds } = settings;
+  const { memberIds } = settings;
   const witnessCount = disks.filter(({ isRejoining }) => !isRejoining).length;
   return (
-    waitedMs >= Math.max(leaderHeartbeatTimeoutMs, (2 ** MOST_BALLOT_DOUBLINGS + 1) * electionTimeoutMs) &&
+    waitedMs >= ballotLimitMs(settings) &&
     (hasJavaMember || witnessCount > memberIds.length - quorumSize(memberIds.length))
   );
 }

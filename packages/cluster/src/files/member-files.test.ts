@@ -49,6 +49,8 @@ function start(seed = 1) {
   member.recordingLog.appendSnapshot({ ...SNAPSHOT, recordingId: 2, serviceId: -1 });
   member.recordingLog.storeTerm(term(1));
   member.propose(1, 512, 1000);
+  member.scrub();
+  world.step(2e6);
   return { world, files, errors, open, read, write, member };
 }
 
@@ -70,6 +72,7 @@ it.each(NAMES)('restores an older %s at the start and in the scrub, also after a
   const older = read(name);
   member.recordingLog.truncate(0, 320);
   member.propose(2, 320, 2000);
+  member.scrub();
   const newer = read(name);
   write(name, older);
   member.scrub();
@@ -97,6 +100,27 @@ it('makes all of a change or none, if the power fails at any write or sync', () 
   change(member);
   world.losePower('member', 'lost');
   expect([...outcomes]).toEqual([before, promisesOf(open())]);
+});
+
+it('blocks for one sync to store a vote, and for one more to store the term that follows', () => {
+  const { world } = start();
+  const platform = world.platform('member');
+  const member = new MemberFiles(platform, DIRECTORY, { canRepair: true, onError: () => undefined });
+  platform.process.onBlockingSync = jest.fn();
+  member.propose(2, 1024, 2000);
+  expect(platform.process.onBlockingSync).toHaveBeenCalledTimes(1);
+  world.step(2e6);
+  member.changeWithOneSync({}, () => member.recordingLog.storeTerm(term(2)));
+  expect(platform.process.onBlockingSync).toHaveBeenCalledTimes(2);
+});
+
+it.each(NAMES)('keeps a vote without %s, if the power fails after the time of one sync', (name) => {
+  const { world, member, open } = start();
+  member.propose(2, 1024, 2000);
+  world.step(2e6);
+  world.losePower('member', 'lost');
+  world.host('member').disk.loseFile(`${DIRECTORY}/${name}`);
+  expect(promisesOf(open())).toBe(promisesOf(member));
 });
 
 describe('a change in the background', () => {

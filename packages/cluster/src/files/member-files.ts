@@ -6,18 +6,21 @@
  * A change is atomic, and durable when the call returns. It is synced after each of these steps:
  *
  *     first copy ─▶ recording.log and node-state.dat ─▶ second copy
+ *
+ * An election waits only for the first step, and `poll` does the others in the background.
  */
 
 import { isOutOfSpace } from '@aeron/archive/internal';
 import {
   AeronError,
+  type FileSync,
   type Files,
   type OpenFile,
   type Platform,
   replaceFile,
   replaceIfUnreadable,
+  syncEachNameAbove,
   syncFile,
-  syncNamesAbove,
   type Task,
   toError,
   until,
@@ -50,6 +53,7 @@ import {
 } from './node-state-file.ts';
 import { RECORDING_LOG_NAME, RecordingLog } from './recording-log.ts';
 import type { RecordingLogEntry } from './recording-log-entry.ts';
+import { SyncTimer } from './sync-timer.ts';
 
 const [FIRST_COPY, SECOND_COPY] = COPY_NAMES;
 const NAMES = [...COPY_NAMES, RECORDING_LOG_NAME, NODE_STATE_FILE_NAME] as const;
@@ -61,6 +65,10 @@ interface PlannedChange {
   readonly record: MemberRecord;
   /** The files that are not on the disk yet, in the order in which they are written. */
   readonly names: Name[];
+  /** The background sync of the first of these files, once it has begun. */
+  sync?: FileSync | undefined;
+  /** The reason why `poll` has given the change up. */
+  error?: Error;
 }
 
 export interface MemberFilesOptions {
@@ -75,11 +83,17 @@ export interface MemberFilesOptions {
   readonly initialTermId?: number;
   /** Gets a warning for each file that was restored. */
   readonly onError: (error: Error) => void;
+  /**
+   * Takes over the task that writes the files at the start, for a caller that must not block its thread for all of
+   * those syncs at once. The caller must finish the task before it uses the files.
+   */
+  readonly deferWrites?: (task: Task<void>) => void;
 }
 
 export class MemberFiles {
   readonly recordingLog: RecordingLog;
   readonly summary: LogSummary;
+  readonly syncTimer: SyncTimer;
   readonly #files: Files;
   readonly #directory: string;
   readonly #onError: (error: Error) => void;
@@ -92,12 +106,14 @@ export class MemberFiles {
    */
   #commitFile: OpenFile | 'failed' | undefined;
   #commitCopy: Name = FIRST_COPY;
+  /** The copies of the record, in the order in which a change writes them. */
+  #copies: readonly [Name, Name] = COPY_NAMES;
   #isChanging = false;
   /** The last change may have reached only some of the files. */
   #hasFailed = false;
   /**
    * The change that is being synced in the background. Only the first copy of the record is known to have the
-   * generation of this change.
+   * generation of this change. If that copy is on the disk after `changeWithOneSync`, its record is `#record` already.
    */
   #background: PlannedChange | undefined;
 
@@ -106,7 +122,12 @@ export class MemberFiles {
    *
    * @throws AeronError FILE_ACCESS if nothing can repair them; what `identify` throws.
    */
-  constructor({ files, host }: Pick<Platform, 'files' | 'host'>, directory: string, options: MemberFilesOptions) {
+  constructor(
+    { clock, files, host }: Pick<Platform, 'clock' | 'files' | 'host'>,
+    directory: string,
+    options: MemberFilesOptions,
+  ) {
+    this.syncTimer = new SyncTimer(clock);
     this.#files = files;
     this.#directory = directory;
     this.#onError = options.onError;
@@ -126,7 +147,7 @@ export class MemberFiles {
     return this.#record;
   }
 
-  /** Whether `recordingLog` has a change that is being synced. */
+  /** Whether a change is being synced in the background. */
   get isStoring(): boolean {
     return this.#background !== undefined;
   }
@@ -139,7 +160,9 @@ export class MemberFiles {
   /** Raises the term in which the member has voted. A lower term changes nothing. */
   propose(candidateTermId: number, logPosition: number, nowMs: number): void {
     if (candidateTermId > this.candidateTermId) {
-      this.change({ vote: { candidateTermId, logPosition, timestamp: Math.floor(nowMs) } });
+      // `recoverRecord` tells a new vote from damage by its different timestamp.
+      const timestamp = Math.floor(nowMs) + (Math.floor(nowMs) === this.#record.vote.timestamp ? 1 : 0);
+      this.changeWithOneSync({ vote: { candidateTermId, logPosition, timestamp } });
     }
   }
 
@@ -150,14 +173,26 @@ export class MemberFiles {
    * @param position the new commit position. This member's log must be durable up to it.
    */
   recordCommit(position: number): void {
-    if (position <= this.#commitPosition) {
-      return;
+    if (position > this.#commitPosition) {
+      this.#commitPosition = position;
+      this.#writeCommit();
     }
-    this.#commitPosition = position;
+  }
+
+  /** Gives `syncTimer` a sync to time, unless it has one. */
+  measureSync(): void {
+    if (!this.syncTimer.isRunning) {
+      this.#writeCommit();
+      // No power cut needs this sync, which is only there to be timed.
+      this.syncCommit();
+    }
+  }
+
+  #writeCommit(): void {
     try {
       this.#commitFile ??= this.#files.open(this.#pathOf(this.#commitCopy), 'read-write');
       if (this.#commitFile !== 'failed') {
-        const bytes = encodeCommitPosition((this.#background?.record ?? this.#record).generation, position);
+        const bytes = encodeCommitPosition((this.#background?.record ?? this.#record).generation, this.#commitPosition);
         this.#commitFile.write(COMMIT_POSITION_OFFSET, bytes, 0, bytes.length);
       }
     } catch (error) {
@@ -174,29 +209,67 @@ export class MemberFiles {
    */
   syncCommit(): void {
     try {
-      if (this.#commitFile !== 'failed') {
-        this.#commitFile?.startSync();
+      if (this.#commitFile !== undefined && this.#commitFile !== 'failed') {
+        this.syncTimer.time(this.#commitFile.startSync());
       }
     } finally {
       this.#closeCommitFile();
-      this.#commitCopy = this.#commitCopy === FIRST_COPY && this.#background === undefined ? SECOND_COPY : FIRST_COPY;
+      const [first, second] = this.#copies;
+      this.#commitCopy = this.#commitCopy === first && this.#background === undefined ? second : first;
     }
   }
 
   /** Changes the record, atomically and durably. @param editLog changes `recordingLog` in the same atomic step. */
   change(changes: Changes, editLog?: () => void): void {
-    this.#isChanging = true;
-    try {
-      editLog?.();
-    } finally {
-      this.#isChanging = false;
-    }
-    const change = this.#plan(changes);
+    const change = this.#plan(changes, editLog);
     if (change !== undefined) {
       this.#hasFailed = true;
       this.#write(change.record, change.names);
       this.#onWritten(change.record);
       this.#commitPosition = change.record.commitPosition;
+    }
+  }
+
+  /** Like `change`, but it returns when the first copy is on the disk. `poll` writes the other files. */
+  changeWithOneSync(changes: Pick<Changes, 'configuration' | 'vote'>, editLog?: () => void): void {
+    const change = this.#plan(changes, editLog);
+    if (change === undefined) {
+      return;
+    }
+    this.#hasFailed = true;
+    const firstCopy = change.names.splice(0, 1);
+    if (change.names[0] === NODE_STATE_FILE_NAME) {
+      // A vote lies in one sector of this file, which a power cut can't tear. So both files are synced side by side,
+      // and the vote survives the loss of either.
+      this.#advance(change, 1);
+    }
+    this.#write(change.record, firstCopy);
+    this.#record = change.record;
+    this.#beginBackground(change);
+  }
+
+  /**
+   * Advances the change in the background. Call it every few milliseconds.
+   *
+   * @throws Error of the disk, if the rest of a `changeWithOneSync` fails.
+   */
+  poll(): void {
+    this.syncTimer.poll();
+    const change = this.#background;
+    if (change === undefined) {
+      return;
+    }
+    try {
+      this.#advance(change);
+    } catch (error) {
+      if (change.record === this.#record) {
+        throw error;
+      }
+      change.error = toError(error);
+      this.#background = undefined;
+    }
+    if (change.names.length === 0) {
+      this.#onWritten(change.record);
     }
   }
 
@@ -207,43 +280,56 @@ export class MemberFiles {
    * @throws Error of the disk.
    */
   *storeInBackground(): Task<void> {
-    yield* until('AWAIT_EARLIER_CHANGE', () => this.#background === undefined || undefined);
+    yield* until('AWAIT_EARLIER_CHANGE', () => {
+      this.poll();
+      return this.#background === undefined || undefined;
+    });
     const change = this.#plan({});
     if (change === undefined) {
       return;
     }
     this.#hasFailed = true;
+    for (this.#beginBackground(change); this.#background === change; this.poll()) {
+      yield 'SYNC_RECORD';
+    }
+    if (change.names.length > 0) {
+      const text = `the record of the member can't be written: path=${this.#directory}`;
+      throw change.error ?? new AeronError('FILE_ACCESS', text);
+    }
+  }
+
+  #beginBackground(change: PlannedChange): void {
     this.#background = change;
     this.#closeCommitFile();
-    this.#commitCopy = FIRST_COPY;
-    try {
-      for (let name = change.names[0]; name !== undefined; name = change.names[0]) {
-        const sync = this.#writeFile(change.record, name, (file) => file.startSync());
-        while (sync?.state === 'pending' && this.#background === change) {
-          yield 'SYNC_RECORD';
-        }
-        if (this.#background !== change) {
-          break;
-        }
-        if (sync?.error !== undefined) {
-          throw sync.error;
-        }
-        change.names.shift();
+    [this.#commitCopy] = this.#copies;
+    this.poll();
+  }
+
+  /** Writes each file when the one before it is on the disk, without blocking. It leaves out the last `restCount`. */
+  #advance(change: PlannedChange, restCount = 0): void {
+    for (const { names, record } = change; names.length > restCount; names.shift()) {
+      change.sync ??= this.#writeFile(record, names[0] as Name, (file) => this.syncTimer.time(file.startSync()));
+      if (change.sync?.state === 'pending') {
+        return;
       }
-      if (this.#background === change) {
-        this.#onWritten(change.record);
-      } else if (change.names.length > 0) {
-        throw new AeronError('FILE_ACCESS', `the record of the member can't be written: path=${this.#directory}`);
+      if (change.sync?.error !== undefined) {
+        throw change.sync.error;
       }
-    } catch (error) {
-      this.#background = this.#background === change ? undefined : this.#background;
-      throw error;
+      change.sync = undefined;
     }
   }
 
   /** @returns undefined if nothing changes. */
-  #plan(changes: Changes): PlannedChange | undefined {
-    this.#completeBackground();
+  #plan(changes: Changes, editLog?: () => void): PlannedChange | undefined {
+    this.#isChanging = true;
+    try {
+      editLog?.();
+    } finally {
+      this.#isChanging = false;
+    }
+    if (this.#background?.record !== this.#record) {
+      this.#completeBackground();
+    }
     this.#adoptInvalidations();
     const old = this.#record;
     const record = { ...old, recordingLog: this.#logFile.content, commitPosition: this.#commitPosition, ...changes };
@@ -253,13 +339,27 @@ export class MemberFiles {
     record.generation++;
     record.summary = this.summary.copy();
     record.latestTermId = Math.max(old.latestTermId, this.recordingLog.terms.at(-1)?.leadershipTermId ?? -1);
+    this.#supersedeBackground();
     const names: Name[] = [
-      FIRST_COPY,
+      this.#copies[0],
       ...(record.recordingLog === old.recordingLog ? [] : ([RECORDING_LOG_NAME] as const)),
       ...(record.vote === old.vote ? [] : ([NODE_STATE_FILE_NAME] as const)),
-      SECOND_COPY,
+      this.#copies[1],
     ];
     return { record, names };
+  }
+
+  /**
+   * Ends the rest of a `changeWithOneSync` before its second copy, because a later change follows. That change begins
+   * with the outdated copy, so the only current one is never overwritten.
+   */
+  #supersedeBackground(): void {
+    const change = this.#background;
+    if (change !== undefined) {
+      this.#write(change.record, change.names.slice(change.sync?.state === 'done' ? 1 : 0, -1));
+      this.#background = undefined;
+      this.#copies = [this.#copies[1], this.#copies[0]];
+    }
   }
 
   /**
@@ -269,7 +369,8 @@ export class MemberFiles {
   #completeBackground(): void {
     const change = this.#background;
     if (change !== undefined) {
-      this.#background = undefined;
+      // If this fails after a `changeWithOneSync`, the next change must still know which copy is outdated.
+      this.#background = change.record === this.#record ? change : undefined;
       const record = { ...change.record, commitPosition: this.#commitPosition };
       this.#write(record, change.names);
       change.names.length = 0;
@@ -304,7 +405,8 @@ export class MemberFiles {
     }
   }
 
-  #recover({ canRepair, initialTermId = -1, identify }: MemberFilesOptions, diskId: number): MemberRecord {
+  #recover(options: MemberFilesOptions, diskId: number): MemberRecord {
+    const { canRepair, deferWrites = Array.from, initialTermId = -1, identify } = options;
     const copies = readCopies(this.#files, this.#directory);
     const [recordingLog, nodeState] = [this.#read(RECORDING_LOG_NAME), this.#read(NODE_STATE_FILE_NAME)];
     const isNew = copies.length + nodeState.length === 0;
@@ -324,9 +426,17 @@ export class MemberFiles {
     // crash has interrupted a change.
     const wasAtRest = !isLost && copies.length === 2 && copies[0]?.generation === copies[1]?.generation;
     const damagedNames = wasAtRest ? NAMES.filter((name) => !this.#agrees(name, found)) : [];
+    deferWrites(this.#rewrite(record, damagedNames, isLost ? recordingLog : undefined));
+    return record;
+  }
 
-    // All files are written again, because a killed process or a failed sync may have left any file or directory entry
-    // only in the page cache.
+  /**
+   * Writes all files again, because a killed process or a failed sync may have left any file or directory entry only in
+   * the page cache. Each step blocks for at most two syncs.
+   *
+   * @param lostLog the content of recording.log, if the member has lost data.
+   */
+  *#rewrite(record: MemberRecord, damagedNames: readonly Name[], lostLog: Uint8Array | undefined): Task<void> {
     const [first = -1, second = -1] = COPY_NAMES.map(
       (name) => decodeRecord(this.#read(name), this.#pathOf(name))?.generation,
     );
@@ -335,17 +445,21 @@ export class MemberFiles {
       syncFile(this.#files, this.#pathOf(best));
     }
     this.#files.syncDirectory(this.#directory);
-    syncNamesAbove(this.#files, this.#directory);
-    if (isLost) {
+    yield* syncEachNameAbove(this.#files, this.#directory);
+    const names: Name[] = [RECORDING_LOG_NAME, NODE_STATE_FILE_NAME, worse, best];
+    if (lostLog !== undefined) {
+      yield 'SYNC_RECORD';
       // keeps the damaged file for a person to inspect
-      replaceFile(this.#files, `${this.#pathOf(RECORDING_LOG_NAME)}.damaged`, recordingLog);
+      replaceFile(this.#files, `${this.#pathOf(RECORDING_LOG_NAME)}.damaged`, lostLog);
       // The record is written first, because it notes that data was lost. The next write replaces the damaged files,
       // which are the only other evidence of that loss.
-      this.#write(record, [worse]);
+      names.unshift(worse);
     }
-    this.#write(record, [RECORDING_LOG_NAME, NODE_STATE_FILE_NAME, worse, best]);
+    for (const name of names) {
+      yield 'SYNC_RECORD';
+      this.#write(record, [name]);
+    }
     this.#reportRestored(damagedNames);
-    return record;
   }
 
   #agrees(name: Name, record: MemberRecord): boolean {

@@ -384,7 +384,7 @@ function isEdited(known: Entries, found: Entries): boolean {
  * copies is being written at any time.
  */
 export function storedMembers(files: Files, directory: string) {
-  const { memberId, configuration } = readCopies(files, directory).find((copy) => copy !== undefined) ?? {};
+  const { memberId, configuration } = readNewestCopy(files, directory) ?? {};
   if (memberId === undefined || configuration === undefined) {
     throw new AeronError('FILE_ACCESS', `the directory of the member has no intact record: path=${directory}`);
   }

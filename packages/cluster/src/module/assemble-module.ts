@@ -8,11 +8,12 @@
 
 import { resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import { Aeron } from '@aeron/client';
-import { failClosed } from '@aeron/client/internal';
+import { delay, failClosed } from '@aeron/client/internal';
 import { clusterEvents, findEvents, ServedDirectory } from '@aeron/codecs/internal';
 import {
   createIdleStrategy,
   type MarkFile,
+  type Platform,
   refuseNewerFiles,
   type Server,
   ServerErrors,
@@ -55,6 +56,9 @@ import { MemberInbox } from './peers/member-inbox.ts';
 /** The offset of the module's response stream id within the range of stream ids that belongs to one cluster. */
 const RESPONSE_STREAM_BASE = 120;
 const STREAMS_PER_CLUSTER = 100;
+const SLICE_NS = 500_000_000;
+/** Long enough for a sleeping driver and archive to have a duty cycle. */
+const SLICE_PAUSE_MS = 100;
 
 export type ModuleServer = Server & { readonly agent: ConsensusModuleAgent; readonly config: ConsensusModuleConfig };
 
@@ -98,6 +102,7 @@ export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleS
     keepAccessGuards(files, clusterDirectoryName, plan.policy);
     const errors = new ServerErrors(markFile, platform.clock, plan);
     let storedMembership: StoredMembership | undefined;
+    let writes: Iterable<string> = [];
     const memberFiles = new MemberFiles(platform, clusterDirectoryName, {
       canRepair: config.rejoinEnabled,
       identify: (record) => {
@@ -110,10 +115,29 @@ export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleS
       },
       initialTermId: candidateTermOfMarkFile(markFile),
       onError: errors.onError,
+      deferWrites: (task) => {
+        writes = task;
+      },
     });
+    await runInSlices(writes, platform, markFile);
     logger.memberId = storedMembership?.memberId;
     return connect(plan, { markFile, errors, memberFiles, storedMembership });
   });
+}
+
+/**
+ * Runs steps that block, and lets a driver in this thread work between them. On a slow disk, they together outlast the
+ * timeouts of its clients.
+ */
+async function runInSlices(steps: Iterable<string>, { clock, scheduler }: Platform, markFile: MarkFile): Promise<void> {
+  let startNs = clock.nanoTime();
+  for (const _ of steps) {
+    if (clock.nanoTime() - startNs >= SLICE_NS) {
+      markFile.updateActivity(clock.epochMs());
+      await delay(scheduler, SLICE_PAUSE_MS);
+      startNs = clock.nanoTime();
+    }
+  }
 }
 
 async function connect(plan: ConsensusModulePlan, resources: Resources): Promise<ModuleServer> {

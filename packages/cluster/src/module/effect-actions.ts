@@ -82,7 +82,7 @@ export class RuleRunner {
   };
 }
 
-function terminationBy(error: unknown): Error {
+export function terminationBy(error: unknown): Error {
   return isAeronError(error, 'TERMINATED')
     ? error
     : new AgentTerminationError(`the member can't continue: ${toError(error).message}`, { cause: error });

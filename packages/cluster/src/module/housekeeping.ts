@@ -4,7 +4,7 @@
 import { AgentTerminationError, NS_PER_MS } from '@aeron/core/internal';
 import type { ConsensusView } from '../consensus/consensus-rules.ts';
 import { logCommand } from './base/module-dependencies.ts';
-import type { EffectActions, EffectTargets } from './effect-actions.ts';
+import { type EffectActions, type EffectTargets, terminationBy } from './effect-actions.ts';
 import type { LogDependencies } from './log/log-dependencies.ts';
 import type { LogWatch } from './log/log-watch.ts';
 import { SnapshotProgress } from './log/module-snapshot.ts';
@@ -39,6 +39,7 @@ export class Housekeeping {
   readonly #snapshotSchedule: SnapshotSchedule;
   readonly #snapshotProgress: SnapshotProgress;
   readonly #fileRetention: FileRetention;
+  #measureAtNs = 0;
 
   constructor(dependencies: LogDependencies, parts: HousekeepingDependencies) {
     this.#dependencies = dependencies;
@@ -53,6 +54,7 @@ export class Housekeeping {
     if (this.#dependencies.archive.state !== 'CONNECTED') {
       throw new AgentTerminationError('the archive of this member is gone');
     }
+    this.#pollMemberFiles(nowNs);
     parts.links.poll(nowNs);
     parts.timeKeeper.poll();
     parts.divergence.poll(nowNs);
@@ -76,6 +78,20 @@ export class Housekeeping {
   /** Notes an error that has ended a duty cycle. */
   onFailure(error: Error): void {
     this.#parts.status.onFailure(error, this.#dependencies.platform.clock.nanoTime());
+  }
+
+  /** A member without a leader keeps measuring its disk, because the waits of an election depend on the time of a sync. */
+  #pollMemberFiles(nowNs: number): void {
+    const { config, memberFiles } = this.#dependencies;
+    try {
+      memberFiles.poll();
+    } catch (error) {
+      throw terminationBy(error);
+    }
+    if (this.#parts.view.leaderMemberId < 0 && nowNs >= this.#measureAtNs) {
+      this.#measureAtNs = nowNs + config.electionTimeoutNs;
+      memberFiles.measureSync();
+    }
   }
 
   #checkServicesAndLog(nowNs: number): void {

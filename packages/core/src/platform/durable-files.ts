@@ -64,7 +64,13 @@ export function startFileSync(files: Files, path: string, includesMetadata = fal
  * its content.
  */
 export function syncNamesAbove(files: Files, directory: string): void {
+  Array.from(syncEachNameAbove(files, directory));
+}
+
+/** As `syncNamesAbove`, but it yields before each sync. */
+export function* syncEachNameAbove(files: Files, directory: string): Generator<string, void, void> {
   for (let end = directory.lastIndexOf('/'); end >= 0; end = directory.lastIndexOf('/', end - 1)) {
+    yield 'SYNC_DIRECTORY';
     try {
       files.syncDirectory(directory.slice(0, end) || '/');
     } catch (error) {

@@ -3,7 +3,10 @@
  * The accidents that operators meet, as a table. An accident hits one member of a healthy cluster, and checks that
  * the cluster bears it. Some then last into the random faults.
  */
+import { electionSettings } from '@aeron/cluster/config/member-settings';
 import { type FileCopy, type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { NS_PER_MS, resolveSettings } from '@aeron/core/internal';
+import { failoverLimitMs, timeNextTerm } from '../failover.ts';
 import { createTally } from '../tally-service.ts';
 import { skewed } from './faults.ts';
 import type { Load } from './load.ts';
@@ -18,6 +21,8 @@ export interface Scene {
   expect(what: string, condition: () => boolean): Promise<void>;
   /** Keeps the supervisor from starting the member. It may end with an error, and counts as damaged. */
   takeOut(): void;
+  /** Kills a member, which stays down until the faults end. */
+  holdDown(node: SimulatedNode): void;
 }
 
 const YEAR_MS = 365 * 86_400_000;
@@ -25,6 +30,7 @@ const YEAR_MS = 365 * 86_400_000;
 const FAST_AGAIN_MS = 60_000;
 /** Enough for the mark files of a copied volume to become stale, and for an election. */
 const JOIN_MS = 16_000;
+const MAX_SYNC_MS = 2000;
 const SEGMENT_LENGTH = 64 * 1024;
 
 export const ACCIDENTS = {
@@ -65,6 +71,7 @@ export const ACCIDENTS = {
     scene.node.disk.slowSyncs(scene.cluster.random.pick([1000, 2000]));
     return expectFastService(scene);
   },
+  'failover-on-slow-disks': expectFailoverOnSlowDisks,
   'slow-cpu': (scene) => {
     scene.node.limitCpu(scene.cluster.random.pick([0.1, 0.3]));
     return expectServiceDespite(scene);
@@ -159,6 +166,28 @@ async function expectBoundedDisks(scene: Scene): Promise<void> {
     }
     return others.map(hasDeletedNewLog).every(Boolean);
   });
+}
+
+/** All disks become slow at once, as when they share a storage system. Then the leader dies. */
+async function expectFailoverOnSlowDisks(scene: Scene): Promise<void> {
+  const { cluster, load, plan } = scene;
+  const { random, nodes } = cluster;
+  const { leaderHeartbeatTimeoutNs } = resolveSettings(electionSettings, { properties: scene.node.properties });
+  const timeoutMs = leaderHeartbeatTimeoutNs && leaderHeartbeatTimeoutNs / NS_PER_MS;
+  // A commit can take three syncs, and a leader that commits nothing within its timeout steps down.
+  const mostMs = Math.min(MAX_SYNC_MS, Math.floor((timeoutMs ?? Number.POSITIVE_INFINITY) / 4));
+  const syncMs = 1 + (random.chance(0.5) ? skewed(random, mostMs) : random.nextInt(mostMs));
+  for (const { disk } of nodes) {
+    disk.slowSyncs(syncMs);
+  }
+  const index = load.sentCount;
+  await scene.expect('service on slow disks', () => load.answeredIndex >= index);
+  const leader = await cluster.awaitLeader();
+  const durationMs = await timeNextTerm(cluster, () => scene.holdDown(leader));
+  const limitMs = failoverLimitMs(syncMs, timeoutMs) + 100 * plan.stepMs + 40 * plan.delayMs;
+  if (durationMs > limitMs) {
+    throw new Error(`the failover is too slow: syncMs=${syncMs} durationMs=${durationMs} limitMs=${limitMs}`);
+  }
 }
 
 /** The cluster does not notice that its leader is slow in these ways. But a follower must slow nobody down. */

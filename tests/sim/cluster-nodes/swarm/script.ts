@@ -156,6 +156,7 @@ export class Script {
       load: this.load,
       node,
       expect: (what, condition) => this.#expect(what, condition),
+      holdDown: this.#holdDown,
       takeOut: () => {
         this.#supervisor.held.add(node);
         this.#supervisor.excuse(node);
@@ -316,17 +317,13 @@ export class Script {
     const { held } = this.#supervisor;
     const witnesses = cluster.random.shuffle(cluster.nodes.filter((other) => other !== node));
     const lagging = witnesses.splice(0, witnesses.length / 2);
-    const holdDown = (other: SimulatedNode): void => {
-      held.add(other);
-      other.kill();
-    };
-    lagging.forEach(holdDown);
+    lagging.forEach(this.#holdDown);
     const { sentCount } = this.load;
     const endMs = cluster.nowMs + WITNESS_MS;
     await cluster.until(() => this.load.answeredIndex >= sentCount || cluster.nowMs > endMs);
     this.#rememberFiles();
     await cluster.advance(this.load.burst());
-    witnesses.forEach(holdDown);
+    witnesses.forEach(this.#holdDown);
     await damage();
     await cluster.advance(REBOOT_MS);
     for (const other of [node, ...lagging]) {
@@ -336,6 +333,11 @@ export class Script {
     this.#count('last witness');
     await cluster.advance(WITNESS_MS);
   }
+
+  readonly #holdDown = (node: SimulatedNode): void => {
+    this.#supervisor.held.add(node);
+    node.kill();
+  };
 
   #rememberFiles(): void {
     const { faults } = this.#plan;

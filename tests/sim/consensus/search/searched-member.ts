@@ -211,6 +211,7 @@ export class SearchedMember {
       this.#step({ type: 'logProgress', recordedPosition: position, polledPosition: this.#rules.pollLimit });
       this.#step({
         type: 'localStatus',
+        syncMs: 0,
         intervalMs: 0,
         diskLevel: 0,
         hasHeardClient: false,

@@ -9,16 +9,18 @@ import { type MemberConfiguration, type StoredMembership, withMovesOf } from '..
 import { type Voters, votersOf } from '../../consensus/configuration.ts';
 import type { MemberFiles } from '../../files/member-files.ts';
 
+type Store = Pick<MemberFiles, 'change' | 'changeWithOneSync'>;
+
 export class CurrentMembership {
   readonly memberId: number;
   configuration: MemberConfiguration;
   voters: Voters;
   /** All members, this one included. */
   members: readonly ClusterMember[];
-  readonly #memberFiles: Pick<MemberFiles, 'change'>;
+  readonly #memberFiles: Store;
   #listeners: readonly (() => void)[] = [];
 
-  constructor(memberFiles: Pick<MemberFiles, 'change'>, { configuration, memberId }: StoredMembership) {
+  constructor(memberFiles: Store, { configuration, memberId }: StoredMembership) {
     this.#memberFiles = memberFiles;
     this.memberId = memberId;
     this.configuration = configuration;
@@ -67,15 +69,19 @@ export class CurrentMembership {
   /**
    * Stores a configuration. Addresses that are newer in the present configuration are kept; see `withMovesOf`.
    *
-   * @param editLog see `MemberFiles.change`.
+   * @param addTerm adds a term to the recording log in the same step. An election waits for that, so it takes one sync.
    */
-  store(next: MemberConfiguration, editLog?: () => void): void {
+  store(next: MemberConfiguration, addTerm?: () => void): void {
     const old = this.configuration;
     const configuration = withMovesOf(next, old, this.memberId);
     const textOf = ({ changeTermId, members }: MemberConfiguration): string => JSON.stringify([changeTermId, members]);
     const hasChanged = textOf(configuration) !== textOf(old);
-    if (hasChanged || configuration.termId !== old.termId || editLog !== undefined) {
-      this.#memberFiles.change({ configuration }, editLog);
+    if (hasChanged || configuration.termId !== old.termId || addTerm !== undefined) {
+      if (addTerm === undefined) {
+        this.#memberFiles.change({ configuration });
+      } else {
+        this.#memberFiles.changeWithOneSync({ configuration }, addTerm);
+      }
       this.configuration = configuration;
     }
     if (hasChanged) {

@@ -82,6 +82,7 @@ export class LogWatch {
     return {
       type: 'localStatus',
       intervalMs,
+      syncMs: this.#dependencies.memberFiles.syncTimer.syncMs,
       ...info,
       publishedPosition: publication?.position ?? 0,
       receivesLiveLog: image !== undefined && image.activeTransportCount > 1,

@@ -6,11 +6,12 @@ import {
   AeronError,
   type ComponentLogger,
   ConfigurationError,
+  formatDurationNs,
   isAeronError,
+  NS_PER_MS,
   type Task,
   toError,
   until,
-  within,
 } from '@aeron/core/internal';
 import type { Configuration } from '../../consensus/configuration.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
@@ -34,6 +35,8 @@ const COPY_PAUSE_MS = 5000;
 /** The longest time for which retention waits for copies. Otherwise a series of copies could block it for ever. */
 const LONGEST_COPY_HOLD_NS = 600e9;
 const LOW_DISK_RETENTION_INTERVAL_NS = 1e9;
+/** The most syncs in a row between a request for a transfer and the new term. */
+const TRANSFER_SYNC_COUNT = 12;
 
 export class Maintenance {
   /** While true, retention runs soon after each snapshot, and does not wait for copies of the services' files. */
@@ -85,14 +88,7 @@ export class Maintenance {
 
   /** @param outcome gets the id of the new leader. */
   transferLeadership(transfereeId: number, outcome: Outcome<number>): void {
-    const { config, platform } = this.#dependencies;
-    const task = within(
-      platform.clock,
-      config.leadershipTransferTimeoutNs,
-      'timed out waiting for the leadership transfer:',
-      this.#transferLeadership(transfereeId),
-    );
-    this.#transfers.add(task, outcome);
+    this.#transfers.add(this.#transferLeadership(transfereeId), outcome);
   }
 
   purge(options: PurgeOptions, outcome: Outcome<PurgeResult>): void {
@@ -135,16 +131,21 @@ export class Maintenance {
   *#transferLeadership(transfereeId: number): Task<number> {
     const { streams, submit } = this.#dependencies;
     const view = this.#view;
-    yield* until('AWAIT_SNAPSHOT', () => view.role !== 'LEADER' || view.moduleState !== 'SNAPSHOT' || undefined);
+    const startNs = this.#dependencies.platform.clock.nanoTime();
+    yield* this.#awaitTransfer(
+      startNs,
+      'AWAIT_SNAPSHOT',
+      () => view.role !== 'LEADER' || view.moduleState !== 'SNAPSHOT',
+    );
     const { leadershipTermId } = view;
     this.#transferFailure = undefined;
     submit({ type: 'transferLeadership', transfereeId, logPosition: streams.publication?.position ?? 0 });
     const hasNewLeader = (): boolean => view.leadershipTermId > leadershipTermId && view.electionState === 'CLOSED';
-    yield* until('AWAIT_LEADER', () => {
+    yield* this.#awaitTransfer(startNs, 'AWAIT_LEADER', () => {
       if (this.#started.inbox.isQuorumStopped(view.voters)) {
         this.#transferFailure ??= 'the other members have stopped';
       }
-      return hasNewLeader() || this.#transferFailure;
+      return hasNewLeader() || this.#transferFailure !== undefined;
     });
     if (!hasNewLeader() || view.role === 'LEADER') {
       throw new AeronError(
@@ -153,6 +154,21 @@ export class Maintenance {
       );
     }
     return view.leaderMemberId;
+  }
+
+  /** Waits for one step of a transfer. The timeout leaves out the time that the syncs of an election take. */
+  *#awaitTransfer(startNs: number, step: string, isDone: () => boolean): Task<void> {
+    const { config, memberFiles, platform } = this.#dependencies;
+    while (!isDone()) {
+      const syncNs = Math.round(memberFiles.syncTimer.syncMs) * NS_PER_MS;
+      // A disk that is slower than the heartbeat timeout has stalled, and is not waited for.
+      const diskNs = syncNs < config.leaderHeartbeatTimeoutNs ? TRANSFER_SYNC_COUNT * syncNs : 0;
+      if (platform.clock.nanoTime() - startNs > config.leadershipTransferTimeoutNs + diskNs) {
+        const details = `step=${step} timeout=${formatDurationNs(config.leadershipTransferTimeoutNs)}`;
+        throw new AeronError('TIMEOUT', `timed out waiting for the leadership transfer: ${details}`);
+      }
+      yield step;
+    }
   }
 
   *#changeMembers(configuration: Configuration, leadershipTermId: number): Task<void> {

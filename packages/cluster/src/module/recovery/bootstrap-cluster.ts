@@ -57,8 +57,8 @@ export class ClusterBootstrap {
 
   /**
    * Decides how this member answers a `DiskQuery`. A member that is still listening for an existing cluster does not
-   * answer, because the other members would use its disk id to bootstrap a cluster that includes it. They will repeat
-   * their query. A restored member does answer while it listens, but without its disk id. Members with a higher member
+   * answer, because the other members would use its disk id to bootstrap a cluster that includes it. It answers
+   * afterwards. A restored member does answer while it listens, but without its disk id. Members with a higher member
    * id then leave the bootstrap to the restored member.
    *
    * @returns the disk id for the answer: 0 to withhold the id, and undefined to send no answer.

@@ -71,7 +71,7 @@ export function* installSnapshot(disk: Disk, installation: Installation): Task<b
     logOrigin: undefined,
     commitPosition: 0,
   };
-  memberFiles.change({ ...cleared, vote, isRejoining, retiredRecordingIds }, () => {
+  joinIncarnation(disk, incarnationId, { ...cleared, vote, isRejoining, retiredRecordingIds }, () => {
     const { snapshots, logRecordingId: recordingId } = start;
     recordingLog.truncate(NULL_VALUE, 0);
     memberFiles.summary.forgetFrom(0);
@@ -83,7 +83,6 @@ export function* installSnapshot(disk: Disk, installation: Installation): Task<b
       recordingLog.storeTerm({ recordingId, leadershipTermId, termBaseLogPosition, timestamp });
     }
   });
-  joinIncarnation(disk, incarnationId);
   return true;
 }
 

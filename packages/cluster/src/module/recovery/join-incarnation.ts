@@ -53,24 +53,25 @@ export function* findIncarnation(dependencies: ModuleDependencies, member: Start
 /**
  * Stores the id of the incarnation that the member has bootstrapped or joined.
  * @param more further changes to the member's record, which are stored in the same step.
+ * @param editLog see `MemberFiles.change`. With it, the changes are stored even if the incarnation stays the same.
  */
 export function joinIncarnation(
   { config, memberFiles, logger }: ModuleDependencies,
   incarnationId: number,
   more: Parameters<ModuleDependencies['memberFiles']['change']>[0] = {},
+  editLog?: () => void,
 ): void {
-  if (incarnationId !== memberFiles.record.incarnationId) {
-    memberFiles.change({
-      incarnationId,
-      stranger: undefined,
-      ...more,
-      ...(incarnationId === NO_INCARNATION && { origin: undefined }),
-    });
-    if (incarnationId !== NO_INCARNATION) {
-      logger.log(
-        'MEMBERSHIP',
-        `member ${config.clusterMemberId} belongs to the cluster with incarnationId=${incarnationText(incarnationId)}`,
-      );
-    }
+  const isNew = incarnationId !== memberFiles.record.incarnationId;
+  if (isNew) {
+    const noOrigin = incarnationId === NO_INCARNATION && { origin: undefined };
+    memberFiles.change({ incarnationId, stranger: undefined, ...more, ...noOrigin }, editLog);
+  } else if (editLog !== undefined) {
+    memberFiles.change(more, editLog);
+  }
+  if (isNew && incarnationId !== NO_INCARNATION) {
+    logger.log(
+      'MEMBERSHIP',
+      `member ${config.clusterMemberId} belongs to the cluster with incarnationId=${incarnationText(incarnationId)}`,
+    );
   }
 }

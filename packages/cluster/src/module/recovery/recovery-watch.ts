@@ -143,10 +143,11 @@ export class RecoveryWatch {
       yield* this.#transferLeadership();
       throw restartRequest(reason);
     }
-    const isScrubDue = nowNs >= this.#scrubAtNs;
+    // A scrub would complete a background change with blocking syncs, so it lets that change finish first.
+    const isScrubDue = nowNs >= this.#scrubAtNs && !memberFiles.isStoring;
     if (isScrubDue) {
       this.#scrubAtNs = nowNs + SCRUB_INTERVAL_NS;
-      yield* this.#scrub();
+      memberFiles.scrub();
     }
     if (this.#view.electionState !== 'CLOSED') {
       yield* this.#checkReach();
@@ -156,20 +157,6 @@ export class RecoveryWatch {
     if (isScrubDue && memberFiles.record.incarnationId === NO_INCARNATION) {
       yield* this.#findIncarnation();
     }
-  }
-
-  /**
-   * A scrub would complete a background change with blocking syncs, so it lets that change finish first. The wait has a
-   * limit, because the task of the change may have been cancelled.
-   */
-  *#scrub(): Task<void> {
-    const { memberFiles, platform } = this.#dependencies;
-    const endNs = platform.clock.nanoTime() + CHECK_INTERVAL_NS;
-    yield* until(
-      'AWAIT_EARLIER_CHANGE',
-      () => !memberFiles.isStoring || platform.clock.nanoTime() >= endNs || undefined,
-    );
-    memberFiles.scrub();
   }
 
   *#checkDurable(): Task<void> {

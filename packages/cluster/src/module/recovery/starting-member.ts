@@ -47,6 +47,8 @@ export class StartingMember {
   readonly #configurations: ConfigurationExchange;
   readonly #bootstrap: ClusterBootstrap;
   readonly #waitReporter: WaitReporter;
+  /** The last query of each member that waits for an answer, because this member is still listening. */
+  readonly #openQueries = new Map<number, DiskQuery>();
   #ownReport: OwnReport = {};
   /** The answers to the last recovery probe. */
   #reports: readonly DiskReport[] = [];
@@ -93,6 +95,7 @@ export class StartingMember {
     const nowNs = platform.clock.nanoTime();
     this.#configurations.poll(nowNs);
     this.#bootstrap.onInboxRead(nowNs);
+    this.#answerQueries();
   }
 
   /** Call it before the active member takes over. */
@@ -192,7 +195,8 @@ export class StartingMember {
       },
       recoveryProbe: (message) => {
         if (message.type === 'DiskQuery') {
-          this.#answer(message);
+          this.#bootstrap.onDiskQuery(message);
+          this.#openQueries.set(message.memberId, message);
         } else {
           this.#peers.recoveryProbe.onMessage(message);
         }
@@ -202,12 +206,14 @@ export class StartingMember {
     knownTermId: () => Number.POSITIVE_INFINITY,
   };
 
-  #answer(query: DiskQuery): void {
-    this.#bootstrap.onDiskQuery(query);
+  #answerQueries(): void {
     const diskId = this.#bootstrap.diskIdForAnswer();
     if (diskId !== undefined) {
       const hasLostData = this.#ownReport.hasLostData === true || this.#disk.memberFiles.record.isRejoining;
-      this.#peers.recoveryProbe.answer(query, { ...this.#ownReport, diskId, hasLostData });
+      for (const query of this.#openQueries.values()) {
+        this.#peers.recoveryProbe.answer(query, { ...this.#ownReport, diskId, hasLostData });
+      }
+      this.#openQueries.clear();
     }
   }
 
