@@ -16,7 +16,7 @@ import {
   storedForm,
 } from '@aeron/core/internal';
 import type { MemberConfiguration } from '../consensus/addresses.ts';
-import type { TermIdentity } from '../files/log-history.ts';
+import type { TermIdentity } from '../files/log-summary.ts';
 import { CONFIGURATION_NAMES } from '../files/member-record.ts';
 import { isFileName, type ListedFile } from '../files/service-file-list.ts';
 
