@@ -73,3 +73,9 @@ it('the thread that starts a member loads its service container, but no consensu
   expect(sources).not.toContain('src/module/consensus-module.ts');
   expect(sources).not.toContain('src/tools/commands.ts');
 });
+
+it('what a service’s thread imports from the driver has its settings, but none of its agents', () => {
+  const { sources } = loadedBy('module', '@aeron/driver/internal');
+  expect(sources).toContain('src/config/driver-config.ts');
+  expect(sources.filter((source) => /^src\/(conductor|sender)\//.test(source))).toEqual([]);
+});
