@@ -59,7 +59,7 @@ export function markdownTable(head: readonly string[], lines: readonly (readonly
   return [escaped(head), `| ${rule.join(' | ')} |`, ...lines.map(escaped)].join('\n');
 }
 
-export function summaryText(summary: Summary | undefined): string {
+function summaryText(summary: Summary | undefined): string {
   if (summary === undefined) {
     return NOTHING;
   }
@@ -67,7 +67,7 @@ export function summaryText(summary: Summary | undefined): string {
   return min === max ? numberText(median) : `${numberText(median)} (${numberText(min)}–${numberText(max)})`;
 }
 
-export function ratioText(ratio: number | undefined): string {
+function ratioText(ratio: number | undefined): string {
   return ratio === undefined ? NOTHING : ratio.toFixed(2);
 }
 
