@@ -15,6 +15,7 @@ import { chooseTopicsPlan, TopicsRun } from './cluster-nodes/topics/topics-run.t
 import { ClusterSimulation } from './consensus/cluster-simulation.ts';
 import { ElectionStorm } from './consensus/election-storm.ts';
 import { RightsRun } from './hostile/rights-run.ts';
+import { MemoryRun } from './memory/memory-run.ts';
 import { ipcPlan } from './scenarios/ipc-scenario.ts';
 import { type RunSummary, Simulation } from './simulation.ts';
 import { UdpSimulation } from './udp/udp-simulation.ts';
@@ -42,6 +43,7 @@ export const SCENARIOS: Readonly<Record<string, (seed: number) => SimulatedRun>>
   rights: (seed) => new RightsRun(seed),
   settings: (seed) => new SettingsRun(seed),
   ipc: (seed) => new Simulation(seed, ipcPlan),
+  memory: (seed) => new MemoryRun(seed),
   udp: (seed) => new UdpSimulation(seed),
   'udp-secure': (seed) => new UdpSimulation(seed, true),
   'cluster-secure': (seed) => new SwarmRun(seed, undefined, true),

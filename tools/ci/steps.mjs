@@ -16,6 +16,7 @@ const LONG_SCENARIOS = [
   'cluster-secure',
   'diagnoses',
   'gateways',
+  'memory',
   'rights',
   'settings',
   'storage',

@@ -15,8 +15,7 @@ const STEP_LENGTH = 1024 * 1024;
 const STEPS_PER_CALL = 8;
 /**
  * A step that takes longer than this counts as slow. On a disk, reserving one step takes microseconds. On a file system
- * in memory, it takes as long as writing the bytes, and each step is slower than the one before
- * (docs/internals/archive.md#syncs).
+ * in memory, it takes as long as writing the bytes (docs/internals/archive.md#syncs).
  */
 const STEP_MAX_NS = 150_000;
 /**
@@ -55,13 +54,14 @@ export class NextSegment {
 
   /** Reserves up to `length` bytes in total. Stops if the disk has no room, or takes too long. */
   reserve(length: number, segmentFileLength: number): void {
-    for (let steps = STEPS_PER_CALL; steps > 0 && this.#isReserving && this.#reservedLength < length; steps--) {
+    const end = Math.min(length, segmentFileLength);
+    for (let steps = STEPS_PER_CALL; steps > 0 && this.#isReserving && this.#reservedLength < end; steps--) {
       try {
         if (!this.#hasRoomForStep(segmentFileLength)) {
           return;
         }
         const startNs = this.#clock.nanoTime();
-        this.#file.allocate(Math.min(this.#reservedLength + STEP_LENGTH, segmentFileLength));
+        this.#file.allocate(Math.min(this.#reservedLength + STEP_LENGTH, segmentFileLength), this.#reservedLength);
         this.#reservedLength += STEP_LENGTH;
         this.#slowSteps = this.#clock.nanoTime() - startNs < STEP_MAX_NS ? 0 : this.#slowSteps + 1;
         this.#isReserving = this.#slowSteps < MAX_SLOW_STEPS_IN_A_ROW;

@@ -113,7 +113,7 @@ export const ERROR_CODES = /* @__PURE__ */ widenTexts({
   CNC_VERSION: { category: 'ERROR', doc: 'The command-and-control file was written by an incompatible version.' },
   CNC_CORRUPT: { category: 'ERROR', doc: 'The command-and-control file is truncated or has invalid lengths.' },
   LOG_BUFFER_CORRUPT: { category: 'ERROR', doc: 'A log buffer file is truncated or has invalid metadata.' },
-  STORAGE_SPACE: { category: 'ERROR', doc: 'The file system is full.' },
+  STORAGE_SPACE: { category: 'ERROR', doc: 'The file system is full, or a memory limit is reached.' },
   FILE_ACCESS: { category: 'ERROR', doc: 'A file or directory is missing, or access is denied.' },
   FORMAT_TOO_NEW: { category: 'ERROR', doc: 'A newer release has written the file or message. Install that release.' },
   MAPPING: { category: 'ERROR', doc: 'A file could not be mapped into memory.' },

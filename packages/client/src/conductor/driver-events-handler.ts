@@ -137,6 +137,7 @@ export class DriverEventsHandler implements EventHandlers {
     const frame = publicationErrorFrame(event);
     for (const publication of resources.publications()) {
       if (publication.originalRegistrationId === frame.registrationId) {
+        publication.rejection = frame.errorMessage;
         callbacks.onPublicationError(frame);
       }
     }

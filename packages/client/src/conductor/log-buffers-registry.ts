@@ -68,7 +68,8 @@ export class LogBuffersRegistry {
     const { platform, settings } = this.#config;
     try {
       const log = LogBuffers.map(platform.mapper, path);
-      if (settings.preTouchMappedMemory) {
+      // Touching a sparse log takes memory that the driver has not booked, so a memory limit could end the process.
+      if (settings.preTouchMappedMemory && !(log.isSparse && platform.files.memoryLimit(path) !== undefined)) {
         log.preTouch();
       }
       this.#logs.set(id, log);

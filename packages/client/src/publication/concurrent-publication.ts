@@ -130,7 +130,7 @@ export class ConcurrentPublication extends Publication {
     }
     // A plain load without memory order is enough. The limit only decides whether the following stores happen, and a
     // CPU never makes a store visible before its condition is known.
-    this.counterValues.getInt64Into(this.positionLimitOffset, this.limit);
+    this.counterValues.getInt64Into(this.positionLimitOffset, this.limit.value);
     const { log } = this;
     shutWindow(log);
     const result = seekTail(log);
@@ -139,11 +139,15 @@ export class ConcurrentPublication extends Publication {
     if (result < 0) {
       return result;
     }
-    if (position < (this.limit[0] as number)) {
-      openWindow(log, this.limit);
+    if (position < (this.limit.value[0] as number)) {
+      openWindow(log, this.limit.value);
+      if (position + length > (this.limit.value[0] as number)) {
+        this.limit.onPassing();
+      }
       return 0;
     }
     this.windowWatch.want();
+    this.limit.onReached();
     return backPressureStatus(log, position, length);
   }
 }

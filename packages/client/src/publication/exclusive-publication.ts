@@ -203,16 +203,20 @@ export class ExclusivePublication extends Publication {
     }
     // A plain load without memory order is enough. The limit only decides whether the following stores happen, and a
     // CPU never makes a store visible before its condition is known.
-    this.counterValues.getInt64Into(this.positionLimitOffset, this.limit);
+    this.counterValues.getInt64Into(this.positionLimitOffset, this.limit.value);
     const { log } = this;
     shutWindow(log);
     // The position is computed inline, because V8 would allocate it on the heap if a call returned it.
     const position = log.termBeginPosition + log.termOffset;
-    if (position < (this.limit[0] as number)) {
-      openWindow(log, this.limit);
+    if (position < (this.limit.value[0] as number)) {
+      openWindow(log, this.limit.value);
+      if (position + length > (this.limit.value[0] as number)) {
+        this.limit.onPassing();
+      }
       return 0;
     }
     this.windowWatch.want();
+    this.limit.onReached();
     return backPressureStatus(log, position, length);
   }
 }

@@ -45,6 +45,7 @@ import {
   NOT_CONNECTED,
   offerAdvice,
 } from './offer-result.ts';
+import { PublisherLimit } from './publisher-limit.ts';
 
 /** See conductor/deliveries.ts. */
 export interface DeliveryConductor {
@@ -142,6 +143,8 @@ export abstract class Publication {
 
   /** @internal The position at which the publication was closed. */
   closedPosition = 0;
+  /** @internal The last reason that a receiver has given for rejecting the stream. */
+  rejection: string | undefined;
   /** @internal */
   readonly turns: Turns;
 
@@ -153,11 +156,8 @@ export abstract class Publication {
   protected readonly counterValues: AtomicBuffer;
   /** @internal */
   protected readonly positionLimitOffset: number;
-  /**
-   * The flow-control limit is read into this array, because V8 would allocate the number on the heap if a call returned
-   * it. @internal
-   */
-  protected readonly limit: Float64Array = new Float64Array(1);
+  /** @internal */
+  protected readonly limit: PublisherLimit;
   /** @internal */
   protected readonly dataWaitQueue: WaitQueue = NO_WAIT_QUEUE;
   /**
@@ -169,8 +169,7 @@ export abstract class Publication {
   /** @internal */
   protected revokes = false;
 
-  readonly #text = new MessageText();
-  readonly #textTwo = new MessageText();
+  readonly #texts = [new MessageText(), new MessageText()] as const;
   readonly #pair: readonly [DirectBufferVector, DirectBufferVector] = [
     new DirectBufferVector(),
     new DirectBufferVector(),
@@ -204,6 +203,7 @@ export abstract class Publication {
     const { waits } = parameters.conductor;
     this.turns = waits.turns;
     this.dataWaitQueue = logWaitQueue(waits.file, log.metadata, 'data');
+    this.limit = new PublisherLimit(logWaitQueue(waits.file, log.metadata, 'consumed'));
     this.#window = new WakeSource(waits);
     this.windowWatch = waits.watch(logWaitQueue(waits.file, log.metadata, 'window'), 'on-demand', this.#window);
     this.#queue = new OfferQueue(this, parameters.conductor, this.#window);
@@ -638,16 +638,16 @@ export abstract class Publication {
     }
     if (typeof offset === 'number' && second !== undefined && typeof second !== 'function') {
       const first = message as MessageRange;
-      this.#pair[0].reset(this.#bytesOf(first, this.#text), offset, length ?? lengthOf(first) - offset);
-      this.#pair[1].reset(this.#bytesOf(second, this.#textTwo), secondOffset ?? 0, secondLength ?? lengthOf(second));
+      this.#pair[0].reset(this.#bytesOf(first, this.#texts[0]), offset, length ?? lengthOf(first) - offset);
+      this.#pair[1].reset(this.#bytesOf(second, this.#texts[1]), secondOffset ?? 0, secondLength ?? lengthOf(second));
       return this.closed ? CLOSED : this.offerVectors(this.#pair, checkedPartsLength(this.#pair), supplier);
     }
     return this.#offerOther(message as DataView, offset, length, second);
   }
 
   #offerText(message: string, supplier: ReservedValueSupplier | undefined): number {
-    const length = this.#text.encode(message);
-    const { buffer } = this.#text; // Read the buffer only now, because `encode` may have replaced it.
+    const length = this.#texts[0].encode(message);
+    const { buffer } = this.#texts[0]; // Read the buffer only now, because `encode` may have replaced it.
     const result = supplier === undefined ? this.offerShort(buffer, 0, length) : TRY_OTHERWISE;
     return result === TRY_OTHERWISE ? this.offerRange(buffer, 0, length, supplier) : result;
   }
@@ -667,7 +667,7 @@ export abstract class Publication {
     const supplier = typeof offset === 'function' ? offset : typeof second === 'function' ? second : undefined;
     if (message instanceof DataView) {
       const start = typeof offset === 'number' ? offset : 0;
-      return this.offerRange(this.#text.bytesOf(message), start, length ?? message.byteLength - start, supplier);
+      return this.offerRange(this.#texts[0].bytesOf(message), start, length ?? message.byteLength - start, supplier);
     }
     throw new AeronError('INVALID_ARGUMENT', `unsupported message: message=${String(message)}`);
   }

@@ -144,10 +144,10 @@ export class IngressMembers {
     }
   }
 
-  /** Lists the members, each with the media driver's last error, if any. */
+  /** Lists the members, each with its last problem, if any. */
   toString(): string {
     const texts = this.#candidates.map(
-      ({ ingress: { channel, error } }) => `${channel}${error === undefined ? '' : ` (${error.message})`}`,
+      ({ ingress: { channel, problem } }) => `${channel}${problem === undefined ? '' : ` (${problem})`}`,
     );
     return texts.join(', ');
   }

@@ -78,6 +78,12 @@ export class MemberIngress {
     return this.#pending !== undefined && this.#publication === undefined && this.error === undefined;
   }
 
+  /** Why the member has rejected the publication, or else why the client's own media driver has. */
+  get problem(): string | undefined {
+    const rejection = this.#publication?.rejection;
+    return rejection === undefined ? this.error?.message : `the member rejects this client: ${rejection}`;
+  }
+
   get isClosed(): boolean {
     return this.#retryAtNs === Number.POSITIVE_INFINITY;
   }

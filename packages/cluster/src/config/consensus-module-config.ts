@@ -5,7 +5,7 @@
  *
  * @source aeron-cluster/ConsensusModule.Context
  */
-import { ChannelUri, defaultAeronDirectory, fittingTermLength } from '@aeron/codecs/internal';
+import { allowedSpace, ChannelUri, defaultAeronDirectory, fittingTermLength } from '@aeron/codecs/internal';
 import {
   ConfigurationError,
   createIdleStrategy,
@@ -112,12 +112,13 @@ const RULES: readonly SettingsRule<Settings>[] = [
  */
 export function resolveConsensusModuleConfig(
   sources: SettingsSources<typeof consensusModuleSettings>,
-  { host, files }: { readonly host: Host; readonly files: Pick<Files, 'canonical' | 'totalSpace'> },
+  { host, files }: { readonly host: Host; readonly files: Pick<Files, 'canonical' | 'totalSpace' | 'memoryLimit'> },
 ): ConsensusModuleConfig {
   const given = resolveSettings(consensusModuleSettings, sources, RULES);
   const aeronDirectoryName = files.canonical(given.aeronDirectoryName ?? defaultAeronDirectory(host));
   const properties = { ...sources.properties };
-  const termLength = fittingTermLength(files.totalSpace(aeronDirectoryName));
+  // A memory limit counts too, because an election needs several logs of this length, which may all be full.
+  const termLength = fittingTermLength(allowedSpace(files, aeronDirectoryName));
   if (termLength !== undefined) {
     properties['aeron.cluster.log.channel'] ??= `aeron:udp?term-length=${termLength}`;
   }

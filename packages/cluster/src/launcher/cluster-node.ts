@@ -6,6 +6,7 @@
  *
  * @source aeron-cluster/ClusteredMediaDriver
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Archive } from '@aeron/archive';
 import { archiveSettings } from '@aeron/archive/internal';
@@ -14,9 +15,7 @@ import {
   type AgentInvoker,
   type ComponentLogger,
   createIdleStrategy,
-  type FileMapper,
   type Job,
-  type MappedFile,
   NS_PER_MS,
   nodePlatform,
   type Platform,
@@ -43,6 +42,7 @@ import {
   withNodeDefaults,
 } from './node-defaults.ts';
 import { startServiceThread } from './service-thread.ts';
+import { sharedLogMapper } from './shared-log-mapper.ts';
 import {
   closeInReverse,
   endingOnlyByFailure,
@@ -182,7 +182,7 @@ class NodeLauncher {
     if (this.#has('module')) {
       options.logger.memberId = expectedMemberId(this.#sources, platform);
     }
-    const mapper = this.#invokesDriver ? sharedLogMapper(platform.mapper) : platform.mapper;
+    const mapper = this.#invokesDriver ? sharedLogMapper(platform) : platform.mapper;
     this.#platform = threadPlatform({ ...platform, mapper });
     alignTimers(this.#platform, performance.timeOrigin + performance.now());
     this.#agent = new NodeAgent(this.#platform);
@@ -347,43 +347,4 @@ export class NodeAgent implements Agent {
   doWork(): number {
     return this.schedule.doWork();
   }
-}
-
-// Driver, archive and module of a node run in one thread, and map the same log buffers. This mapper gives them one
-// shared mapping, so that each page is faulted in and counted as resident only once. The path is a safe key, because it
-// names the same log buffer as long as the node's own driver runs.
-
-export function sharedLogMapper(mapper: FileMapper): FileMapper {
-  const logs = new Map<string, { readonly file: MappedFile; readonly users: Set<MappedFile> }>();
-  return {
-    name: mapper.name,
-    create: (path, length, options) => mapper.create(path, length, options),
-    map(path, options) {
-      if (!path.endsWith('.logbuffer') || options.offset !== undefined || options.length !== undefined) {
-        return mapper.map(path, options);
-      }
-      const log = logs.get(path) ?? { file: mapper.map(path, { access: 'read-write' }), users: new Set() };
-      const { file, users } = log;
-      const user: MappedFile = {
-        path,
-        length: file.length,
-        memoryOffset: file.memoryOffset,
-        get memory() {
-          return file.memory;
-        },
-        // No power cut needs this sync, because log buffers do not outlive the machine. `MappedFile` requires it.
-        sync: () => file.sync(),
-        discard: (offset, length) => file.discard(offset, length),
-        unmap() {
-          if (users.delete(user) && users.size === 0) {
-            logs.delete(path);
-            file.unmap();
-          }
-        },
-      };
-      logs.set(path, log);
-      users.add(user);
-      return user;
-    },
-  };
 }

@@ -27,7 +27,7 @@ export async function examineConfig(
       checkMemberCount(config),
       ...findings,
       ...(await checkSecurity({ config, driver }, others, platform)),
-      checkSharedMemory(config, driver, platform.files.usableSpace(driver.aeronDirectoryName)),
+      checkSharedMemory(config, driver, platform),
     ];
   } catch (error) {
     if (!isAeronError(error)) {
@@ -308,7 +308,9 @@ function found(level: Finding['level'], text: string): Finding {
 const MIB = 2 ** 20;
 const TERMS_PER_STREAM = 3;
 
-function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, freeBytes: number): Finding {
+function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, { files }: Platform): Finding {
+  const freeBytes = files.usableSpace(driver.aeronDirectoryName);
+  const limit = files.memoryLimit(driver.aeronDirectoryName);
   const stream = (channel: string): number => streamLength(channel, driver);
   const peerCount = config.members.length - 1;
   const partCount = config.serviceCount + 1;
@@ -321,13 +323,20 @@ function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, 
   // member's replay of its own log, and the leader's replay to each follower. Snapshots add streams to write them and
   // to read them back.
   const peak = needed + (2 + peerCount) * stream(config.logChannel) + 2 * partCount * stream(config.snapshotChannel);
-  const lengths = { free: freeBytes, needed, peak, perClient: 2 * stream(config.ingressChannel) };
+  const lengths = {
+    ...(limit && { memoryLimit: limit.limitBytes }),
+    free: freeBytes,
+    needed,
+    peak,
+    perClient: 2 * stream(config.ingressChannel),
+  };
   const sizes = Object.entries(lengths).map(([name, length]) => `${name}=${Math.ceil(length / MIB)}m`);
   const details = `${sizes.join(' ')} directory=${driver.aeronDirectoryName}`;
-  if (freeBytes >= peak) {
+  // Under a memory limit, sparse logs take only what there is.
+  if (freeBytes >= (limit !== undefined && driver.termBufferSparseFile ? cncFileLength(driver) + 2 * control : peak)) {
     return { level: 'ok', check: 'shared memory', text: details };
   }
-  const advice = 'Raise shm_size, or shorten the terms in aeron.cluster.log.channel and aeron.ipc.term.buffer.length.';
+  const advice = `Raise ${limit === undefined ? 'shm_size' : 'the memory limit'}, or shorten the terms in aeron.cluster.log.channel and aeron.ipc.term.buffer.length.`;
   return freeBytes < needed
     ? { level: 'error', check: 'shared memory', text: `too little to run: ${details}. ${advice}` }
     : { level: 'warning', check: 'shared memory', text: `elections and snapshots may not fit: ${details}. ${advice}` };

@@ -2,8 +2,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { nodePlatform } from '@aeron/core/internal';
+import { SimulatedWorld } from '@aeron/core/testing';
 import { itUnless, NOT_POSIX } from '../../../../tests/support/skips.ts';
-import { sharedLogMapper } from './cluster-node.ts';
+import { sharedLogMapper } from './shared-log-mapper.ts';
 
 // On Windows, Node 20 unmaps a file only when it collects garbage.
 itUnless(NOT_POSIX)('maps a log once, and unmaps it with its last user', () => {
@@ -11,7 +12,7 @@ itUnless(NOT_POSIX)('maps a log once, and unmaps it with its last user', () => {
   try {
     const path = `${directory}/1.logbuffer`;
     writeFileSync(path, Buffer.alloc(4096, 7));
-    const mapper = sharedLogMapper(nodePlatform().mapper);
+    const mapper = sharedLogMapper(nodePlatform());
     const first = mapper.map(path, { access: 'read-write' });
     const second = mapper.map(path, { access: 'read-only' });
     expect(second.memory).toBe(first.memory);
@@ -24,4 +25,22 @@ itUnless(NOT_POSIX)('maps a log once, and unmaps it with its last user', () => {
   } finally {
     rmSync(directory, { recursive: true });
   }
+});
+
+it('frees the pages of a long deleted log in the background', () => {
+  const [path, length] = ['/dev/shm/1.logbuffer', 2 ** 24];
+  const world = new SimulatedWorld(1);
+  const platform = world.platform('h');
+  const volume = world.host('h').disk.volumeOf(path);
+  const mapper = sharedLogMapper(platform);
+  mapper.create(path, length, { sparse: false }).unmap();
+  const [driver, client] = [mapper.map(path, { access: 'read-write' }), mapper.map(path, { access: 'read-write' })];
+  const open = jest.spyOn(platform.files, 'open');
+  driver.unmap();
+  platform.files.deleteFile(path);
+  const keeper = open.mock.results[0]?.value;
+  const usedAtClose: number[] = [];
+  keeper.startClose = () => usedAtClose.push(volume.used);
+  client.unmap();
+  expect(usedAtClose).toEqual([length]);
 });

@@ -55,6 +55,14 @@ export function fittingTermLength(totalSpace: number): number | undefined {
     : Math.max(FITTING_TERM_MIN_LENGTH, 2 ** Math.floor(Math.log2(totalSpace / TERMS_PER_SPACE)));
 }
 
+/** The calls that tell how much space the driver's directory has. */
+export type SpaceSource = Pick<Files, 'totalSpace' | 'memoryLimit'>;
+
+/** The bytes that the files of the driver's directory may take, given its file system and a memory limit. */
+export function allowedSpace(files: SpaceSource, aeronDirectory: string): number {
+  return files.memoryLimit(aeronDirectory)?.allowedBytes ?? files.totalSpace(aeronDirectory);
+}
+
 const NEARBY_MAX = 10;
 
 /** Directories of other drivers with the default naming, next to this one. At most ten. */

@@ -6,11 +6,16 @@
  * A log belongs to one thread. After `close` the buffers are empty, and the memory may be unmapped. Other references to
  * the buffers must no longer be used then: the linger times of client and driver ensure that.
  */
+
 import { AeronError, AtomicBuffer, type FileMapper, type MappedFile } from '@aeron/core/internal';
 import { MAX_UDP_PAYLOAD_LENGTH } from '../protocol/frame-type.ts';
 import { DATA_HEADER_BLOCK_LENGTH as DATA_HEADER_LENGTH } from '../protocol/generated/data-header.ts';
 import { FRAME_ALIGNMENT } from './frame-descriptor.ts';
-import { LOG_METADATA_DEFAULT_FRAME_HEADER_LENGTH_OFFSET, LOG_METADATA_TYPE_OFFSET } from './generated/log-metadata.ts';
+import {
+  LOG_METADATA_DEFAULT_FRAME_HEADER_LENGTH_OFFSET,
+  LOG_METADATA_SPARSE_OFFSET,
+  LOG_METADATA_TYPE_OFFSET,
+} from './generated/log-metadata.ts';
 import {
   computeLogLength,
   isPageSize,
@@ -101,6 +106,11 @@ export class LogBuffers {
   /** Whether the file is unmapped. */
   get isClosed(): boolean {
     return this.#isClosed;
+  }
+
+  /** @internal Whether the file takes space only where it is touched. */
+  get isSparse(): boolean {
+    return this.#metadata.getUint8(LOG_METADATA_SPARSE_OFFSET) !== 0;
   }
 
   /** Touches every page, so that no later access causes a page fault. */

@@ -63,10 +63,13 @@ export const LIMITS = {
   MEMORY: {
     owner: 'driver',
     what: 'bytes of shared memory',
-    each: { setting: 'aeron.driver.peer.max.memory.bytes', fallback: '1g, or a quarter of the file system' },
+    each: {
+      setting: 'aeron.driver.peer.max.memory.bytes',
+      fallback: '1g, or a quarter of the file system or memory limit',
+    },
     doc:
       'Above half of it, streams stop growing and reuse their pages, which costs processor time. At the limit, new streams are refused. ' +
-      'All peers together get at most half of the free space, and an image holds at most four times what it has received.',
+      'All peers together get at most half of the free space, or a third of a memory limit, and an image holds at most four times what it has received.',
   },
   NEW_STREAMS: {
     owner: 'driver',

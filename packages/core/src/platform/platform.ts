@@ -5,7 +5,9 @@
  * interface has a real implementation (platform/node), a simulated one (platform/sim), and a conformance suite that
  * both pass (platform/conformance).
  */
+
 import type { Scheduler } from '@aeron/base/internal';
+import type { MemoryLimit } from './memory-limit.ts';
 
 /** Highest UDP port. */
 export const PORT_MAX = 65_535;
@@ -78,8 +80,10 @@ export interface OpenFile {
    * Reserves disk space for the first `length` bytes, so that writing them later can't fail with ENOSPC. A shorter file
    * is extended with zeros, a longer one keeps its length. If it fails, the length is as before. Where the file system
    * can't reserve space in an existing part of the file, only the new part is covered.
+   *
+   * @param reservedLength the bytes at the start that an earlier call has reserved. Skipping them saves time.
    */
-  allocate(length: number): void;
+  allocate(length: number, reservedLength?: number): void;
   /** Returns once content and length are on the disk. Enough to read the file back after a power failure. */
   syncData(): void;
   /**
@@ -104,6 +108,8 @@ export interface OpenFile {
   tryLock(): 'locked' | 'busy' | 'unsupported';
   /** Idempotent. */
   close(): void;
+  /** As `close`, for a file that is only read. It does not block the thread while a deleted file's pages are freed. */
+  startClose(): void;
 }
 
 /**
@@ -165,13 +171,15 @@ export interface Files {
    * @returns a function that removes the listener.
    */
   onSyncEnd(listener: () => void): () => void;
-  /** Bytes that this process could still allocate on the file system of `path`, which need not exist. */
-  usableSpace(path: string): number;
   /**
-   * The total size in bytes of the file system of `path`, or Infinity if it has no limit. For an in-memory file system,
-   * the result is at most a fraction of the cgroup's memory limit.
+   * Bytes that this process could still allocate on the file system of `path`, which need not exist. For an in-memory
+   * file system, a memory limit can lower the result.
    */
+  usableSpace(path: string): number;
+  /** The total size in bytes of the file system of `path`, or Infinity if it has no limit. */
   totalSpace(path: string): number;
+  /** The memory limit that files at `path` count against. Undefined if there is none, or the file system ends first. */
+  memoryLimit(path: string): MemoryLimit | undefined;
   /** Absolute path with symbolic links resolved as far as the path exists. Its separator is `/`, also on Windows. */
   canonical(path: string): string;
 }

@@ -19,7 +19,7 @@ import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { IPC_CANONICAL_CHANNEL, IpcPublication } from './ipc-publication.ts';
 import { linkSubscriptions } from './link-subscriptions.ts';
 import { ipcLogParameters } from './log-parameters.ts';
-import type { LogReservation } from './peer-budgets.ts';
+import type { LogReservation } from './log-reservation.ts';
 import type { AddPublicationRequest } from './steps.ts';
 import { resultOf, type Steps } from './steps.ts';
 
@@ -39,12 +39,11 @@ export function* addIpcPublication(request: AddPublicationRequest, dependencies:
   }
   const session = newSession(request, params, IPC_CANONICAL_CHANNEL, dependencies);
   const logId = { logKind: 'publication', registrationId: correlationId } as const;
-  // Unlike for a UDP publication, the log's memory reservation does not limit the publisher. No limit is needed,
-  // because only local subscribers, and no remote peer, can make an IPC log grow.
   const reservation = reservationFor(params, dependencies);
   let publication: IpcPublication | undefined;
   try {
-    const log = yield* resultOf(natives.newLog(logId, params.termLength, params.isSparse));
+    const isBooked = reservation?.budget !== undefined && params.isSparse;
+    const log = yield* resultOf(natives.newLog(logId, params.termLength, params.isSparse, isBooked));
     publication = newPublication(request, params, session, { log, reservation }, dependencies);
   } finally {
     if (publication === undefined) {

@@ -13,7 +13,7 @@ import {
 import type { StreamPosition } from '../rules/stream-position.ts';
 import { PublicationLink } from './client-links.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
-import type { LogReservation } from './peer-budgets.ts';
+import type { LogReservation } from './log-reservation.ts';
 import type { Publication } from './publication.ts';
 import type { AddPublicationRequest } from './steps.ts';
 import type { StreamList } from './stream-dependencies.ts';
@@ -103,14 +103,16 @@ export function linkPublication(
 }
 
 /**
- * Reserves memory for the log, if a peer has asked for the publication. The caller must close the reservation.
+ * Reserves memory for the log, if a peer has asked for the publication or there is a memory limit. The caller must
+ * close the reservation.
  *
- * @throws AeronError LIMIT_REACHED.
+ * @throws AeronError LIMIT_REACHED, STORAGE_SPACE.
  */
 export function reservationFor(
   params: PublicationParams,
   { budgets }: ConductorDependencies,
 ): LogReservation | undefined {
   const { owner, termLength, isSparse, publicationWindowLength: windowLength } = params;
-  return owner === undefined ? undefined : budgets.admit(owner, { termLength, isSparse, windowLength });
+  const wish = { termLength, isSparse, windowLength };
+  return owner === undefined ? budgets.admitLocal(wish) : budgets.admit(owner, 'publication', wish);
 }

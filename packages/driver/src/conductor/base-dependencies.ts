@@ -101,11 +101,7 @@ export class BaseDependencies {
     this.receiver.retriesIn(this.job);
     this.budgets = new PeerBudgets(resources, this.clock, () => this.logMemories.promisedLength);
     this.logMemories = new LogMemories(this.budgets.pageLength, () => this.job.wake());
-    this.natives = new NativeResourceProxy(
-      resources,
-      queues,
-      () => this.logMemories.promisedLength + this.budgets.sparseLength,
-    );
+    this.natives = new NativeResourceProxy(resources, queues, () => this.budgets.promisedLength);
     this.exposure = new ExposureGuard(config, resources.logger);
     this.revokedClients = new RevokedClients(resources.security);
     this.stateSlots = new StateSlots(stateMemory);

@@ -82,7 +82,7 @@ function* createIfWanted(
   const { isSparse } = oldest.params;
   const correlationId = dependencies.nextId();
   const logId = { logKind: 'image', registrationId: correlationId } as const;
-  const reservation = budgets.admit(request.identity, {
+  const reservation = budgets.admit(request.identity, 'image', {
     termLength,
     isSparse,
     windowLength: params.receiverWindowLength,

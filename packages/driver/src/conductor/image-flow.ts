@@ -17,7 +17,7 @@ import { MAX_COUNTED_LENGTH, type SharedImageState } from '../shared/shared-imag
 import type { CongestionControl, RebuildProgress } from '../strategies/congestion-control.ts';
 import type { ImageLossDetector } from '../strategies/image-loss-detector.ts';
 import type { LogUse } from './log-memory.ts';
-import type { LogReservation } from './peer-budgets.ts';
+import type { LogReservation } from './log-reservation.ts';
 import { SubscribedFlow } from './subscribed-flow.ts';
 
 /**
@@ -332,6 +332,7 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     this.leadLength = isAhead
       ? Math.max(maxWindowLength, Math.min(WIDE_LEAD_LENGTH, this.termLength / 2))
       : maxWindowLength;
+    reservation.onWritten(Math.min(this.highest.value, reservation.end));
     reservation.extend(this.slowest + windowLength, this.highest.value + this.leadLength, maxWindowLength + earned);
     if (reservation.end !== this.reservedPosition.value) {
       this.reservedPosition.value = reservation.end;

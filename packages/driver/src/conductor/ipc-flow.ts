@@ -10,6 +10,9 @@
  */
 import { PublisherFlow, type PublisherFlowFields } from './publisher-flow.ts';
 
+/** A reservation should last until the next timer tick, because the stream can move without waking the conductor. */
+const LEAD_FRACTION = 1;
+
 /** @source aeron-driver/IpcPublication (updatePublisherPositionAndLimit) */
 export class IpcFlow extends PublisherFlow {
   /** The smallest step by which the publisher limit moves. Moving it less often saves cache misses in the publisher. */
@@ -18,7 +21,7 @@ export class IpcFlow extends PublisherFlow {
   private consumedPosition = 0;
 
   constructor(fields: PublisherFlowFields) {
-    super(fields);
+    super(fields, LEAD_FRACTION);
     this.tripGain = fields.windowLength >> 3;
     this.consumedPosition = this.producers.value;
   }
@@ -63,13 +66,20 @@ export class IpcFlow extends PublisherFlow {
     } else {
       return this.pullLimitBack();
     }
-    const newLimit = this.slowest + this.windowLength;
-    if (newLimit < this.tripLimit) {
+    const window = this.bookWindow();
+    const newLimit = this.slowest + window;
+    if (window < this.windowLength) {
+      // The reservation ends the window, and it moves in steps of its own.
+      this.tripLimit = this.limit.value + 1;
+    }
+    if (newLimit < this.tripLimit && !this.isCleaning) {
       return 0;
     }
     this.cleanBehind(0);
-    this.setWindow(this.windowLength);
-    this.tripLimit = newLimit + this.tripGain;
+    if (this.slowest - this.cleaner.position <= this.termLength) {
+      this.setWindow(window);
+      this.tripLimit = newLimit + (window < this.windowLength ? 1 : this.tripGain);
+    }
     return 1;
   }
 

@@ -21,7 +21,9 @@ export class IpcPublication extends Publication<IpcFlow> {
   #coolDownDeadlineNs: number | undefined;
 
   constructor(fields: PublicationFields, dependencies: StreamDependencies) {
-    super(fields, new IpcFlow(publisherFlowFields(fields)), dependencies);
+    // Without a memory limit, the reservation need not limit the publisher, because no peer can make the log grow.
+    const reservation = fields.reservation?.budget && fields.reservation;
+    super(fields, new IpcFlow({ ...publisherFlowFields(fields), reservation }), dependencies);
   }
 
   override get isAcceptingSubscriptions(): boolean {
@@ -32,11 +34,11 @@ export class IpcPublication extends Publication<IpcFlow> {
   }
 
   /**
-   * True while all subscribers are untethered and resting. Nobody reads the log then, so the conductor has to poll it
-   * and skip the messages itself.
+   * While all subscribers are untethered and resting, nobody reads the log. So the conductor has to poll it and skip
+   * the messages itself.
    */
   override get needsPolling(): boolean {
-    return !this.flow.hasSubscribers && this.hasConsumers;
+    return this.flow.hasSubscribers ? this.flowNeedsPolling : this.hasConsumers;
   }
 
   override isWantedBy(link: SubscriptionLink): boolean {

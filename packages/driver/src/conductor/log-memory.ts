@@ -12,7 +12,7 @@
  */
 import { type AtomicCounter, type CycleTime, type ErrorHandler, NS_PER_SECOND, toError } from '@aeron/core/internal';
 import type { MappedLog } from '../resources/mapped-log.ts';
-import type { LogReservation } from './peer-budgets.ts';
+import type { LogReservation } from './log-reservation.ts';
 
 /** A stream above this rate counts as fast, and keeps its pages. At this rate, page faults take 1.5 % of a core. */
 const FAST_BYTES_PER_SECOND = 8 * 1024 * 1024;
@@ -28,6 +28,8 @@ const MIN_RATE_INTERVAL_NS = 500_000_000;
  * about a millisecond.
  */
 const STEP_LENGTH = 4 * 1024 * 1024;
+/** The most logs that one duty cycle checks, because even a single page costs a system call. */
+const LOGS_PER_STEP = 256;
 /**
  * The pages within this distance ahead of the writer are never given back. They are kept for messages that have passed
  * the check of the publisher limit, but have not claimed their space yet.
@@ -58,7 +60,7 @@ export interface LogMemoryFields {
   readonly log: Pick<MappedLog, 'terms' | 'termLength' | 'length' | 'discard'>;
   readonly use: LogUse;
   readonly isSparse: boolean;
-  /** Present if the log belongs to a peer. */
+  /** Present if the log belongs to a peer, or there is a memory limit. */
   readonly reservation?: LogReservation | undefined;
   /** Shows how many bytes the log holds. */
   readonly counter: AtomicCounter;
@@ -143,7 +145,7 @@ export class LogMemory {
       const written = this.#fields.use.writtenPosition();
       this.#measure(written, nowNs);
       this.#show(written);
-      const isSlow = this.#canDiscard && (!this.#isFast || this.#fields.reservation?.isShort === true);
+      const isSlow = this.#canDiscard && (!this.#isFast || this.#fields.reservation?.mustGiveBack === true);
       const length = isSlow
         ? this.#discard(Math.min(needed, written), written, nowNs, holdEndNs ?? nowNs + HOLD_NS)
         : 0;
@@ -312,6 +314,7 @@ export class LogMemories {
 
   #stepDue(nowNs: number): number {
     let total = 0;
+    let count = 0;
     const holding: LogMemory[] = [];
     for (const memory of this.#due) {
       const length = memory.step(nowNs);
@@ -323,7 +326,7 @@ export class LogMemories {
       }
       this.#busy[memory.isBusy ? 'add' : 'delete'](memory);
       total += length;
-      if (total >= STEP_LENGTH) {
+      if (total >= STEP_LENGTH || ++count >= LOGS_PER_STEP) {
         break;
       }
     }

@@ -81,7 +81,8 @@ export class NetworkPublication extends Publication<PublicationFlow> {
    */
   override get needsPolling(): boolean {
     const { flow } = this;
-    return flow.hasSubscribers && this.params.spiesSimulateConnection && flow.consumerPosition < flow.endPosition;
+    const followsSpies = flow.hasSubscribers && this.params.spiesSimulateConnection;
+    return (followsSpies && flow.consumerPosition < flow.endPosition) || this.flowNeedsPolling;
   }
 
   override isWantedBy(link: SubscriptionLink): boolean {

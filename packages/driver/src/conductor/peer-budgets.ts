@@ -1,13 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Limits what the driver spends on peers: images, and the publications that peers have asked for. The sparse log of
- * such a stream may be written only up to the end of its reservation, and memory is booked before a reservation is
- * extended. As a result, network traffic can't fill the file system. See docs/internals/transport.md#limits-for-peers.
- * Conductor only.
- *
- *     given back ┐         written     reserved
- *     ───────────┴────────────┼─────────────┼────▶ position
- *                └───────── booked ─────────┘
+ * Limits what the driver spends on peers: images, and the publications that peers have asked for. Such a stream gets a
+ * reservation for its log, so network traffic can't fill the file system. Under a memory limit, local publications get
+ * one too. See docs/internals/transport.md#limits-for-peers. Conductor only.
  */
 import {
   computeLogLength,
@@ -17,13 +12,16 @@ import {
   type PeerQuotaBounds,
   PeerQuotas,
   streamWeight,
+  TERM_MIN_LENGTH,
 } from '@aeron/codecs/internal';
 import { AeronError, type CachedClock, NS_PER_MS } from '@aeron/core/internal';
 import { ControlProtocolError } from '../channels/control-protocol-error.ts';
 import type { SubscriptionParams } from '../rules/subscription-params.ts';
+import type { LogKind } from '../shared/agent-commands.ts';
 import type { DriverResources } from '../shared/driver-resources.ts';
+import { LogReservation, type LogWish, type PeerAccount } from './log-reservation.ts';
+import { MemoryBudget, type Purpose } from './memory-budget.ts';
 
-const TERM_COUNT = 3;
 const DEFAULT_MAX_MEMORY = 2 ** 30;
 const DEFAULT_FILE_SYSTEM_FRACTION = 1 / 4;
 /** A stream has five to nine counters. */
@@ -39,29 +37,12 @@ const GROWTH_FRACTION_OF_FREE_SPACE = 1 / 3;
  */
 const FRACTION_OF_FREE_SPACE = 1 / 2;
 const FREE_SPACE_LIFETIME_NS = 100 * NS_PER_MS;
-/**
- * A reservation is extended by more than is needed, so that it is extended less often. The extra is a quarter of the
- * booked length, up to this maximum.
- */
-const MAX_EXTRA_LENGTH = 1024 * 1024;
-/**
- * Every stream is guaranteed a window of this length, whatever other streams use, so it never stalls. The window holds
- * two frames of the maximum length.
- */
-export const MIN_WINDOW_LENGTH = 128 * 1024;
 
-export interface LogWish {
-  readonly termLength: number;
-  readonly isSparse: boolean;
-  /** How far the writer may be ahead of the reader. */
-  readonly windowLength: number;
-}
-
-type Resources = Pick<DriverResources, 'config' | 'platform' | 'limitCounters'>;
+type Resources = Pick<DriverResources, 'config' | 'platform' | 'limitCounters' | 'onError'>;
 
 export class PeerBudgets {
-  /** The bytes booked for sparse logs. Other logs must leave this much space free. */
-  sparseLength = 0;
+  /** Present under a memory limit. It then decides what fits, instead of the free space. */
+  readonly memoryBudget: MemoryBudget | undefined;
   readonly pageLength: number;
   readonly streams: PeerQuotas;
   readonly memory: PeerQuotas;
@@ -73,6 +54,8 @@ export class PeerBudgets {
   readonly #clock: CachedClock;
   readonly #promisedLength: () => number;
   #lastRefusal: AeronError | undefined;
+  /** The bytes booked for the sparse logs of peers. */
+  #sparseLength = 0;
   #freeLength = 0;
   #freeDeadlineNs = Number.NEGATIVE_INFINITY;
 
@@ -81,9 +64,13 @@ export class PeerBudgets {
     const { config, platform, limitCounters } = resources;
     const quotasOf = (name: LimitOf<'driver'>, bounds?: PeerQuotaBounds): PeerQuotas =>
       new PeerQuotas(name, limitCounters(name), bounds);
-    const fileSystemLength = Math.floor(
-      platform.files.totalSpace(config.aeronDirectoryName) * DEFAULT_FILE_SYSTEM_FRACTION,
+    const limit = platform.files.memoryLimit(config.aeronDirectoryName);
+    const space = Math.min(
+      platform.files.totalSpace(config.aeronDirectoryName),
+      limit?.limitBytes ?? Number.POSITIVE_INFINITY,
     );
+    const fileSystemLength = Math.floor(space * DEFAULT_FILE_SYSTEM_FRACTION);
+    this.memoryBudget = limit && config.performStorageChecks ? new MemoryBudget(limit, resources, clock) : undefined;
     const streamCount =
       config.peerMaxStreams ?? Math.floor(config.counterValuesBufferLength / COUNTERS_LENGTH_PER_STREAM);
     this.pageLength = Math.max(platform.host.pageSize, config.filePageSize);
@@ -99,24 +86,48 @@ export class PeerBudgets {
     this.#promisedLength = promisedLength;
   }
 
+  /** The free space that a new log must leave for the existing logs, unless the memory budget has seen to that. */
+  get promisedLength(): number {
+    return this.memoryBudget === undefined ? this.#promisedLength() + this.#sparseLength : 0;
+  }
+
   /**
-   * Books a stream before its log is created. The caller must close the reservation.
+   * Books a stream of a peer before its log is created. The caller must close the reservation.
    *
    * @throws AeronError LIMIT_REACHED.
    */
-  admit(identity: string, wish: LogWish): LogReservation {
+  admit(identity: string, logKind: LogKind, wish: LogWish): LogReservation {
     const { streams, memory } = this;
-    const logLength = computeLogLength(wish.termLength, this.#resources.config.filePageSize);
-    const reservation = new LogReservation(this, identity, wish, logLength - TERM_COUNT * wish.termLength);
-    const { bookedLength, streamCount } = reservation;
+    const streamCount = Math.ceil(wish.termLength / TERM_LENGTH_PER_STREAM);
+    const reservation = this.#newReservation(wish, this.#accountOf(identity, wish.isSparse, streamCount));
+    const { bookedLength } = reservation;
     this.#refuseIf(
       this.#terms.refusal(identity, wish.termLength) ??
         streams.refusal(identity, streams.heldBy(identity) + streamCount, streams.total + streamCount) ??
         memory.refusal(identity, memory.heldBy(identity) + bookedLength) ??
+        this.memoryBudget?.refusal(bookedLength, purposeOf(identity, logKind, wish)) ??
         (wish.isSparse ? this.#spaceRefusal(identity, bookedLength) : undefined),
     );
     streams.take(identity, streamCount);
-    this.book(identity, bookedLength, wish.isSparse);
+    reservation.open();
+    return reservation;
+  }
+
+  /**
+   * As `admit`, for a publication that no peer has asked for. It needs a reservation only under a memory limit.
+   *
+   * @throws AeronError STORAGE_SPACE.
+   */
+  admitLocal(wish: LogWish): LogReservation | undefined {
+    if (this.memoryBudget === undefined) {
+      return undefined;
+    }
+    const reservation = this.#newReservation(wish, undefined);
+    const refusal = this.memoryBudget.refusal(reservation.bookedLength, 'stream');
+    if (refusal !== undefined) {
+      throw new AeronError('STORAGE_SPACE', refusal);
+    }
+    reservation.open();
     return reservation;
   }
 
@@ -145,17 +156,29 @@ export class PeerBudgets {
    * @param canGiveBack whether the log can give pages back to the file system. If it can't, a refusal would stop the
    * stream for good, so only the free space limits its growth.
    */
-  mayGrow(identity: string, length: number, canGiveBack: boolean): boolean {
+  #mayGrow(identity: string, length: number, canGiveBack: boolean): boolean {
     const isWithinFraction = this.memory.heldBy(identity) + length <= this.memory.each * GROWTH_FRACTION_OF_IDENTITY;
     return canGiveBack
       ? (isWithinFraction || isTrusted(identity)) && this.#fits(length, GROWTH_FRACTION_OF_FREE_SPACE)
       : this.#fits(length, FRACTION_OF_FREE_SPACE);
   }
 
-  /** Books `length` bytes of memory for a peer. A negative length releases memory. */
-  book(identity: string, length: number, isSparse: boolean): void {
-    this.memory.take(identity, length);
-    this.sparseLength += isSparse ? length : 0;
+  #newReservation(wish: LogWish, peer: PeerAccount | undefined): LogReservation {
+    const logLength = computeLogLength(wish.termLength, this.#resources.config.filePageSize);
+    return new LogReservation({ ...wish, logLength, pageLength: this.pageLength, peer, budget: this.memoryBudget });
+  }
+
+  #accountOf(identity: string, isSparse: boolean, streamCount: number): PeerAccount {
+    return {
+      isTrusted: isTrusted(identity),
+      mayGrow: (length, canGiveBack) => this.#mayGrow(identity, length, canGiveBack),
+      book: (length) => {
+        this.memory.take(identity, length);
+        this.#sparseLength += isSparse ? length : 0;
+      },
+      onShort: () => this.memory.count(),
+      close: () => this.streams.release(identity, streamCount),
+    };
   }
 
   /** Whether the driver may log one more error that this peer has caused, or answer it with an error frame. */
@@ -205,7 +228,7 @@ export class PeerBudgets {
 
   #fits(length: number, fraction: number): boolean {
     const { config, platform } = this.#resources;
-    if (!config.performStorageChecks) {
+    if (!config.performStorageChecks || this.memoryBudget !== undefined) {
       return true;
     }
     const nowNs = this.#clock.nanoTime();
@@ -213,134 +236,13 @@ export class PeerBudgets {
       this.#freeDeadlineNs = nowNs + FREE_SPACE_LIFETIME_NS;
       this.#freeLength = platform.files.usableSpace(config.aeronDirectoryName) - this.#promisedLength();
     }
-    return this.sparseLength + length <= this.#freeLength * fraction;
+    return this.#sparseLength + length <= this.#freeLength * fraction;
   }
 }
 
-/** The memory that is booked for one log of a peer. */
-export class LogReservation {
-  readonly identity: string;
-  /** The number of streams that the log counts as. */
-  readonly streamCount: number;
-  /** The log may be written below this position. It never moves back. */
-  end = Number.POSITIVE_INFINITY;
-  /** Whether the stream has less room than it needs. It must then give back pages, even if it is a fast stream. */
-  isShort = false;
-  /** The bytes booked for the log's terms. */
-  length: number;
-  /** Called each time that `extend` leaves the stream with less room than it needs. */
-  onShort: () => void = () => undefined;
-  readonly #budgets: PeerBudgets;
-  readonly #isSparse: boolean;
-  readonly #ringLength: number;
-  readonly #minLength: number;
-  /**
-   * The bytes booked in addition to `length`: the metadata, and the page at the reserved position, which subscribers
-   * read.
-   */
-  readonly #otherLength: number;
-  /** The pages below this position were given back. */
-  #start = 0;
-  #canGiveBack = true;
-  #isClosed = false;
-
-  constructor(budgets: PeerBudgets, identity: string, wish: LogWish, metadataLength: number) {
-    const { pageLength } = budgets;
-    this.identity = identity;
-    this.streamCount = Math.ceil(wish.termLength / TERM_LENGTH_PER_STREAM);
-    this.#budgets = budgets;
-    this.#isSparse = wish.isSparse;
-    this.#ringLength = TERM_COUNT * wish.termLength;
-    // Add two pages, because a window can begin and end in the middle of a page.
-    const windowLength = this.#pageUp(Math.min(wish.windowLength, MIN_WINDOW_LENGTH)) + 2 * pageLength;
-    this.#minLength = wish.isSparse ? Math.min(windowLength, this.#ringLength) : this.#ringLength;
-    this.#otherLength = metadataLength + pageLength;
-    this.length = this.#minLength;
+function purposeOf(identity: string, logKind: LogKind, { termLength }: LogWish): Purpose {
+  if (isTrusted(identity)) {
+    return 'stream';
   }
-
-  get bookedLength(): number {
-    return this.length + this.#otherLength;
-  }
-
-  /** Starts the reservation at `position`. From now on, the log is written only up to the end of the reservation. */
-  begin(position: number): void {
-    if (this.#minLength < this.#ringLength) {
-      this.#start = position - (position % this.#budgets.pageLength);
-      this.end = this.#start + this.#minLength;
-    }
-  }
-
-  /**
-   * Moves the end of the reservation forward, as far as the limits allow.
-   *
-   * @param neededEnd the position that the reservation must reach, or else the stream is slowed down.
-   * @param wantedEnd the position that the reservation should reach if there is enough memory.
-   * @param maxLength the most bytes by which the log may grow beyond its first window.
-   */
-  extend(neededEnd: number, wantedEnd: number, maxLength: number): void {
-    const extraLength = Math.min(this.length / 4, MAX_EXTRA_LENGTH);
-    const hasEarnedAll = !this.#canGiveBack || this.#minLength + maxLength >= this.#ringLength;
-    const earnedEnd = hasEarnedAll ? Number.POSITIVE_INFINITY : this.#start + this.#minLength + maxLength;
-    const bestEnd = Math.min(Math.max(neededEnd, wantedEnd) + extraLength, earnedEnd);
-    if (!this.#tryMove(bestEnd) && !this.#tryMove(Math.min(neededEnd, earnedEnd))) {
-      this.end = Math.max(this.end, this.#start + this.length);
-    }
-    const wasShort = this.isShort;
-    this.isShort = this.end < neededEnd;
-    if (this.isShort) {
-      this.onShort();
-      if (!wasShort) {
-        this.#budgets.memory.count();
-      }
-    }
-  }
-
-  /**
-   * Adjusts the booking to the memory that the log holds now.
-   *
-   * @param start the position below which the pages were given back.
-   * @param usedEnd the end of the pages in use, which may lie beyond the end of the reservation.
-   */
-  settle(start: number, usedEnd: number, canGiveBack: boolean): void {
-    if (this.end !== Number.POSITIVE_INFINITY) {
-      this.#start = start;
-      this.#canGiveBack = canGiveBack;
-      this.#book(this.#lengthTo(Math.max(this.end, usedEnd)));
-    }
-  }
-
-  close(): void {
-    if (!this.#isClosed) {
-      this.#isClosed = true;
-      this.#budgets.book(this.identity, -this.bookedLength, this.#isSparse);
-      this.#budgets.streams.release(this.identity, this.streamCount);
-    }
-  }
-
-  #tryMove(position: number): boolean {
-    const end = this.#pageUp(position);
-    const length = this.#lengthTo(end);
-    if (length > this.length) {
-      if (!this.#budgets.mayGrow(this.identity, length - this.length, this.#canGiveBack)) {
-        return false;
-      }
-      this.#book(length);
-    }
-    this.end = Math.max(this.end, end);
-    return true;
-  }
-
-  #book(length: number): void {
-    this.#budgets.book(this.identity, length - this.length, this.#isSparse);
-    this.length = length;
-  }
-
-  #lengthTo(end: number): number {
-    return Math.max(this.#minLength, Math.min(end - this.#start, this.#ringLength));
-  }
-
-  #pageUp(position: number): number {
-    const { pageLength } = this.#budgets;
-    return Math.ceil(position / pageLength) * pageLength;
-  }
+  return logKind === 'publication' && termLength === TERM_MIN_LENGTH ? 'shortReply' : 'streamOfPeer';
 }

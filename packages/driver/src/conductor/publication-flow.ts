@@ -11,20 +11,15 @@
  */
 import { type AtomicCounter, Int64Cell } from '@aeron/core/internal';
 import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
-import { type LogReservation, MIN_WINDOW_LENGTH } from './peer-budgets.ts';
 import { PublisherFlow, type PublisherFlowFields } from './publisher-flow.ts';
 
-/**
- * The maximum distance by which a memory reservation runs ahead of the publisher. That memory stays booked while the
- * stream is idle.
- */
-const MAX_LEAD_LENGTH = 2 * 1024 * 1024;
+/** A reservation needs only a short lead, because the sender wakes the conductor as the stream moves. */
+const LEAD_FRACTION = 1 / 8;
 
 export interface PublicationFlowFields extends PublisherFlowFields {
   /** Writer: sender. */
   readonly senderPosition: AtomicCounter;
   readonly state: SharedPublicationState;
-  readonly reservation?: LogReservation | undefined;
 }
 
 /** @source aeron-driver/NetworkPublication (updatePublisherPositionAndLimit) */
@@ -34,18 +29,12 @@ export class PublicationFlow extends PublisherFlow {
   /** The last seen position of the sender. */
   private readonly sent = new Int64Cell();
   private maxSpyPosition: number;
-  private readonly reservation: LogReservation | undefined;
-  /** How far the reservation should be ahead of the publisher. */
-  private leadLength: number;
 
   constructor(fields: PublicationFlowFields) {
-    super(fields);
+    super(fields, LEAD_FRACTION);
     const start = this.producers.value;
     this.senderPosition = fields.senderPosition;
     this.state = fields.state;
-    this.reservation = fields.reservation;
-    this.reservation?.begin(start);
-    this.leadLength = Math.min(fields.windowLength, MIN_WINDOW_LENGTH);
     this.sent.value = start;
     this.maxSpyPosition = start;
     fields.state.maxSpyPosition = start;
@@ -86,13 +75,13 @@ export class PublicationFlow extends PublisherFlow {
       this.scanSubscribers();
       this.updateMaxSpyPosition();
     }
-    const window = this.reservation === undefined ? this.windowLength : this.windowWithinReservation(this.reservation);
+    const window = this.bookWindow();
     const newLimit = this.slowest + window;
-    if (newLimit <= this.limit.value) {
+    if (newLimit <= this.limit.value && !this.isCleaning) {
       return 0;
     }
     this.cleanBehind(this.termLength);
-    if (this.isWindowClean()) {
+    if (newLimit > this.limit.value && this.isWindowClean()) {
       this.setWindow(window);
     }
     return 1;
@@ -108,23 +97,6 @@ export class PublicationFlow extends PublisherFlow {
   override removeSubscriber(position: AtomicCounter): void {
     super.removeSubscriber(position);
     this.state.hasSpies = this.hasSubscribers;
-  }
-
-  private windowWithinReservation(reservation: LogReservation): number {
-    if (this.producers.value + this.leadLength > reservation.end) {
-      this.extendReservation(reservation);
-    }
-    return this.slowest + this.windowLength <= reservation.end
-      ? this.windowLength
-      : (reservation.end - this.slowest) | 0;
-  }
-
-  /** @cold */
-  private extendReservation(reservation: LogReservation): void {
-    const published = this.producers.value;
-    const minLength = Math.min(this.windowLength, MIN_WINDOW_LENGTH);
-    reservation.extend(published + minLength, published + this.leadLength, Number.POSITIVE_INFINITY);
-    this.leadLength = Math.min(Math.max(minLength, reservation.length >>> 2), MAX_LEAD_LENGTH, this.windowLength);
   }
 
   /** Shares the position of the fastest spy with the sender, which follows it if spies simulate a connection. */

@@ -35,7 +35,7 @@ import type { ImageFlow } from './image-flow.ts';
 import type { LossTreatment } from './image-strategies.ts';
 import { linksOf, notifyUnavailable, unlinkSubscriptions } from './link-subscriptions.ts';
 import type { LogMemory } from './log-memory.ts';
-import type { LogReservation } from './peer-budgets.ts';
+import type { LogReservation } from './log-reservation.ts';
 import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
 import type { StreamDependencies } from './stream-dependencies.ts';
 import { StreamJob, type TrackedStream } from './stream-job.ts';

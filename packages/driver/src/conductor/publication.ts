@@ -24,7 +24,7 @@ import { closeEach } from './all-or-nothing.ts';
 import { unlinkSubscriptions } from './link-subscriptions.ts';
 import type { LogMemory } from './log-memory.ts';
 import type { PublicationLogStream } from './log-parameters.ts';
-import type { LogReservation } from './peer-budgets.ts';
+import type { LogReservation } from './log-reservation.ts';
 import type { PublisherFlow, PublisherFlowFields } from './publisher-flow.ts';
 import type { StreamDependencies } from './stream-dependencies.ts';
 import { StreamJob, type TrackedStream } from './stream-job.ts';
@@ -46,8 +46,8 @@ export interface PublicationFields extends PublicationLogStream {
   /** Absent for IPC. */
   readonly stateIndex?: number;
   /**
-   * The memory reservation of the log. It exists only if a peer has asked for the publication, and is closed with the
-   * publication.
+   * The memory reservation of the log. It exists under a memory limit, or if a peer has asked for the publication. It
+   * is closed with the publication.
    */
   readonly reservation?: LogReservation | undefined;
   /** Closed with the publication. */
@@ -117,6 +117,9 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     this.#reservation = fields.reservation;
     this.stateIndex = fields.stateIndex ?? -1;
     this.#job = new StreamJob(this, this.stateIndex, log.metadata, dependencies);
+    if (fields.reservation !== undefined) {
+      fields.reservation.onRoomChange = () => this.#job.wake();
+    }
     this.#counters = Object.values(fields.counters).filter((counter) => counter !== undefined);
     this.#state = new StateMachine<PublicationState>(`publication-${registrationId}`, ALLOWED, 'ACTIVE');
     this.#memory = dependencies.logMemories.add(
@@ -234,6 +237,9 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   }
 
   onTimeEvent(nowNs: number): void {
+    if (!this.isCorrupt) {
+      this.attempt(() => this.flow.reviewBooking(nowNs));
+    }
     this.track();
     this.#job.wake();
     switch (this.state) {
@@ -267,6 +273,10 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     this.subscribers.closeAll();
     closeEach(this.#counters, this.dependencies.onError);
     this.dependencies.natives.free({ logKind: 'publication', registrationId }, log);
+  }
+
+  protected get flowNeedsPolling(): boolean {
+    return this.flow.needsPolling && this.state === 'ACTIVE' && this.hasConsumers;
   }
 
   protected onActiveTick(nowNs: number): void {

@@ -11,7 +11,12 @@ import { indexByPosition, ProducerPosition, scanTermBlock, TermCleaner } from '@
 import { AeronError, type AtomicBuffer, type AtomicCounter, Int64Cell } from '@aeron/core/internal';
 import type { MappedLog } from '../resources/mapped-log.ts';
 import type { LogUse } from './log-memory.ts';
+import type { LogReservation } from './log-reservation.ts';
+import { PublisherBooking } from './publisher-booking.ts';
 import { SubscribedFlow } from './subscribed-flow.ts';
+
+/** The most bytes that one update zeroes, which takes about a millisecond. A consumer can pass half a term at once. */
+const CLEAN_STEP_LENGTH = 4 * 1024 * 1024;
 
 export interface PublisherFlowFields {
   readonly log: Pick<MappedLog, 'terms' | 'metadata' | 'termLength'>;
@@ -20,6 +25,8 @@ export interface PublisherFlowFields {
   readonly windowLength: number;
   readonly publisherPosition: AtomicCounter;
   readonly publisherLimit: AtomicCounter;
+  /** If it is present, the publisher limit stays within it. */
+  readonly reservation?: LogReservation | undefined;
 }
 
 /** @source aeron-driver/NetworkPublication, aeron-driver/IpcPublication (updatePublisherPositionAndLimit) */
@@ -33,10 +40,15 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
   private readonly terms: readonly AtomicBuffer[];
   private readonly publisherPosition: AtomicCounter;
   private readonly publisherLimit: AtomicCounter;
+  private readonly booking: PublisherBooking | undefined;
   private isHeld = false;
+  /** Whether the last call of `cleanBehind` has left a whole step or more. */
+  protected isCleaning = false;
 
-  constructor({ log, initialTermId, windowLength, publisherPosition, publisherLimit }: PublisherFlowFields) {
+  /** @param leadFraction the part of the recent traffic that a reservation books ahead of the publisher. */
+  constructor(fields: PublisherFlowFields, leadFraction: number) {
     super();
+    const { log, initialTermId, windowLength, publisherPosition, publisherLimit, reservation } = fields;
     this.windowLength = windowLength;
     this.termLength = log.termLength;
     this.terms = log.terms;
@@ -48,6 +60,25 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
     this.cleaner = new TermCleaner('publication', log.terms, start);
     publisherPosition.set(start);
     publisherLimit.set(start);
+    this.booking = reservation && new PublisherBooking(reservation, start, windowLength, leadFraction);
+  }
+
+  /** Whether the log is being zeroed, or a moving stream waits for memory. Nobody signals the next step of either. */
+  get needsPolling(): boolean {
+    const { booking } = this;
+    return this.isCleaning || (booking?.reservation.isShort === true && this.producers.value > booking.recentPosition);
+  }
+
+  override get usableWindowLength(): number {
+    const { booking } = this;
+    return booking?.reservation.isShort
+      ? Math.max(this.limit.value - this.slowest, booking.minLength)
+      : this.windowLength;
+  }
+
+  /** @cold Called at each timer tick, before `update`. */
+  reviewBooking(nowNs: number): void {
+    this.booking?.onTick(this.samplePublisherPosition(), this.slowest, nowNs);
   }
 
   /**
@@ -143,6 +174,28 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
     return this.limit.value;
   }
 
+  /**
+   * Books memory ahead of the publisher, and lowers the publisher limit if it lies beyond the booked memory.
+   *
+   * @returns how far the publisher may be ahead of the slowest consumer.
+   */
+  protected bookWindow(): number {
+    const { booking } = this;
+    if (booking === undefined) {
+      return this.windowLength;
+    }
+    const { reservation } = booking;
+    if (this.producers.value + booking.leadLength > reservation.end || reservation.isShort) {
+      booking.extend(this.producers.value);
+    }
+    const end = reservation.isSuspended ? Math.min(this.producers.value, reservation.end) : reservation.end;
+    const window = Math.min(Math.max(end - this.slowest, 0), this.windowLength) | 0;
+    if (end < this.limit.value) {
+      this.setWindow(window);
+    }
+    return window;
+  }
+
   /** Sets the limit `length` bytes after the slowest consumer. */
   protected setWindow(length: number): void {
     this.limit.value = this.slowest + length;
@@ -152,10 +205,11 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
   }
 
   /**
-   * Zeroes the log up to the position that lies `length` bytes behind the slowest consumer. One call stops at the end
-   * of a term. The rest is zeroed when the publisher limit moves again.
+   * Zeroes the log up to the position that lies `length` bytes behind the slowest consumer. One call stops after a
+   * step, or at the end of a term. Later updates zero the rest.
    */
   protected cleanBehind(length: number): void {
-    this.cleaner.clean(this.slowest - length - this.cleaner.position);
+    this.cleaner.clean(Math.min(this.slowest - length - this.cleaner.position, CLEAN_STEP_LENGTH));
+    this.isCleaning = this.slowest - length - this.cleaner.position >= CLEAN_STEP_LENGTH;
   }
 }

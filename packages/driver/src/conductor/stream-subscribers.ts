@@ -77,7 +77,7 @@ export class StreamSubscribers {
     if (this.#untethered.count === 0) {
       return;
     }
-    const { windowLength, consumerPosition, endPosition } = this.#flow;
+    const { usableWindowLength: windowLength, consumerPosition, endPosition } = this.#flow;
     const windowEnd = this.#untethered.count === this.#positions.size ? endPosition : consumerPosition;
     this.#untethered.check(windowEnd - windowLength + Math.floor(windowLength / 4), nowNs);
     this.#dependencies.tickWithin(this.#untethered.checkIntervalNs);

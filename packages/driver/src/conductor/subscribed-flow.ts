@@ -35,6 +35,11 @@ export abstract class SubscribedFlow {
   /** Where a new subscriber starts. */
   abstract joinPosition(): number;
 
+  /** The part of the window for which there is memory. A subscriber that is this far behind holds up the stream. */
+  get usableWindowLength(): number {
+    return this.windowLength;
+  }
+
   get hasSubscribers(): boolean {
     return this.positions.length > 0;
   }

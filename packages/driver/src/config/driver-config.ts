@@ -6,10 +6,12 @@
  * @source aeron-driver/MediaDriver.Context
  */
 import {
+  allowedSpace,
   type CncBufferLengths,
   computeCncFileLength,
   defaultAeronDirectory,
   fittingTermLength,
+  type SpaceSource,
 } from '@aeron/codecs/internal';
 import {
   type Files,
@@ -107,18 +109,19 @@ const DRIVER_RULES: readonly SettingsRule<Resolved>[] = [
 ];
 
 /**
- * Resolves the driver's settings. Some defaults are smaller if the directory is on a small file system.
+ * Resolves the driver's settings. Some defaults are smaller if the directory is on a small file system, or under a low
+ * memory limit.
  *
  * @throws ConfigurationError with all invalid settings.
  */
 export function resolveDriverConfig(
   sources: SettingsSources<typeof driverSettings>,
-  { host, files }: { readonly host: Host; readonly files: Pick<Files, 'canonical' | 'totalSpace'> },
+  { host, files }: { readonly host: Host; readonly files: Pick<Files, 'canonical'> & SpaceSource },
 ): DriverConfig {
   const given = resolveSettings(driverSettings, { ...sources, warn: () => undefined }, DRIVER_RULES);
   const aeronDirectoryName = files.canonical(given.aeronDirectoryName ?? defaultAeronDirectory(host));
   const properties = { ...sources.properties };
-  for (const fitted of fittedDefaults(files.totalSpace(aeronDirectoryName))) {
+  for (const fitted of fittedDefaults(files, aeronDirectoryName, given.termBufferSparseFile)) {
     properties[settingName(fitted.key)] ??= valueText(fitted);
   }
   if (given.termBufferSparseFile) {
@@ -132,15 +135,20 @@ export function resolveDriverConfig(
 }
 
 /**
- * @returns one warning that lists the defaults that were changed to fit a file system of `totalSpace` bytes, or an
+ * @returns one warning that lists the defaults that were changed to fit the file system or the memory limit, or an
  * empty list if none was changed.
  */
-export function smallSpaceWarnings(config: DriverConfig, totalSpace: number): string[] {
-  const settings = fittedDefaults(totalSpace)
+export function smallSpaceWarnings(config: DriverConfig, files: SpaceSource): string[] {
+  const directory = config.aeronDirectoryName;
+  const settings = fittedDefaults(files, directory, config.termBufferSparseFile)
     .filter(({ key, value }) => config[key] === value)
     .map((fitted) => `${settingName(fitted.key)}=${valueText(fitted)}`);
-  const space = `size=${formatSize(totalSpace)} directory=${config.aeronDirectoryName}`;
-  return settings.length === 0 ? [] : [`the file system is small (${space}), so the driver uses ${settings.join(' ')}`];
+  const limit = files.memoryLimit(directory);
+  const cause =
+    limit === undefined
+      ? `the file system is small (size=${formatSize(files.totalSpace(directory))} directory=${directory})`
+      : `the memory limit is low (memoryLimit=${formatSize(limit.limitBytes)})`;
+  return settings.length === 0 ? [] : [`${cause}, so the driver uses ${settings.join(' ')}`];
 }
 
 type DurationKey = { [K in keyof Resolved]: K extends `${string}Ns` ? K : never }[keyof Resolved];
@@ -174,7 +182,7 @@ function settingName(key: keyof Resolved): string {
   return driverSettings.rows[key].property ?? key;
 }
 
-// The defaults on a small file system, such as the 64 MiB of `/dev/shm` in a container. Pure.
+// The defaults on a small file system, such as the 64 MiB of `/dev/shm` in a container, or under a memory limit.
 
 /** One setting, with the default value that it gets on a small file system. */
 export interface FittedDefault {
@@ -196,10 +204,34 @@ const COUNTER_VALUES_LENGTH = 2 ** 20;
 const WARNING_TERM_COUNT = 6;
 
 /**
+ * The settings that take at most a fraction of a memory limit. With these terms, about three fast streams can keep all
+ * their pages. A limit of 2 GiB changes nothing.
+ */
+const FRACTIONS_OF_LIMIT = [
+  ['publicationTermBufferLength', 1 / 32],
+  ['ipcTermBufferLength', 1 / 32],
+  ['counterValuesBufferLength', 1 / 128],
+  ['lowStorageWarningThreshold', 1 / 8],
+] as const;
+
+function fittedDefaults(files: SpaceSource, directory: string, isSparse: boolean): readonly FittedDefault[] {
+  const limit = files.memoryLimit(directory);
+  if (limit === undefined || !isSparse || fittingTermLength(files.totalSpace(directory)) !== undefined) {
+    return smallSpaceDefaults(allowedSpace(files, directory));
+  }
+  const usual = resolveSettings(driverSettings, {});
+  const limitBytes = 2 ** Math.floor(Math.log2(limit.limitBytes));
+  return FRACTIONS_OF_LIMIT.map(([key, fraction]) => ({
+    key,
+    value: Math.max(limitBytes * fraction, COUNTER_VALUES_LENGTH),
+  })).filter(({ key, value }) => value < usual[key]);
+}
+
+/**
  * Returns the default settings for a small file system of `totalSpace` bytes. The list is empty if the file system is
  * large enough for the usual defaults.
  */
-function fittedDefaults(totalSpace: number): readonly FittedDefault[] {
+function smallSpaceDefaults(totalSpace: number): readonly FittedDefault[] {
   const termLength = fittingTermLength(totalSpace);
   if (termLength === undefined) {
     return [];

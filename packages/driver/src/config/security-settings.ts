@@ -92,7 +92,7 @@ export const peerSettings = settingsTable(
       property: 'aeron.driver.peer.max.memory.bytes',
       isBasic: true,
       min: '1m',
-      doc: 'Shared memory that the logs of one peer may hold. Default: 1g, but at most a quarter of the file system.',
+      doc: 'Shared memory that the logs of one peer may hold. Default: 1g, but at most a quarter of the file system or memory limit.',
     }),
     peerMaxStreams: integer({
       property: 'aeron.driver.peer.max.streams',

@@ -2,7 +2,15 @@
 /** Creates and deletes log buffer files. That can be slow for large files, so it runs in the native-resource agent. */
 
 import { computeLogLength, fittingTermLength, IMAGES_DIRECTORY, PUBLICATIONS_DIRECTORY } from '@aeron/codecs/internal';
-import { AeronError, type ErrorHandler, type FileMapper, type Files, type Platform } from '@aeron/core/internal';
+import {
+  AeronError,
+  type ErrorHandler,
+  type FileSync,
+  type Files,
+  formatSize,
+  type OpenFile,
+  type Platform,
+} from '@aeron/core/internal';
 import type { DriverConfig } from '../config/driver-config.ts';
 import type { LogId, LogKind } from '../shared/agent-commands.ts';
 
@@ -11,6 +19,8 @@ const FOLDERS: Readonly<Record<LogKind, string>> = {
   image: IMAGES_DIRECTORY,
 };
 const FILE_SUFFIX = '.logbuffer';
+/** The space that one duty cycle reserves. In memory, that takes about a millisecond. */
+const STEP_LENGTH = 2 * 1024 * 1024;
 
 type LogFileSettings = Pick<
   DriverConfig,
@@ -24,15 +34,13 @@ export function logFilePath(aeronDirectory: string, { logKind, registrationId }:
 /** @source aeron-driver/FileStoreLogFactory */
 export class LogFileStore {
   readonly #files: Files;
-  readonly #mapper: FileMapper;
   readonly #settings: LogFileSettings;
   readonly #onError: ErrorHandler;
   /** Full lengths of the sparse logs, by path. */
   readonly #sparseLengths = new Map<string, number>();
 
-  constructor({ files, mapper }: Pick<Platform, 'files' | 'mapper'>, settings: LogFileSettings, onError: ErrorHandler) {
+  constructor({ files }: Pick<Platform, 'files'>, settings: LogFileSettings, onError: ErrorHandler) {
     this.#files = files;
-    this.#mapper = mapper;
     this.#settings = settings;
     this.#onError = onError;
   }
@@ -45,51 +53,62 @@ export class LogFileStore {
   }
 
   /**
-   * Creates a zeroed file with three terms and the metadata.
+   * Creates a zeroed file with three terms and the metadata. It yields between steps, because the thread may also carry
+   * streams. If it fails or is abandoned, it leaves no file.
    *
    * @param isSparse if false, the file's disk space is reserved now.
    * @param promisedLength the bytes of free space that must be left for other logs.
    * @param isBooked whether the log will use only space that `promisedLength` already includes.
    * @throws AeronError STORAGE_SPACE, FILE_ACCESS.
    */
-  create(log: LogId, termLength: number, isSparse: boolean, promisedLength = 0, isBooked = false): void {
+  *create(
+    log: LogId,
+    termLength: number,
+    isSparse: boolean,
+    promisedLength = 0,
+    isBooked = false,
+  ): Generator<void, void> {
     const logLength = computeLogLength(termLength, this.#settings.filePageSize);
     this.#checkStorage(isBooked ? 0 : logLength, promisedLength);
     const path = logFilePath(this.#settings.aeronDirectoryName, log);
-    if (isSparse) {
-      this.#createSparse(path, logLength);
-      this.#sparseLengths.set(path, isBooked ? 0 : logLength);
-    } else {
-      // Creating the file through the mapper reserves its space. The mapping is dropped at once, because the conductor
-      // maps the file itself.
-      this.#mapper.create(path, logLength, { sparse: false }).unmap();
-    }
-  }
-
-  /** @returns false if the file still exists. */
-  delete(log: LogId): boolean {
-    const path = logFilePath(this.#settings.aeronDirectoryName, log);
-    this.#sparseLengths.delete(path);
-    try {
-      this.#files.deleteFile(path);
-      return true;
-    } catch {
-      return this.#files.kind(path) === 'none';
-    }
-  }
-
-  #createSparse(path: string, logLength: number): void {
     if (this.#files.kind(path) !== 'none') {
       throw new AeronError('FILE_ACCESS', `log buffer file already exists: path=${path}`);
     }
     const file = this.#files.open(path, 'create');
+    let isComplete = false;
     try {
-      file.truncate(logLength);
-    } catch (error) {
-      this.#files.deleteFile(path);
-      throw error;
+      if (isSparse) {
+        file.truncate(logLength);
+        this.#sparseLengths.set(path, isBooked ? 0 : logLength);
+      } else {
+        yield* allocateInSteps(file, logLength);
+      }
+      isComplete = true;
     } finally {
       file.close();
+      if (!isComplete) {
+        this.delete(log);
+      }
+    }
+  }
+
+  /** Deletes the file in the background, because freeing its pages takes long. */
+  startDelete(log: LogId): FileSync {
+    const path = logFilePath(this.#settings.aeronDirectoryName, log);
+    this.#sparseLengths.delete(path);
+    return this.#files.startDelete(path);
+  }
+
+  exists(log: LogId): boolean {
+    return this.#files.kind(logFilePath(this.#settings.aeronDirectoryName, log)) !== 'none';
+  }
+
+  /** Deletes the file at once, if that is possible. */
+  delete(log: LogId): void {
+    try {
+      this.#files.deleteFile(logFilePath(this.#settings.aeronDirectoryName, log));
+    } catch {
+      // The file is gone already, or else the next driver deletes it.
     }
   }
 
@@ -123,8 +142,19 @@ export class LogFileStore {
       );
     }
     if (usable <= threshold) {
-      const message = `space is running low: threshold=${threshold} usable=${usable} in ${aeronDirectory}`;
+      const limit = this.#files.memoryLimit(aeronDirectory);
+      const cause = limit === undefined ? '' : ` with memoryLimit=${formatSize(limit.limitBytes)}`;
+      const message = `space is running low: threshold=${threshold} usable=${usable} in ${aeronDirectory}${cause}`;
       this.#onError(new AeronError('STORAGE_SPACE', message, { category: 'WARN' }));
     }
   }
+}
+
+function* allocateInSteps(file: OpenFile, length: number): Generator<void, void> {
+  let start = 0;
+  for (; start + STEP_LENGTH < length; start += STEP_LENGTH) {
+    file.allocate(start + STEP_LENGTH, start);
+    yield;
+  }
+  file.allocate(length, start);
 }

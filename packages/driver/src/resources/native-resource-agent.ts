@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Does slow work for the conductor: creates and deletes log buffer files and resolves names. Each duty cycle executes
- * one command and retries a limited number of deletions.
+ * one command and one step of a new log, and checks a limited number of deletions.
  */
 
 import {
@@ -11,6 +11,7 @@ import {
   type AgentProxy,
   type CycleTime,
   type ErrorHandler,
+  type FileSync,
   type Job,
   NS_PER_MS,
   type Schedule,
@@ -54,8 +55,10 @@ export class NativeResourceAgent implements Agent {
   readonly job: Job;
   readonly #dependencies: NativeResourceDependencies;
   readonly #freeLimit: number;
-  /** Failed deletions, oldest first. */
-  readonly #toFree: LogId[] = [];
+  /** The deletions that are not known to have succeeded, oldest first. */
+  readonly #toFree: { readonly log: LogId; readonly deletion: FileSync }[] = [];
+  /** The logs to create. They are created one after the other, so that each sees the space that is really left. */
+  readonly #creations: Generator<void, void>[] = [];
   /** The name resolutions in progress. Each one has a timeout. */
   #resolutions: Resolution[] = [];
   readonly #answers: AgentOutbox<NativeResourceAnswer>;
@@ -88,7 +91,11 @@ export class NativeResourceAgent implements Agent {
     onDutyCycle?.();
     this.#answers.flush();
     const commandCount = commands.drain(this.#onCommand, COMMAND_DRAIN_LIMIT);
-    const workCount = commandCount + channels.resolver.doWork() + this.#resolve() + this.#retryDeletions();
+    const workCount =
+      commandCount + channels.resolver.doWork() + this.#resolve() + this.#stepCreation() + this.#retryDeletions();
+    if (this.#creations.length > 0) {
+      this.job.wake();
+    }
     if (this.#toFree.length > 0 || this.#resolutions.length > 0) {
       this.job.poll();
     }
@@ -104,7 +111,8 @@ export class NativeResourceAgent implements Agent {
     while (this.#dependencies.commands.drain(this.#onCommand, COMMAND_DRAIN_LIMIT) > 0) {
       this.#answers.flush();
     }
-    for (const log of this.#toFree.splice(0)) {
+    this.#creations.splice(0)[0]?.return();
+    for (const { log } of this.#toFree.splice(0)) {
       this.#dependencies.store.delete(log);
     }
     this.#dependencies.channels.resolver.close();
@@ -114,7 +122,7 @@ export class NativeResourceAgent implements Agent {
     try {
       switch (command.kind) {
         case 'create-log':
-          this.#answers.send(this.#createLog(command));
+          this.#creations.push(this.#createLog(command));
           break;
         case 'free-log':
           this.#freeLog(command.log);
@@ -129,13 +137,23 @@ export class NativeResourceAgent implements Agent {
     }
   };
 
-  #createLog(command: Command<'create-log'>): NativeResourceAnswer {
+  #stepCreation(): number {
+    if (this.#creations.length === 0) {
+      return 0;
+    }
+    if (this.#creations[0]?.next().done) {
+      this.#creations.shift();
+    }
+    return 1;
+  }
+
+  *#createLog(command: Command<'create-log'>): Generator<void, void> {
     const { requestId, log, termLength, isSparse, promisedLength, isBooked } = command;
     try {
-      this.#dependencies.store.create(log, termLength, isSparse, promisedLength, isBooked);
-      return { kind: 'done', requestId };
+      yield* this.#dependencies.store.create(log, termLength, isSparse, promisedLength, isBooked);
+      this.#answers.send({ kind: 'done', requestId });
     } catch (error) {
-      return { kind: 'failed', requestId, ...errorAnswer(error) };
+      this.#answers.send({ kind: 'failed', requestId, ...errorAnswer(error) });
     }
   }
 
@@ -181,10 +199,7 @@ export class NativeResourceAgent implements Agent {
   }
 
   #freeLog(log: LogId): void {
-    if (!this.#dependencies.store.delete(log)) {
-      this.#dependencies.onFreeFail();
-      this.#toFree.push(log);
-    }
+    this.#toFree.push({ log, deletion: this.#dependencies.store.startDelete(log) });
   }
 
   #retryDeletions(): number {
@@ -192,8 +207,17 @@ export class NativeResourceAgent implements Agent {
     if (before === 0) {
       return 0; // return early, because `splice` would allocate an array in each pass
     }
-    for (const log of this.#toFree.splice(0, this.#freeLimit)) {
-      this.#freeLog(log);
+    for (const { log, deletion } of this.#toFree.splice(0, this.#freeLimit)) {
+      // The state alone is not enough, because it changes only when the event loop turns.
+      if (deletion.state === 'done' || !this.#dependencies.store.exists(log)) {
+        continue;
+      }
+      if (deletion.state === 'failed') {
+        this.#dependencies.onFreeFail();
+        this.#freeLog(log);
+      } else {
+        this.#toFree.push({ log, deletion });
+      }
     }
     return before - this.#toFree.length;
   }

@@ -125,6 +125,24 @@ describe('native resources', () => {
     expect(driver.agent.schedule.restNs()).toBe(REST_DUE);
   });
 
+  it('reserve a long log in steps, and leave no file if the space runs out meanwhile', () => {
+    const { agent, proxy, disk, files } = fixture();
+    const volume = disk.volumeOf(DIRECTORY);
+    const request = proxy.newLog(LOG, 4 * 2 ** 20, false);
+    for (const mebibytes of [2, 4, 6]) {
+      agent.doWork();
+      expect([volume.used / 2 ** 20, request.poll(), agent.schedule.restNs()]).toEqual([
+        mebibytes,
+        undefined,
+        REST_DUE,
+      ]);
+    }
+    volume.capacity = volume.used;
+    agent.doWork();
+    expect(failure(request).errorCode).toBe(ErrorCode.STORAGE_SPACE);
+    expect([files.kind(LOG_PATH), volume.used]).toEqual(['none', 0]);
+  });
+
   it('have a separate directory for images', () => {
     const driver = fixture();
     expect(create(driver, { logKind: 'image', registrationId: 42 }).path).toBe(`${DIRECTORY}/images/42.logbuffer`);

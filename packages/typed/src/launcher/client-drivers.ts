@@ -6,7 +6,7 @@
 import { resolve } from 'node:path';
 import { socketDefaults } from '@aeron/cluster/internal';
 import type { NodeSources } from '@aeron/cluster/launcher';
-import { randomAeronDirectory } from '@aeron/codecs/internal';
+import { allowedSpace, randomAeronDirectory } from '@aeron/codecs/internal';
 import type { Logger } from '@aeron/core';
 import { type ErrorHandler, loggerOf, nodePlatform, passRecord } from '@aeron/core/internal';
 import type { MediaDriver } from '@aeron/driver';
@@ -104,7 +104,7 @@ async function launch(options: DriverWishes): Promise<MediaDriver> {
   const sockets = await socketDefaults(platform, [properties, host.environment, { egressChannel }]);
   // The directory is random, and not the one that AERON_DIR names, because another driver may be using that one.
   const aeronDirectoryName = randomAeronDirectory(host);
-  const termLength = typedTermDefaults(files.totalSpace(aeronDirectoryName))['aeron.term.buffer.length'];
+  const termLength = typedTermDefaults(allowedSpace(files, aeronDirectoryName))['aeron.term.buffer.length'];
   // The thread of a member's service needs no driver, so its code is loaded only here.
   return (await import('@aeron/driver')).MediaDriver.launch({
     aeronDirectoryName,

@@ -31,7 +31,7 @@ import {
   trimWhenIdle,
   withNodeDefaults,
 } from '@aeron/cluster/launcher';
-import { defaultAeronDirectory } from '@aeron/codecs/internal';
+import { allowedSpace, defaultAeronDirectory } from '@aeron/codecs/internal';
 import { AeronError, ConfigurationError, type ErrorHandler, isAeronError, type Logger } from '@aeron/core';
 import {
   ComponentLogger,
@@ -306,7 +306,7 @@ function sourcesOf(options: ServeOptions, self: string, peers: readonly string[]
     },
     properties: {
       ...DEFAULTS,
-      ...typedTermDefaults(files.totalSpace(aeronDirectoryName)),
+      ...typedTermDefaults(allowedSpace(files, aeronDirectoryName)),
       ...(isAddress(self) && { 'aeron.cluster.reply.endpoint': self }),
       'aeron.dir': aeronDirectoryName,
       'aeron.archive.dir': resolve(root, 'archive'),

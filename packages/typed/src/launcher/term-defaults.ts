@@ -18,7 +18,7 @@ const TYPED_LOG_TERM_LENGTH = 16 * 1024 ** 2;
  * Aeron's default lengths would take 288 MiB on a leader with one busy client. See
  * docs/internals/typed-services.md#topics.
  *
- * @param totalSpace the size of the file system that holds the driver's directory, in bytes.
+ * @param totalSpace the bytes that the files of the driver's directory may take.
  */
 export function typedTermDefaults(totalSpace: number): NodeSources['properties'] {
   const maxLength = fittingTermLength(totalSpace) ?? Number.POSITIVE_INFINITY;

@@ -45,6 +45,8 @@ export interface Plan {
   readonly hasHostileClient?: boolean;
   /** Whether each round that can bear the loss of a member begins to replace one. */
   readonly replacesMembers?: boolean;
+  /** The memory limit of each member's container. */
+  readonly memoryLimitMiB?: number | undefined;
   readonly properties: Readonly<Record<string, string | undefined>>;
 }
 
@@ -88,6 +90,7 @@ export function choosePlan(seed: number): Plan {
     ...chosen,
     hasHostileClient,
     replacesMembers: random.chance(0.3) && plan.nodes > 1,
+    memoryLimitMiB: random.chance(0.3) ? random.pick([192, 512, 2048]) : undefined,
   };
 }
 

@@ -2,7 +2,7 @@
 /** The scenario `cluster-nodes`: real nodes under random faults. See docs/internals/testing.md#random-runs. */
 
 import { createHash } from 'node:crypto';
-import { SimulationFailure, simulate } from '@aeron/cluster/testing';
+import { type SimulatedCluster, SimulationFailure, simulate } from '@aeron/cluster/testing';
 import { MemoryPool } from '@aeron/core/testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
 import type { Properties } from '../../../settings/row.ts';
@@ -36,6 +36,16 @@ export class SwarmRun implements SimulatedRun {
     this.trace = [JSON.stringify(plan)];
   }
 
+  #prepare(cluster: SimulatedCluster): void {
+    const { memoryLimitMiB } = this.#plan;
+    for (const { host } of cluster.nodes) {
+      host.disk.volumeOf('/dev/shm').memoryLimitBytes = memoryLimitMiB && memoryLimitMiB * 2 ** 20;
+    }
+    if (this.#isSecure) {
+      giveKeys(cluster);
+    }
+  }
+
   async run(drawn: Properties = {}): Promise<RunSummary> {
     const { nodes, stepMs, properties, serviceCount, hasHostileClient } = this.#plan;
     const service = Array.from({ length: serviceCount }, () => createTally);
@@ -50,7 +60,7 @@ export class SwarmRun implements SimulatedRun {
         ...(hasHostileClient && HOSTILE_PROPERTIES),
         ...(this.#isSecure && KEY_PROPERTIES),
       },
-      prepare: this.#isSecure ? giveKeys : undefined,
+      prepare: (cluster: SimulatedCluster) => this.#prepare(cluster),
       module: () => ({ authorisationService: ALLOW_JOINS }),
       service,
       log,

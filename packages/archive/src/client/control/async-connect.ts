@@ -146,6 +146,13 @@ export class AsyncConnect {
       `step=${step} messageTimeoutMs=${this.#stepTimeoutNs / NS_PER_MS} ` +
       `controlRequestChannel=${channels.request} controlRequestStreamId=${settings.controlRequestStreamId} ` +
       `controlResponseChannel=${channels.response} controlResponseStreamId=${settings.controlResponseStreamId}`;
+    const rejection = this.#streams.publication?.rejection;
+    if (rejection !== undefined) {
+      return new AeronError(
+        'TIMEOUT',
+        `no connection to the archive: it rejects this client: ${rejection}: ${details}`,
+      );
+    }
     const awaited: Partial<Record<ConnectStep, string>> = {
       AWAIT_PUBLICATION_CONNECTED: channels.request,
       AWAIT_CONNECT_RESPONSE: channels.response,

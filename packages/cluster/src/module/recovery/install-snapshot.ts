@@ -155,7 +155,8 @@ export function* createLog(disk: Disk, position: number, format: LogFormat | und
     // The driver advises a smaller term length, which this member can't choose.
     if (format !== undefined && cause instanceof RegistrationError && cause.errorCode === 'STORAGE_SPACE') {
       const problem = `the driver has no room for the cluster's log: term-length=${format.termBufferLength}`;
-      const advice = "This member's own setting can't change that length, so enlarge the file system of aeron.dir";
+      const advice =
+        "This member's own setting can't change that length, so enlarge the file system of aeron.dir, or the memory limit if the driver names it";
       throw new AeronError('STORAGE_SPACE', `${problem}. ${advice}. The driver says: ${cause.message}`, { cause });
     }
     throw cause;

@@ -43,7 +43,6 @@ const NO_SESSION = -1;
 const REFUSED_CLIENTS_MAX = 64;
 /** Like `REFUSED_CLIENTS_MAX`, but for the clients of one identity, so that other identities still get answers. */
 const REFUSED_CLIENTS_OF_PEER_MAX = 16;
-const TERM_LENGTH = /\bterm-length=[^|]*/g;
 const MAX_DETAIL_LENGTH = 1000;
 const NOT_LOGGABLE: Refusal = { code: EventCode.ERROR, detail: 'the session cannot be written to the log' };
 const SESSION_LIMIT: Refusal = { code: EventCode.ERROR, detail: 'concurrent session limit' };
@@ -230,14 +229,14 @@ export class ConnectingClients {
   }
 
   /**
-   * Tries to tell a client that the media driver has refused its response channel. If the term length was the cause, a
-   * stream with the shortest term length can still carry the refusal.
+   * Tries to tell a client that the media driver has refused its response channel. If the term length or a lack of
+   * memory was the cause, a stream with the shortest term length can still carry the refusal.
    *
    * @returns whether the client has got such a stream.
    */
   #explainFailure(client: ConnectingClient, failure: Error, nowMs: number): boolean {
     const { request } = client;
-    const channel = request.responseChannel.replace(TERM_LENGTH, 'term-length=64k');
+    const channel = withShortestTerm(request.responseChannel);
     if (client.hasLastStream || !this.#requests.spend(request.identity, nowMs) || channel === request.responseChannel) {
       return false;
     }
@@ -351,6 +350,16 @@ export class ConnectingClients {
         .length;
     const reason = this.#sessions.refusal(identity, ownCount + 1);
     return reason === undefined ? undefined : { code: EventCode.ERROR, detail: `${SESSION_LIMIT.detail}: ${reason}` };
+  }
+}
+
+function withShortestTerm(responseChannel: string): string {
+  try {
+    const uri = ChannelUri.parse(responseChannel);
+    uri.put('term-length', '64k');
+    return uri.toString();
+  } catch {
+    return responseChannel; // no term length would make this channel valid
   }
 }
 

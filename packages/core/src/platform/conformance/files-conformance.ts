@@ -296,7 +296,8 @@ function openFiles(make: MakeSubject): void {
     const { files } = subject.platform;
     const file = files.open(at(subject, 'file'), 'create');
     file.write(0, pattern(100, 1), 0, 100);
-    file.allocate(100_000);
+    file.allocate(60_000);
+    file.allocate(100_000, 60_000);
     file.allocate(10);
     file.syncData();
     expect(file.length()).toBe(100_000);

@@ -1,18 +1,58 @@
 // SPDX-License-Identifier: Apache-2.0
 import { existsSync } from 'node:fs';
 import { itUnless, NOT_LINUX } from '../../../../../tests/support/skips.ts';
-import { nodePlatform } from './node-platform.ts';
+import { cgroupReader } from './cgroup.ts';
+import { NodeFiles } from './files.ts';
 
-const MIB = 1024 ** 2;
+const MACHINE_BYTES = 2 ** 34;
 const onLinux = itUnless(NOT_LINUX ?? (existsSync('/dev/shm') ? undefined : 'the test needs /dev/shm'));
 
-afterEach(() => jest.restoreAllMocks());
+describe.each([
+  {
+    version: 1,
+    own: '5:cpu,cpuacct:/other\n4:memory:/pod/app\n0::/\n',
+    root: '/sys/fs/cgroup/memory',
+    limitFile: 'memory.limit_in_bytes',
+    none: '9223372036854771712\n',
+    statistics: 'rss 1\nshmem 2\ntotal_rss 300\ntotal_rss_huge 0\ntotal_shmem 100\n',
+  },
+  {
+    version: 2,
+    own: '0::/pod/app\n',
+    root: '/sys/fs/cgroup',
+    limitFile: 'memory.max',
+    none: 'max\n',
+    statistics: 'anon 300\nfile 900\nshmem 100\nanon_thp 0\n',
+  },
+])('a cgroup of version $version', ({ own, root, limitFile, none, statistics }) => {
+  function limitAt(folder: string, limit: string) {
+    const path = `${root}${folder}/${limitFile}`;
+    const texts = new Map([
+      ['/proc/self/cgroup', own],
+      [`${root}/pod/app/${limitFile}`, none],
+      [path, limit],
+      [`${root}${folder}/memory.stat`, statistics],
+    ]);
+    const read = cgroupReader((name) => texts.get(name) ?? '', MACHINE_BYTES);
+    return { read, change: (text: string) => texts.set(path, text) };
+  }
 
-onLinux('heap and shared memory together fit the limit of a cgroup', () => {
-  const { files, host } = nodePlatform();
-  const unlimited = files.totalSpace('/proc');
-  jest.spyOn(process, 'constrainedMemory').mockReturnValue(100 * MIB);
-  expect([host.heapBytes, files.totalSpace('/dev/shm/missing')]).toEqual([50 * MIB, 40 * MIB]);
-  expect(files.usableSpace('/dev/shm')).toBeLessThanOrEqual(40 * MIB);
-  expect(files.totalSpace('/proc')).toBe(unlimited);
+  it.each(['/pod/app', '/pod', ''])('has the present limit of the folder "%s"', (folder) => {
+    const { read, change } = limitAt(folder, '1000\n');
+    expect(read()).toEqual({ limitBytes: 1000, sharedBytes: 100, processBytes: 300 });
+    change('500\n');
+    expect(read()?.limitBytes).toBe(500);
+  });
+
+  it('may have no limit', () => {
+    expect(limitAt('/pod', none).read()).toBeUndefined();
+  });
+
+  onLinux('limits the usable shared memory, but not the size of its file system', () => {
+    const files = new NodeFiles(undefined, limitAt('', '1000\n').read);
+    expect(files.memoryLimit('/dev/shm/missing')).toMatchObject({ limitBytes: 1000, allowedBytes: 400 });
+    expect(files.usableSpace('/dev/shm')).toBe(300);
+    expect(files.totalSpace('/dev/shm')).toBeGreaterThan(1000);
+    expect(files.memoryLimit('/proc')).toBeUndefined();
+  });
 });

@@ -1,53 +1,67 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The memory limit of a container. Files in `/dev/shm` count against it, however large that file system claims to be.
- */
+/** Reads the memory limit of a container, and its use, from a cgroup of version 1 or 2. */
 import * as fs from 'node:fs';
 import * as os from 'node:os';
+import type { CgroupMemory } from '../memory-limit.ts';
 
-/**
- * The fraction of the memory limit that shared memory may use. The rest is left for the heap, which may take up to half
- * of the limit. The state of a service fills less than half of that heap.
- */
-const SHARED_MEMORY_FRACTION = 2 / 5;
-const ROOT = '/sys/fs/cgroup';
+/** If a machine has both versions, the memory controller belongs to the first. */
+const VERSIONS = [
+  {
+    ownPath: /^\d+:(?:\w+,)*memory(?:,\w+)*:(.*)$/m,
+    root: '/sys/fs/cgroup/memory',
+    limitFiles: ['memory.limit_in_bytes'],
+    shared: /^total_shmem (\d+)$/m,
+    process: /^total_rss (\d+)$/m,
+  },
+  {
+    ownPath: /^0::(.*)$/m,
+    root: '/sys/fs/cgroup',
+    limitFiles: ['memory.max', 'memory.high'],
+    shared: /^shmem (\d+)$/m,
+    process: /^anon (\d+)$/m,
+  },
+] as const;
 
-/**
- * The memory limit. It is cached because determining it means reading several files, and cluster members check their
- * free space many times a second.
- */
-let memoryLength: number | undefined;
+type CgroupReader = () => CgroupMemory | undefined;
 
-/**
- * @returns the memory limit of this process's cgroup in bytes, or Infinity if the process may use all memory of the
- * machine.
- */
-export function cgroupMemoryLength(): number {
-  if (memoryLength === undefined) {
-    const limit = process.constrainedMemory?.() || Number.POSITIVE_INFINITY;
-    memoryLength = limit < os.totalmem() ? limit : Number.POSITIVE_INFINITY;
-  }
-  return memoryLength;
+let readOwnCgroup: CgroupReader | undefined;
+
+/** @returns undefined if this process had no memory limit at the first call. */
+export function cgroupMemory(): CgroupMemory | undefined {
+  readOwnCgroup ??= cgroupReader(readText, os.totalmem());
+  return readOwnCgroup();
 }
 
-/** The bytes that the processes of this cgroup may keep in file systems that lie in memory. */
-export function sharedMemoryAllowance(): number {
-  return Math.floor(cgroupMemoryLength() * SHARED_MEMORY_FRACTION);
-}
-
-/** The bytes that the processes of this cgroup now keep in in-memory file systems. 0 if the kernel does not tell. */
-export function sharedMemoryUsed(): number {
+/**
+ * Finds the lowest limit among the process's cgroup and those above it. A container sees its own cgroup at the root.
+ *
+ * @param textOf returns the content of a file, or an empty text if it can't be read.
+ * @returns a function that reads the present values, because a limit can change while the process runs.
+ */
+export function cgroupReader(textOf: (path: string) => string, machineBytes: number): CgroupReader {
   const lines = textOf('/proc/self/cgroup');
-  // The statistics are looked for in the cgroup's folder, and then at the root, where a container sees its own cgroup.
-  // Cgroup version 1 has a separate folder for each controller.
-  const first = /^\d+:memory:(.*)$/m.exec(lines)?.[1];
-  const second = /^0::(.*)$/m.exec(lines)?.[1] ?? '';
-  const folders = first === undefined ? [ROOT + second, ROOT] : [`${ROOT}/memory${first}`, `${ROOT}/memory`];
-  const stat = folders.map((folder) => textOf(`${folder}/memory.stat`)).find((text) => text !== '');
-  return Number(/^shmem (\d+)$/m.exec(stat ?? '')?.[1] ?? 0);
+  const version = VERSIONS.find(({ ownPath }) => ownPath.test(lines)) ?? VERSIONS[1];
+  const names = (version.ownPath.exec(lines)?.[1] ?? '').replace(/\/$/, '').split('/');
+  const limitOf = (folder: string): number =>
+    Math.min(machineBytes, ...version.limitFiles.map((name) => Number(textOf(`${folder}/${name}`)) || machineBytes));
+  const folder = names
+    .map((_, index) => version.root + names.slice(0, index + 1).join('/'))
+    .reduce((lowest, each) => (limitOf(each) < limitOf(lowest) ? each : lowest));
+  if (limitOf(folder) === machineBytes) {
+    return () => undefined;
+  }
+  return () => {
+    const statistics = textOf(`${folder}/memory.stat`);
+    const bytesOf = (line: RegExp): number => Number(line.exec(statistics)?.[1] ?? 0);
+    return {
+      limitBytes: limitOf(folder),
+      sharedBytes: bytesOf(version.shared),
+      processBytes: bytesOf(version.process),
+    };
+  };
 }
 
-function textOf(path: string): string {
+function readText(path: string): string {
   try {
     return fs.readFileSync(path, 'latin1');
   } catch {

@@ -3,9 +3,10 @@
 
 import * as fs from 'node:fs';
 import * as path from 'node:path';
+import { type CgroupMemory, type MemoryLimit, memoryLimitOf, usableBytesOf } from '../memory-limit.ts';
 import type { FileMode, FileSync, Files, OpenFile, PathKind } from '../platform.ts';
 import { BackgroundSyncs } from './background-syncs.ts';
-import { sharedMemoryAllowance, sharedMemoryUsed } from './cgroup.ts';
+import { cgroupMemory } from './cgroup.ts';
 import { type FileAccess, isOfOtherUser, modesFor, openForWriting, refuseForeignLinks } from './native/file-access.ts';
 import { NodeOpenFile } from './open-file.ts';
 import { blockingSync } from './thread-watch.ts';
@@ -26,8 +27,10 @@ const OPEN_FLAGS = {
 export class NodeFiles implements Files {
   readonly #syncs = new BackgroundSyncs();
   readonly #access: FileAccess | undefined;
+  readonly #readCgroup: () => CgroupMemory | undefined;
 
-  constructor(access?: FileAccess) {
+  constructor(access?: FileAccess, readCgroup = cgroupMemory) {
+    this.#readCgroup = readCgroup;
     this.#access = access;
   }
 
@@ -154,16 +157,17 @@ export class NodeFiles implements Files {
   }
 
   usableSpace(name: string): number {
-    const stats = fs.statfsSync(nearestExisting(path.resolve(name)));
-    const allowance = stats.type === TMPFS_TYPE ? sharedMemoryAllowance() : Number.POSITIVE_INFINITY;
-    const allowed = Number.isFinite(allowance) ? Math.max(0, allowance - sharedMemoryUsed()) : allowance;
-    return Math.min(stats.bavail * stats.bsize, allowed);
+    const { isInMemory, freeBytes } = fileSystemOf(name);
+    return isInMemory ? usableBytesOf(this.#readCgroup(), freeBytes) : freeBytes;
   }
 
   totalSpace(name: string): number {
-    const stats = fs.statfsSync(nearestExisting(path.resolve(name)));
-    const length = stats.blocks === 0 ? Number.POSITIVE_INFINITY : stats.blocks * stats.bsize;
-    return stats.type === TMPFS_TYPE ? Math.min(length, sharedMemoryAllowance()) : length;
+    return fileSystemOf(name).totalBytes;
+  }
+
+  memoryLimit(name: string): MemoryLimit | undefined {
+    const { isInMemory, totalBytes, freeBytes } = fileSystemOf(name);
+    return isInMemory ? memoryLimitOf(this.#readCgroup(), totalBytes, freeBytes) : undefined;
   }
 
   canonical(name: string): string {
@@ -172,6 +176,12 @@ export class NodeFiles implements Files {
     const existing = nearestExisting(absolute);
     return path.join(fs.realpathSync.native(existing), path.relative(existing, absolute)).replaceAll(path.sep, '/');
   }
+}
+
+function fileSystemOf(name: string) {
+  const { type, blocks, bavail, bsize } = fs.statfsSync(nearestExisting(path.resolve(name)));
+  const totalBytes = blocks === 0 ? Number.POSITIVE_INFINITY : blocks * bsize;
+  return { isInMemory: type === TMPFS_TYPE, totalBytes, freeBytes: bavail * bsize };
 }
 
 /** @returns a descriptor that can be synced. */

@@ -7,7 +7,7 @@ import { getHeapStatistics } from 'node:v8';
 import { getEnvironmentData, isMainThread, resourceLimits, setEnvironmentData } from 'node:worker_threads';
 import { consoleLogger, errorRecord, passRecord, toError } from '@aeron/base/internal';
 import type { Host, ThreadWatch } from '../platform.ts';
-import { cgroupMemoryLength } from './cgroup.ts';
+import { cgroupMemory } from './cgroup.ts';
 import { loadOptionalModule } from './native/bind-koffi.ts';
 import { pageSize } from './native/native-memory.ts';
 import { isBunOrDeno } from './native/runtime.ts';
@@ -52,7 +52,7 @@ export class NodeHost implements Host {
     // size of the old generation is taken into account, too.
     const oldLength =
       (heapOptionMiB() || resourceLimits?.maxOldGenerationSizeMb || Number.POSITIVE_INFINITY) * 1024 ** 2;
-    const memoryLength = Math.min(cgroupMemoryLength(), os.totalmem());
+    const memoryLength = cgroupMemory()?.limitBytes ?? os.totalmem();
     return Math.floor(Math.min(oldLength, getHeapStatistics().heap_size_limit, memoryLength / 2));
   }
 

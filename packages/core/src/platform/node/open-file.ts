@@ -68,8 +68,8 @@ export class NodeOpenFile implements OpenFile {
     fs.ftruncateSync(this.#descriptor, length);
   }
 
-  allocate(length: number): void {
-    reserveSpace(this.path, this.#descriptor, length);
+  allocate(length: number, reservedLength = 0): void {
+    reserveSpace(this.path, this.#descriptor, length, reservedLength);
   }
 
   syncData(): void {
@@ -88,6 +88,13 @@ export class NodeOpenFile implements OpenFile {
     const result = this.#isLocked ? 'locked' : tryLock(this.#descriptor); // Windows refuses a lock even to its holder
     this.#isLocked = result === 'locked';
     return result;
+  }
+
+  startClose(): void {
+    if (this.#descriptor >= 0) {
+      fs.close(this.#descriptor, () => undefined);
+      this.#descriptor = -1;
+    }
   }
 
   close(): void {

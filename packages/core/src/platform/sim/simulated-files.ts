@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The files API of a simulated process, over the disk of its host. */
 import { toError } from '@aeron/base/internal';
+import { type MemoryLimit, memoryLimitOf, usableBytesOf } from '../memory-limit.ts';
 import type { FileMode, FileSync, Files, OpenFile, PathKind, Scheduler } from '../platform.ts';
 import type { SimulatedDisk } from './disk.ts';
 import type { Inode } from './inode.ts';
@@ -119,7 +120,13 @@ export class SimulatedFiles implements Files {
 
   usableSpace(path: string): number {
     this.#stat(path);
-    return this.#disk.volumeOf(canonicalPath(path)).free;
+    const { cgroup, free } = this.#disk.volumeOf(canonicalPath(path));
+    return usableBytesOf(cgroup, free);
+  }
+
+  memoryLimit(path: string): MemoryLimit | undefined {
+    const { cgroup, capacity, free } = this.#disk.volumeOf(canonicalPath(path));
+    return memoryLimitOf(cgroup, capacity, free);
   }
 
   totalSpace(path: string): number {
@@ -284,6 +291,10 @@ class SimulatedOpenFile implements OpenFile {
 
   tryLock(): 'locked' | 'busy' {
     return this.#use('read').tryLock(this) ? 'locked' : 'busy';
+  }
+
+  startClose(): void {
+    this.close();
   }
 
   close(): void {

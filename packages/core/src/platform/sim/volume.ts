@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A file system of a simulated host. */
+import type { CgroupMemory } from '../memory-limit.ts';
 import type { MemoryPool } from './memory.ts';
 
 /** One file system. */
@@ -20,6 +21,8 @@ export class Volume {
   capacity: number;
   /** The used space in bytes. */
   used = 0;
+  /** The memory limit of the container, if the files count against one. */
+  memoryLimitBytes: number | undefined;
   readonly memory: MemoryPool | undefined;
 
   constructor(options: VolumeOptions, memory?: MemoryPool) {
@@ -27,6 +30,12 @@ export class Volume {
     this.root = options.root;
     this.capacity = options.capacity;
     this.isVolatile = options.isVolatile;
+  }
+
+  /** Stores to mapped memory are not seen, so sparse logs are missing from the use. @internal */
+  get cgroup(): CgroupMemory | undefined {
+    const limitBytes = this.memoryLimitBytes;
+    return limitBytes === undefined ? undefined : { limitBytes, sharedBytes: this.used, processBytes: 0 };
   }
 
   get free(): number {

@@ -9,13 +9,14 @@ const ZEROS_LENGTH = 1024 * 1024;
  * Reserves the first `length` bytes of the open file and extends a shorter file. Uses posix_fallocate where the file
  * system supports it. Elsewhere it extends the file by writing zeros.
  *
+ * @param start the bytes before this offset are reserved already.
  * @throws Error with the operating system's code; the length of the file is then as before.
  */
-export function reserveSpace(path: string, descriptor: number, length: number): void {
+export function reserveSpace(path: string, descriptor: number, length: number, start = 0): void {
   const native = nativeMemory();
   const presentLength = fs.fstatSync(descriptor).size;
   try {
-    const code = native instanceof Error ? 'unsupported' : native.reserve(descriptor, length);
+    const code = native instanceof Error ? 'unsupported' : native.reserve(descriptor, start, length - start);
     if (code === 'unsupported') {
       writeZeros(descriptor, presentLength, length);
     } else if (code !== undefined) {

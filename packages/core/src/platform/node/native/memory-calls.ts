@@ -34,11 +34,11 @@ export interface NativeMemory {
   discard?(memory: bigint | Uint8Array, length: number): boolean;
   sync(address: bigint, length: number): boolean;
   /**
-   * Reserves disk space for the first `length` bytes of the file, and extends a shorter file.
+   * Reserves disk space for a range of the file, and extends a shorter file.
    *
    * @returns undefined on success, else the code of the failure (`ENOSPC`) or `unsupported`.
    */
-  reserve(descriptor: number, length: number): string | undefined;
+  reserve(descriptor: number, offset: number, length: number): string | undefined;
   view(address: bigint, length: number): ArrayBuffer;
   pageSize(): number;
   /** Name of the last error (`EINVAL`). Call it directly after the function that failed. */

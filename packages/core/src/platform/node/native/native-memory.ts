@@ -116,13 +116,13 @@ function bind(koffi: Koffi): NativeMemory {
     },
     discard: (memory, length) => canDiscard && madvise(memory, length, MADV_REMOVE) === 0,
     sync: (address, length) => msync(address, length, syncFlag) === 0,
-    reserve: (descriptor, length) => {
+    reserve: (descriptor, offset, length) => {
       if (fallocate === undefined) {
         return 'unsupported';
       }
       let code = 'EINTR'; // a signal can interrupt a long reservation; try again
       while (code === 'EINTR') {
-        const result = fallocate(descriptor, 0, length) as number;
+        const result = fallocate(descriptor, offset, length) as number;
         if (result === 0) {
           return undefined;
         }

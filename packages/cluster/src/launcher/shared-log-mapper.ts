@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Driver, archive and module of a node run in one thread, and map the same log buffers. This mapper gives them one
+ * shared mapping, so that each page is faulted in and counted as resident only once. The path is a safe key, because it
+ * names the same log buffer as long as the node's own driver runs.
+ */
+import type { FileMapper, Files, MappedFile, OpenFile, Platform } from '@aeron/core/internal';
+
+/** Freeing the pages of a log of this length can take several milliseconds. */
+const LONG_LOG_LENGTH = 16 * 1024 * 1024;
+
+interface SharedLog {
+  readonly file: MappedFile;
+  readonly users: Set<MappedFile>;
+  /**
+   * Keeps a long log open once its users begin to leave. The driver deletes the file before its clients unmap it, so
+   * the last of them would otherwise free all pages in this thread.
+   */
+  keeper?: OpenFile | undefined;
+}
+
+export function sharedLogMapper({ mapper, files }: Pick<Platform, 'mapper' | 'files'>): FileMapper {
+  const logs = new Map<string, SharedLog>();
+  return {
+    name: mapper.name,
+    create: (path, length, options) => mapper.create(path, length, options),
+    map(path, options) {
+      if (!path.endsWith('.logbuffer') || options.offset !== undefined || options.length !== undefined) {
+        return mapper.map(path, options);
+      }
+      const log: SharedLog = logs.get(path) ?? { file: mapper.map(path, { access: 'read-write' }), users: new Set() };
+      const { file, users } = log;
+      const user: MappedFile = {
+        path,
+        length: file.length,
+        memoryOffset: file.memoryOffset,
+        get memory() {
+          return file.memory;
+        },
+        // No power cut needs this sync, because log buffers do not outlive the machine. `MappedFile` requires it.
+        sync: () => file.sync(),
+        discard: (offset, length) => file.discard(offset, length),
+        unmap() {
+          if (!users.delete(user)) {
+            return;
+          }
+          if (users.size === 0) {
+            logs.delete(path);
+            file.unmap();
+            log.keeper?.startClose();
+          } else if (file.length >= LONG_LOG_LENGTH) {
+            log.keeper ??= tryOpen(files, path);
+          }
+        },
+      };
+      logs.set(path, log);
+      users.add(user);
+      return user;
+    },
+  };
+}
+
+function tryOpen(files: Files, path: string): OpenFile | undefined {
+  try {
+    return files.open(path, 'read');
+  } catch {
+    return undefined; // unmapping then frees the pages, which only takes longer
+  }
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A driver under a memory limit. `npm run sim -- --scenario memory` runs more seeds. */
+import { SimulatedWorld } from '@aeron/core/testing';
+import { runSeed } from '../run-seed.ts';
+import { LimitedDriver, MIB } from './limited-driver.ts';
+
+const SEED = Number(process.env.AERON_SIM_SEED ?? 1);
+const UDP = 'aeron:udp?endpoint=127.0.0.1:7000';
+const LONG_IPC = 'aeron:ipc?term-length=16m';
+
+async function launch(limitMiB: number) {
+  const world = new SimulatedWorld(SEED);
+  const driver = await LimitedDriver.launch(world, limitMiB * MIB);
+  const add = (count: number, channel: string) => Array.from({ length: count }, () => driver.add(channel));
+  /** Runs `work` in each step of the given time. */
+  const repeat = (durationMs: number, work: () => void = () => undefined): void => {
+    for (let ms = 0; ms < durationMs; ms += 10) {
+      work();
+      driver.step(10);
+    }
+  };
+  return { world, driver, add, repeat };
+}
+
+it('random streams stay within a drawn limit, and deliver', async () => {
+  expect((await runSeed('memory', SEED)).checkedLength).toBeGreaterThan(10 * MIB);
+});
+
+it('500 nearly idle streams fit a limit of 2 GiB', async () => {
+  const { driver, add } = await launch(2048);
+  // The terms are short only to spare the memory of the simulation. An idle log books the same for longer ones.
+  driver.transfer(add(500, `${UDP}|term-length=512k`), 1);
+  expect(driver.usedBytes()).toBeLessThan(100 * MIB);
+  expect(driver.errors).toEqual([]);
+});
+
+it('the conductor zeroes a long backlog in steps, without another wake-up', async () => {
+  const { driver, repeat } = await launch(2048);
+  const stream = driver.add('aeron:ipc?term-length=32m');
+  repeat(50, () => stream.send(MIB, 16));
+  const usedBytes = driver.usedBytes();
+  stream.read();
+  stream.read();
+  const zeroedBytes = () => usedBytes - driver.usedBytes();
+  expect(driver.until('the first step', zeroedBytes)).toBeLessThanOrEqual(8 * MIB);
+  repeat(80);
+  expect(zeroedBytes()).toBeGreaterThan(12 * MIB);
+});
+
+it('a busy stream among idle ones soon has its whole window, and gives it up when it rests', async () => {
+  const { driver, add, repeat } = await launch(256);
+  add(80, 'aeron:ipc?term-length=1m');
+  const stream = driver.add(LONG_IPC);
+  repeat(300, () => stream.send(4096, Number.POSITIVE_INFINITY));
+  expect(stream.publication.positionLimit).toBe(8 * MIB);
+  repeat(4000, () => stream.read());
+  expect(stream.publication.availableWindow).toBeLessThan(MIB / 2);
+});
+
+it('a shortage slows publishers down before it refuses a stream, and the refusal names the limit', async () => {
+  const { driver, add, repeat } = await launch(64);
+  const unread = add(4, LONG_IPC);
+  repeat(300, () => unread.map((stream) => stream.send(100_000, 4)));
+  expect(driver.usedBytes()).toBeLessThan(20 * MIB);
+  driver.transfer(add(5, 'aeron:ipc'), MIB);
+  expect(() => add(100, 'aeron:ipc')).toThrow(/memoryLimit=64m: .*raise that limit/);
+  driver.transfer(unread, MIB);
+});
+
+it("long messages that nobody reads can't fill the limit, and streams with short terms go on", async () => {
+  const { driver, add, repeat } = await launch(64);
+  const [unread, short] = [add(32, LONG_IPC), add(1, 'aeron:ipc?term-length=64k')];
+  for (const stream of unread) {
+    repeat(30, () => stream.send(2 * MIB));
+  }
+  expect(driver.usedBytes()).toBeLessThan(36 * MIB);
+  expect(String(driver.errors)).toMatch(/publishers wait .*memoryLimit=64m/);
+  driver.transfer(short, MIB);
+  driver.transfer(unread, 1);
+});
+
+it('in a shortage, neither the data for retransmits nor an untethered subscriber stops a stream', async () => {
+  const { world, driver, repeat } = await launch(64);
+  world.host('machine').disk.volumeOf('/dev/shm').used += 7 * MIB;
+  const control = 'aeron:udp?control=127.0.0.1:7001';
+  const [group, ipc] = [
+    driver.add(`${control}|control-mode=dynamic`, `${control}|endpoint=127.0.0.1:7002`),
+    driver.add(LONG_IPC),
+  ];
+  driver.aeron.asyncAddSubscription('aeron:ipc?tether=false', ipc.publication.streamId);
+  repeat(100);
+  driver.transfer([group, ipc], 2 * MIB, 10);
+});
