@@ -11,6 +11,7 @@ import { SwarmRun } from './swarm-run.ts';
 const IS_UNGUIDED = process.env['AERON_UNGUIDED'] === '1';
 const MAX_SEED = IS_UNGUIDED ? 1000 : 20;
 const CHEAP: Partial<Plan> = {
+  memoryLimitMiB: undefined,
   nodes: 3,
   hasHostileClient: false,
   replacesMembers: false,
