@@ -5,7 +5,7 @@ import { messagesOf } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { AeronError, ignoring, type Task, toError, within } from '@aeron/core/internal';
 import { askMember, type BackupSource } from '../backup/find-source.ts';
-import { parseClusterMembers } from '../config/cluster-members.ts';
+import { type ClusterMember, parseClusterMembers } from '../config/cluster-members.ts';
 import { type OnMessage, readRecording } from '../recordings/read-recording.ts';
 import type { PointRecording, PointTerm, RestorePoint } from './manifest.ts';
 import { type CopyDependencies, placeOf } from './member-copies.ts';
@@ -21,8 +21,8 @@ export function lastTermOf(source: BackupSource, stream: RecordingDescriptor): P
     return isLeader(source) ? { leadershipTermId, logSessionId: stream.sessionId } : undefined;
   }
   const term = summary.terms.find((each) => each.leadershipTermId === leadershipTermId);
-  const queryPosition = isLeader(source) ? summary.commitPosition : undefined;
-  return term && { leadershipTermId, logSessionId: term.logSessionId, queryPosition };
+  const query = isLeader(source) ? { memberId: response.memberId, position: summary.commitPosition } : undefined;
+  return term && { leadershipTermId, logSessionId: term.logSessionId, query };
 }
 
 function isLeader({ response }: BackupSource): boolean {
@@ -35,7 +35,8 @@ function compareSummary({ log, term }: RestorePoint, { summary }: BackupSource):
   if (summary === undefined || term === undefined || found === undefined) {
     return 'unknown';
   }
-  const { leadershipTermId, logSessionId, queryPosition = -1 } = term;
+  const { leadershipTermId, logSessionId, query } = term;
+  const queryPosition = query?.position ?? -1;
   const endsEarly = found.endPosition >= 0 && found.endPosition < log.stopPosition;
   // A machine that is put back with its memory goes on in the same term, but has never answered the point's query.
   const lacksQuery = summary.unqueriedRanges.some(
@@ -80,7 +81,13 @@ export class LogComparison {
     if (byEntries !== 'unknown' || this.#dependencies.backup.isContradicted(point.id)) {
       return byEntries;
     }
-    return byTerms === 'unknown' ? yield* this.#askOtherMembers(point) : byTerms;
+    // Only the leader that has answered the point's query can miss that query, so it is asked even if the terms agree.
+    const others = parseClusterMembers(this.#source.response.clusterMembers).filter(
+      ({ id }) => id !== this.#source.member.id,
+    );
+    const queried = others.filter(({ id }) => id === point.term?.query?.memberId);
+    const byOthers = yield* this.#ask(byTerms === 'unknown' ? new Set([...queried, ...others]) : queried, point);
+    return byOthers === 'unknown' ? byTerms : byOthers;
   }
 
   #compareTerms(point: RestorePoint): Continuity {
@@ -121,10 +128,9 @@ export class LogComparison {
   }
 
   /** A member that has copied a snapshot lacks the earlier terms. Others in its present term may have them. */
-  *#askOtherMembers(point: RestorePoint): Task<Continuity> {
-    const { clusterMembers, memberId } = this.#source.response;
+  *#ask(members: Iterable<ClusterMember>, point: RestorePoint): Task<Continuity> {
     const last = lastTermOf(this.#source, this.#stream);
-    for (const { consensusEndpoint } of parseClusterMembers(clusterMembers).filter(({ id }) => id !== memberId)) {
+    for (const { consensusEndpoint } of members) {
       try {
         const other = yield* askMember(this.#dependencies, consensusEndpoint);
         const hasSameLog = other.summary?.terms.some(

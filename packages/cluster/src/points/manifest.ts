@@ -97,8 +97,8 @@ export interface SnapshotsAndLog {
 }
 
 export interface PointTerm extends TermIdentity {
-  /** The commit position at which the leader has answered the backup. */
-  readonly queryPosition?: number | undefined;
+  /** The leader that has answered the backup, and its commit position at that moment. */
+  readonly query?: { readonly memberId: number; readonly position: number } | undefined;
 }
 
 export interface RestorePoint extends CopiedFiles, SnapshotsAndLog {
@@ -197,7 +197,11 @@ const MANIFEST = storedForm<CopiedFiles & Partial<RestorePoint>>({
   uncomparedIds: 'uncomparedIds',
   term: [
     'term',
-    { leadershipTermId: 'leadershipTermId', logSessionId: 'logSessionId', queryPosition: 'queryPosition' },
+    {
+      leadershipTermId: 'leadershipTermId',
+      logSessionId: 'logSessionId',
+      query: ['query', { memberId: 'memberId', position: 'position' }],
+    },
   ],
   configuration: ['configuration', CONFIGURATION_NAMES],
   termBaseLogPosition: 'termBaseLogPosition',

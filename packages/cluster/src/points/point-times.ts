@@ -17,19 +17,18 @@ export function agesMsOf(points: readonly PointTimes[]): number[] {
 }
 
 /**
- * Adds up the intervals between the points. The longest counts only as much as the second longest, because it may be a
- * jump of the clock. If the backup runs on the machine of a single member, both clocks make the same jump.
+ * Adds up the intervals between the points. The longest is cut to the trusted length, because it may be a jump of the
+ * clock. If the backup runs on the machine of a single member, both clocks make the same jump.
  */
 function agesByOneClock(timesMs: readonly number[]): number[] {
   const agesMs: number[] = [];
-  let [sumMs, longestMs, secondMs] = [0, TRUSTED_INTERVAL_MS, TRUSTED_INTERVAL_MS];
+  let [sumMs, longestMs] = [0, TRUSTED_INTERVAL_MS];
   let laterMs = timesMs.at(-1) ?? 0;
   for (const timeMs of timesMs.toReversed()) {
     const intervalMs = Math.max(laterMs - timeMs, 0);
     sumMs += intervalMs;
-    secondMs = Math.max(secondMs, Math.min(longestMs, intervalMs));
     longestMs = Math.max(longestMs, intervalMs);
-    agesMs.push(sumMs - longestMs + secondMs);
+    agesMs.push(sumMs - longestMs + TRUSTED_INTERVAL_MS);
     laterMs = timeMs;
   }
   return agesMs.reverse();
@@ -40,7 +39,8 @@ function agesByOneClock(timesMs: readonly number[]): number[] {
  *
  * @param restored the point, ending with the last entry that is to be restored.
  * @param nextTimeMs the time of the first entry that is left out.
- * @returns a warning if cluster time has probably jumped only later, or if the backup's own clock may be the wrong one.
+ * @param nowMs the clock of this machine, which may be the first right one that sees the point.
+ * @returns a warning if cluster time has probably jumped only later, or if the other clock may be the wrong one.
  * @throws AeronError INVALID_ARGUMENT.
  */
 export function checkClusterTime(
@@ -48,6 +48,7 @@ export function checkClusterTime(
   restored: RestorePoint,
   toMs: number,
   nextTimeMs: number,
+  nowMs: number,
 ): string | undefined {
   const { stopPosition } = restored.log;
   const later = points.filter(
@@ -57,7 +58,10 @@ export function checkClusterTime(
     timeAhead !== undefined && timeAhead.endPosition > stopPosition ? timeAhead.aheadMs : 0;
   const [first] = later;
   const trusted = later.find((point) => reportedMsOf(point) > 0 || hasClusterTimeJumped(points, point));
-  const witness = trusted ?? later.find(isAheadOfBackup);
+  const witness =
+    trusted ??
+    later.find(isAheadOfBackup) ??
+    later.map((point) => ({ ...point, takenAtMs: nowMs })).find(isAheadOfBackup);
   if (first === undefined || witness === undefined) {
     return undefined;
   }

@@ -87,7 +87,15 @@ export async function openPoint(
   const point = { ...endingAt(chosen, reader.logPosition), timeMs: reader.timeMs };
   checkNothingIsLeftOut(backup.points, point, wanted);
   const warning =
-    wanted.timeMs === undefined ? undefined : checkClusterTime(backup.points, point, wanted.timeMs, reader.nextTimeMs);
+    wanted.timeMs === undefined
+      ? undefined
+      : checkClusterTime(
+          backup.points,
+          point,
+          wanted.timeMs,
+          reader.nextTimeMs,
+          Math.floor(call.platform.clock.epochMs()),
+        );
   if (warning !== undefined) {
     call.print(warning);
   }

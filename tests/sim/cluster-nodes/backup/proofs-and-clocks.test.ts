@@ -31,6 +31,14 @@ function hideSummary(): void {
   });
 }
 
+/** Afterwards the leader does not remember the backup, as after a rollback with its memory. */
+async function backUpAndForget(vault: Vault): Promise<void> {
+  await vault.site.append('z', 100);
+  const spy = jest.spyOn(LogSummary.prototype, 'onBackupQuery').mockReturnValue();
+  await vault.backUp();
+  spy.mockRestore();
+}
+
 afterEach(() => jest.restoreAllMocks());
 
 it.each(['stopped', 'running'])('a rollback to the disk of a %s member is noticed after a purge', (state) =>
@@ -56,10 +64,7 @@ it.each(['stopped', 'running'])('a rollback to the disk of a %s member is notice
 
 it('a leader that does not remember the last backup, as after a rollback with its memory, proves nothing', () =>
   inVault(PURGING, async (vault, site) => {
-    await site.append('z', 100);
-    jest.spyOn(LogSummary.prototype, 'onBackupQuery').mockReturnValue();
-    await vault.backUp();
-    jest.restoreAllMocks();
+    await backUpAndForget(vault);
     await writeAndPurge(site);
     await restart(site);
     expect(await vault.run('backup', KEEP_ONE)).toMatch(/^1 .*lacks log/);
@@ -70,6 +75,18 @@ it('a leader that does not remember the last backup, as after a rollback with it
     }
     expect(await vault.run('backup', KEEP_ONE)).toMatch(UNPROVEN);
     expect(idsOf(vault)).toContain(1);
+  }));
+
+it('a rollback with memory is noticed after another member has become the leader', () =>
+  inVault({ ...PURGING, nodes: 3 }, async (vault, site) => {
+    const { cluster, leader } = site;
+    await backUpAndForget(vault);
+    await writeAndPurge(site);
+    await leader.stop();
+    await cluster.awaitLeader();
+    await cluster.recover();
+    expect(await vault.run('backup', KEEP_ONE)).toMatch(/^1 .*lacks log/);
+    expect(idsOf(vault)).toEqual([1]);
   }));
 
 it('a healthy cluster is pruned after a purge and a power cut, even if its leader has a new disk', () =>
@@ -137,6 +154,28 @@ it("a start with a clock that is ahead prunes nothing fresh, even if the backup'
     const { to } = await momentOf(site);
     expect(await vault.run(RESTORE, { to })).toMatch(/^INVALID_ARGUMENT .*cluster time was ahead/);
     await site.cluster.until(() => hasReported(site.leader, 'has once run with a clock that was ahead'));
+  }));
+
+it('a jump of both clocks adds nothing to the age of points before a long pause of the backups', () =>
+  inVault({}, async (vault, site) => {
+    await vault.backUp();
+    for (const stepMs of [0, 8 * 24 * HOUR_MS, 720 * HOUR_MS]) {
+      vault.host.setClockBy(stepMs);
+      await restart(site, stepMs);
+      await vault.backUp({ keepWithinMs: '14d' });
+    }
+    expect(idsOf(vault)).toEqual([1, 2, 3, 4]);
+  }));
+
+it('a restore warns if only its own clock shows that cluster time was ahead', () =>
+  inVault({}, async (vault, site) => {
+    await restart(site, 2 * HOUR_MS);
+    await site.append('a', 100);
+    const to = new Date(vault.host.epochMs()).toISOString();
+    vault.host.setClockBy(2 * HOUR_MS);
+    await vault.backUp();
+    vault.host.setClockBy(-2 * HOUR_MS);
+    expect(await vault.run(RESTORE, { to })).toMatch(/^0 warning: /);
   }));
 
 it('a restore refuses only the times at which cluster time was ahead, and a stop corrects that time', () =>
