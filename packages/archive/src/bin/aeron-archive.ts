@@ -6,7 +6,7 @@
  *
  * @source aeron-archive/ArchivingMediaDriver, aeron-archive/Archive
  */
-import { ConfigurationError, joinSettings, resolveSettings } from '@aeron/core/internal';
+import { ConfigurationError, joinSettings, preferArenas, resolveSettings } from '@aeron/core/internal';
 import { type ProgramCall, runProgram } from '@aeron/core/program';
 import { answerDriverProbes, HEALTH_OPTION, healthSettings } from '@aeron/driver/health';
 import { driverSettings } from '@aeron/driver/internal';
@@ -42,6 +42,7 @@ void runProgram({
   logsEvents: () => true,
   onlyLogs: true,
   run: async (call) => {
+    preferArenas(); // or else each long log would stop all streams for a garbage collection
     const launched = await launch(call);
     if (launched === undefined) {
       return undefined;

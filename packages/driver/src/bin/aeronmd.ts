@@ -6,7 +6,15 @@
  *
  * @source aeron-driver/aeronmd
  */
-import { COMMIT, EXIT_FAILURE, joinSettings, toError, VERSION, VERSION_PARTS } from '@aeron/core/internal';
+import {
+  COMMIT,
+  EXIT_FAILURE,
+  joinSettings,
+  preferArenas,
+  toError,
+  VERSION,
+  VERSION_PARTS,
+} from '@aeron/core/internal';
 import { runProgram } from '@aeron/core/program';
 import { driverSettings } from '../config/driver-config.ts';
 import { answerDriverProbes } from '../health/driver-health.ts';
@@ -27,6 +35,7 @@ void runProgram({
   logsEvents: () => true,
   onlyLogs: true,
   run: async ({ sources, resolve, signal, logger }) => {
+    preferArenas(); // or else each long log would stop all streams for a garbage collection
     let endInOrder: () => void = () => undefined;
     const ending = new Promise<undefined>((end) => {
       endInOrder = () => end(undefined);
