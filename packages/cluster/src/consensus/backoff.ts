@@ -11,10 +11,10 @@ const DEGRADED_TIMEOUTS = 6;
  * this many heartbeat timeouts, even if its disk is slow.
  */
 const LAST_RESORT_TIMEOUTS = 60;
-/** The most syncs in a row for which one step of an election waits, such as closing the log or extending its recording. */
+/** The most syncs in a row for which one step of an election waits, such as closing the log. */
 const SYNCS_PER_STEP = 4;
 
-/** No ballot lasts this long. A member that has lost its disk relies on that, because it has forgotten its last vote. */
+/** No ballot lasts this long. A member that has lost its disk, and so its last vote, relies on that. */
 export function ballotLimitMs(
   settings: Pick<ConsensusSettings, 'electionTimeoutMs' | 'leaderHeartbeatTimeoutMs'>,
 ): number {
@@ -39,7 +39,7 @@ export class Backoff {
     return this.#syncMs;
   }
 
-  /** How long one step of an election may wait for a disk. A leader may wait no longer than this for a commit either. */
+  /** How long one step of an election may wait for a disk. Its limit is that of a commit. */
   get diskWaitMs(): number {
     return Math.min(SYNCS_PER_STEP * this.#syncMs, this.#settings.leaderHeartbeatTimeoutMs);
   }

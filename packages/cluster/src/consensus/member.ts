@@ -141,7 +141,7 @@ export class Member {
     return this.#nowMs - this.#lastProgressMs;
   }
 
-  /** The time that is added to the timeouts of a term until its first commit, because its start waits for the disks. */
+  /** The time that a term adds to its timeouts until its first commit, because its start waits for disks. */
   get termStartMs(): number {
     const { quorumPosition, terms } = this.log;
     return this.electionState === 'CLOSED' && quorumPosition > terms.lastBasePosition ? 0 : this.backoff.diskWaitMs;

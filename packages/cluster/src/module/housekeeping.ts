@@ -80,7 +80,7 @@ export class Housekeeping {
     this.#parts.status.onFailure(error, this.#dependencies.platform.clock.nanoTime());
   }
 
-  /** A member without a leader keeps measuring its disk, because the waits of an election depend on the time of a sync. */
+  /** A member without a leader keeps timing its disk, because the waits of an election depend on that. */
   #pollMemberFiles(nowNs: number): void {
     const { config, memberFiles } = this.#dependencies;
     try {

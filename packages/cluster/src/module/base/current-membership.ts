@@ -69,7 +69,7 @@ export class CurrentMembership {
   /**
    * Stores a configuration. Addresses that are newer in the present configuration are kept; see `withMovesOf`.
    *
-   * @param addTerm adds a term to the recording log in the same step. An election waits for that, so it takes one sync.
+   * @param addTerm adds a term to the recording log in the same step. That step blocks for one sync.
    */
   store(next: MemberConfiguration, addTerm?: () => void): void {
     const old = this.configuration;
