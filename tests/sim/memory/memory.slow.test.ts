@@ -79,6 +79,26 @@ it("long messages that nobody reads can't fill the limit, and streams with short
   driver.transfer(unread, 1);
 });
 
+it("long messages to many streams within one duty cycle can't fill the limit", async () => {
+  const { world, driver, add } = await launch(64);
+  const streams = add(32, LONG_IPC);
+  const volume = world.host('machine').disk.volumeOf('/dev/shm');
+  const { used } = volume;
+  for (const stream of streams) {
+    stream.send(2 * MIB);
+    volume.used += stream.sentLength; // unlike a kernel, the simulation does not see writes to a mapping
+  }
+  expect(driver.usedBytes()).toBeLessThan(36 * MIB);
+  volume.used = used;
+  driver.transfer(streams, 1);
+  for (const stream of streams.slice(-2)) {
+    driver.until('room for a long message', () => {
+      stream.send(2 * MIB);
+      return stream.sentLength > 2 * MIB;
+    });
+  }
+});
+
 it('in a shortage, neither the data for retransmits nor an untethered subscriber stops a stream', async () => {
   const { world, driver, repeat } = await launch(64);
   world.host('machine').disk.volumeOf('/dev/shm').used += 7 * MIB;

@@ -157,9 +157,9 @@ export class DriverEventsHandler implements EventHandlers {
     create: (parameters: PublicationParameters) => Publication,
   ): void {
     const { commands, resources, logs, counters, callbacks } = this.#conductor;
-    const { correlationId, registrationId } = event;
+    const { correlationId, logFileName, registrationId } = event;
     try {
-      const publication = logs.acquire(registrationId, event.logFileName, command.channel, (logBuffers) =>
+      const publication = logs.acquire(registrationId, logFileName, command.channel, (logBuffers) =>
         create({
           conductor: this.#facade,
           channel: command.channel,
@@ -169,6 +169,7 @@ export class DriverEventsHandler implements EventHandlers {
           positionLimitId: event.publicationLimitCounterId,
           channelStatusId: event.channelStatusCounterId,
           logBuffers,
+          readMemoryLimit: logBuffers.isSparse ? () => logs.memoryLimit(logFileName) : undefined,
           originalRegistrationId: registrationId,
           registrationId: correlationId,
         }),

@@ -6,6 +6,7 @@
  */
 import { LogBuffers } from '@aeron/codecs/internal';
 import { AeronError, type AeronErrorCode, isAeronError } from '@aeron/core';
+import type { MemoryLimit } from '@aeron/core/internal';
 import type { ClientConfig } from './client-options.ts';
 
 export class LogBuffersRegistry {
@@ -64,12 +65,17 @@ export class LogBuffersRegistry {
     this.unmapExpired(Number.POSITIVE_INFINITY);
   }
 
+  /** The memory limit that the pages of a log count against. */
+  memoryLimit(path: string): MemoryLimit | undefined {
+    return this.#config.platform.files.memoryLimit(path);
+  }
+
   #map(id: number, path: string, channel: string): LogBuffers {
     const { platform, settings } = this.#config;
     try {
       const log = LogBuffers.map(platform.mapper, path);
       // Touching a sparse log takes memory that the driver has not booked, so a memory limit could end the process.
-      if (settings.preTouchMappedMemory && !(log.isSparse && platform.files.memoryLimit(path) !== undefined)) {
+      if (settings.preTouchMappedMemory && !(log.isSparse && this.memoryLimit(path) !== undefined)) {
         log.preTouch();
       }
       this.#logs.set(id, log);

@@ -139,11 +139,9 @@ export class ConcurrentPublication extends Publication {
     if (result < 0) {
       return result;
     }
-    if (position < (this.limit.value[0] as number)) {
+    const limit = this.limit.value[0] as number;
+    if (position < limit && (position + length <= limit || this.limit.tryPass(length))) {
       openWindow(log, this.limit.value);
-      if (position + length > (this.limit.value[0] as number)) {
-        this.limit.onPassing();
-      }
       return 0;
     }
     this.windowWatch.want();

@@ -208,11 +208,9 @@ export class ExclusivePublication extends Publication {
     shutWindow(log);
     // The position is computed inline, because V8 would allocate it on the heap if a call returned it.
     const position = log.termBeginPosition + log.termOffset;
-    if (position < (this.limit.value[0] as number)) {
+    const limit = this.limit.value[0] as number;
+    if (position < limit && (position + length <= limit || this.limit.tryPass(length))) {
       openWindow(log, this.limit.value);
-      if (position + length > (this.limit.value[0] as number)) {
-        this.limit.onPassing();
-      }
       return 0;
     }
     this.windowWatch.want();

@@ -45,7 +45,7 @@ import {
   NOT_CONNECTED,
   offerAdvice,
 } from './offer-result.ts';
-import { PublisherLimit } from './publisher-limit.ts';
+import { PublisherLimit, type ReadMemoryLimit } from './publisher-limit.ts';
 
 /** See conductor/deliveries.ts. */
 export interface DeliveryConductor {
@@ -77,6 +77,8 @@ export interface PublicationParameters {
   readonly positionLimitId: number;
   readonly channelStatusId: number;
   readonly logBuffers: LogBuffers;
+  /** For a sparse log. @internal */
+  readonly readMemoryLimit?: ReadMemoryLimit | undefined;
   readonly originalRegistrationId: number;
   readonly registrationId: number;
 }
@@ -203,7 +205,7 @@ export abstract class Publication {
     const { waits } = parameters.conductor;
     this.turns = waits.turns;
     this.dataWaitQueue = logWaitQueue(waits.file, log.metadata, 'data');
-    this.limit = new PublisherLimit(logWaitQueue(waits.file, log.metadata, 'consumed'));
+    this.limit = new PublisherLimit(logWaitQueue(waits.file, log.metadata, 'consumed'), parameters.readMemoryLimit);
     this.#window = new WakeSource(waits);
     this.windowWatch = waits.watch(logWaitQueue(waits.file, log.metadata, 'window'), 'on-demand', this.#window);
     this.#queue = new OfferQueue(this, parameters.conductor, this.#window);

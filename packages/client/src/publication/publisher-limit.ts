@@ -5,15 +5,23 @@
  *
  * @hot
  */
-import type { WaitQueue } from '@aeron/core/internal';
+import { type MemoryLimit, overdraftBytesOf, type WaitQueue } from '@aeron/core/internal';
+
+/** Only a longer message is worth the system calls that read the memory limit. */
+const LONG_MESSAGE_LENGTH = 128 * 1024;
+
+export type ReadMemoryLimit = () => MemoryLimit | undefined;
 
 export class PublisherLimit {
   /** Element 0 holds the limit. It is an array, because V8 would allocate a large number that a call returns. */
   readonly value = new Float64Array(1);
   readonly #conductor: WaitQueue;
   readonly #signalledLimit = new Float64Array(1);
+  /** Undefined once it is known that no memory limit applies. */
+  #readMemoryLimit: ReadMemoryLimit | undefined;
 
-  constructor(conductor: WaitQueue) {
+  constructor(conductor: WaitQueue, readMemoryLimit: ReadMemoryLimit | undefined) {
+    this.#readMemoryLimit = readMemoryLimit;
     this.#conductor = conductor;
   }
 
@@ -25,8 +33,19 @@ export class PublisherLimit {
     }
   }
 
-  /** A message begins below the limit, and will end beyond it. */
-  onPassing(): void {
+  /** A message begins below the limit, and would end beyond it. @returns whether it may be written. */
+  tryPass(length: number): boolean {
     this.#conductor.signal();
+    return length <= LONG_MESSAGE_LENGTH || this.#hasMemory();
+  }
+
+  /** @cold Nothing is booked beyond the limit, and a loop over many streams is faster than the driver can react. */
+  #hasMemory(): boolean {
+    const limit = this.#readMemoryLimit?.();
+    if (limit === undefined) {
+      this.#readMemoryLimit = undefined;
+      return true;
+    }
+    return limit.sharedBytes <= overdraftBytesOf(limit);
   }
 }

@@ -6,6 +6,7 @@
  * of the limit. The state of a service fills less than half of that heap.
  */
 const SHARED_MEMORY_FRACTION = 2 / 5;
+const OVERDRAFT_FRACTION = 30 / 32;
 
 /** The memory limit of a container (cgroup), and its present use. */
 export interface MemoryLimit {
@@ -39,6 +40,15 @@ export function usableBytesOf(cgroup: CgroupMemory | undefined, freeBytes: numbe
   return cgroup === undefined
     ? freeBytes
     : Math.max(0, Math.min(freeBytes, allowedBytesOf(cgroup) - cgroup.sharedBytes));
+}
+
+/**
+ * The use of shared memory above which long messages must wait. That is nearly all that is allowed, unless a crash is
+ * still far away.
+ */
+export function overdraftBytesOf(limit: MemoryLimit, usedBytes = limit.sharedBytes): number {
+  const fatalBytes = Math.min(limit.limitBytes - limit.processBytes, usedBytes + limit.fileSystemFreeBytes);
+  return Math.max(Math.min(limit.allowedBytes, fatalBytes) * OVERDRAFT_FRACTION, fatalBytes / 2);
 }
 
 function allowedBytesOf({ limitBytes }: CgroupMemory): number {

@@ -3,7 +3,14 @@
  * The shared memory that the logs may take under a memory limit. Each log books its pages here before they are written.
  * See docs/internals/transport.md#memory-of-logs. Conductor only.
  */
-import { AeronError, type Clock, formatSize, type MemoryLimit, NS_PER_MS } from '@aeron/core/internal';
+import {
+  AeronError,
+  type Clock,
+  formatSize,
+  type MemoryLimit,
+  NS_PER_MS,
+  overdraftBytesOf,
+} from '@aeron/core/internal';
 import { cncFileLength } from '../config/driver-config.ts';
 import type { DriverResources } from '../shared/driver-resources.ts';
 
@@ -20,8 +27,6 @@ const LEVELS = {
   shortReply: 28 / 32,
   stream: 29 / 32,
 } as const;
-/** The use at which the reserve counts as spent, unless the memory limit itself is still far away. */
-const OVERDRAFT_LEVEL = 30 / 32;
 /** The fraction of the budget that is divided evenly among the logs, so that a burst finds its window open. */
 const EVEN_FRACTION = 1 / 8;
 const MEASUREMENT_LIFETIME_NS = 100 * NS_PER_MS;
@@ -98,10 +103,9 @@ export class MemoryBudget {
     // The logs can hold more than `sharedBytes`, because a page counts for the cgroup that has touched it first.
     this.#otherLength = Math.max(sharedBytes - this.heldLength, cncFileLength(config));
     const fileSystemLength = this.#otherLength + this.heldLength + fileSystemFreeBytes;
-    const fatalLength = Math.min(limitBytes - processBytes, fileSystemLength);
-    this.#length = Math.min(allowedBytes, fatalLength);
+    this.#length = Math.min(allowedBytes, limitBytes - processBytes, fileSystemLength);
     this.#isFileSystemFuller = this.#length === fileSystemLength;
-    this.#overdraftLength = Math.max(this.#length * OVERDRAFT_LEVEL, fatalLength / 2);
+    this.#overdraftLength = overdraftBytesOf(this.#limit, this.#otherLength + this.heldLength);
     this.#checkOverdraft();
   }
 
