@@ -10,6 +10,9 @@ import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
 import { count, createCounter, expectCount } from './counter-service.ts';
 import { giveKeys } from './swarm/keys.ts';
 
+/** With a tenth of a processor, a repair takes about a minute, which is all that `settle` waits. */
+const RETURN_LIMIT_MS = 70_000;
+
 const followerOf = ({ leader, nodes }: SimulatedCluster) => nodes.find((node) => node !== leader) as SimulatedNode;
 const failuresOf = ({ errors }: SimulatedNode) => errors.filter(({ message }) => !/repaired a recording/.test(message));
 
@@ -32,6 +35,7 @@ it.each<[string, (cluster: SimulatedCluster) => void]>([
       remove();
       await count(client);
       follower.start();
+      await cluster.until(() => follower.role === 'FOLLOWER', RETURN_LIMIT_MS);
       await cluster.settle();
     }
     expect([cluster.leader?.id, leader.leadershipTermId]).toEqual([leader.id, leadershipTermId]);
