@@ -68,7 +68,8 @@ it('drops the log, or long datagrams', () =>
   }));
 
 it('still sees a node whose driver has paused for longer than a client may be silent', () =>
-  simulate({ service, nodes: 3 }, async (cluster) => {
+  // With the default of 10 s, the other parts rightly give the driver up, unless it happens to run before them.
+  simulate({ service, nodes: 3, properties: { 'aeron.driver.timeout': '20000' } }, async (cluster) => {
     const node = cluster.nodes.find(({ role }) => role === 'FOLLOWER') as SimulatedNode;
     // `node.aeron` pauses with the driver, so it misses 10.02 s. That would close a client in another process.
     node.pause('driver');
