@@ -68,14 +68,19 @@ it('drops the log, or long datagrams', () =>
   }));
 
 it('still sees a node whose driver has paused for longer than a client may be silent', () =>
-  // With the default of 10 s, the other parts rightly give the driver up, unless it happens to run before them.
-  simulate({ service, nodes: 3, properties: { 'aeron.driver.timeout': '20000' } }, async (cluster) => {
+  simulate({ service, nodes: 3 }, async (cluster) => {
     const node = cluster.nodes.find(({ role }) => role === 'FOLLOWER') as SimulatedNode;
     // `node.aeron` pauses with the driver, so it misses 10.02 s. That would close a client in another process.
     node.pause('driver');
     await cluster.advance(7000);
     node.pause();
     await cluster.advance(3020);
+    // The driver goes on first. A part that ran before its next heartbeat would rightly give it up.
+    node.resume();
+    for (const part of ['archive', 'module', 'service'] as const) {
+      node.pause(part);
+    }
+    await cluster.advance(100);
     node.resume();
     await cluster.advance(15_000); // longer than any liveness timeout
     expect(node.aeron?.isClosed).toBe(false);
