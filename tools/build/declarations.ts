@@ -16,7 +16,7 @@ import { withTabs } from './tabs.ts';
 import { withoutPrograms } from './tsup-preset.ts';
 
 /** Only our own packages import these entries, so their docstrings are not shipped. */
-const NOT_FOR_USERS = /(codecs.dist.(archive|cluster)|(archive|client|cluster|driver).dist.internal)\.d\.cts$/;
+const NOT_FOR_USERS = /(codecs.dist.(archive|cluster)|(archive|client|cluster|core|driver).dist.internal)\.d\.cts$/;
 const DOCSTRING = /^ *\/\*\*(?:(?!\*\/)[\s\S])*\*\/\n/gm;
 
 const root = resolve('..', '..');
