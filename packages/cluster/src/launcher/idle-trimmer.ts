@@ -8,13 +8,17 @@ const IDLE_CPU_US = 100_000;
 const TRIM_STEP_FRACTION = 0.01;
 const CHECK_INTERVAL_MS = 1000;
 
-let timer: NodeJS.Timeout | undefined;
+let isChecking = false;
 
 /** Starts the checks, unless this thread runs them already. They do not keep the process alive. */
 export function trimWhenIdle(): void {
+  if (isChecking) {
+    return;
+  }
+  isChecking = true;
   let cpuUs = 0;
   let trimmedLength = 0;
-  timer ??= setInterval(() => {
+  setInterval(() => {
     const { user, system } = process.cpuUsage();
     const isIdle = user + system - cpuUs < IDLE_CPU_US;
     const residentLength = process.memoryUsage.rss();
