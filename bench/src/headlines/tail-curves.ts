@@ -45,6 +45,7 @@ export async function tailChart(curves: readonly Curve[]): Promise<string> {
       Object.entries(times).map(([percentile, summary]) => ({ name, perSecond, percentile, ...summary })),
     ),
   );
+  const rates = [...new Set(rows.map(({ perSecond }) => perSecond))];
   const place = { fx: 'percentile', x: 'perSecond' };
   const caption = { fx: () => 'p50', frameAnchor: 'top-left' } as const;
   const chart = Plot.plot({
@@ -56,14 +57,14 @@ export async function tailChart(curves: readonly Curve[]): Promise<string> {
     marginLeft: 50,
     marginBottom: 45,
     fx: { label: null },
-    x: { type: 'log', label: 'offered calls a second', ticks: OFFERED_RATES, tickFormat: ',', inset: 15 },
+    x: { type: 'log', label: 'offered calls a second', ticks: rates, tickFormat: ',', inset: 15 },
     y: { type: 'log', label: 'ms', labelAnchor: 'center', grid: true, tickFormat: '~g', nice: true },
     color: { domain: curves.map(({ name }) => name), scheme: 'category10' },
     marks: [
-      Plot.text(
-        ['Calls of 2 KiB to three synced members, on one machine over loopback. Bands show the range of the rounds.'],
-        { ...caption, dy: -80 },
-      ),
+      Plot.text(['Calls of 2 KiB to three synced members, on one machine over loopback. Medians of the rounds.'], {
+        ...caption,
+        dy: -80,
+      }),
       ...curves.map(({ name, sustainedRate }, index) =>
         Plot.text([`${name}\nsustains ${rounded(sustainedRate.median)}/s`], {
           ...caption,
@@ -72,13 +73,6 @@ export async function tailChart(curves: readonly Curve[]): Promise<string> {
           fill: () => name,
         }),
       ),
-      Plot.areaY(rows, {
-        ...place,
-        y1: 'min',
-        y2: ({ max }) => (Number.isFinite(max) ? max : undefined),
-        fill: 'name',
-        fillOpacity: 0.12,
-      }),
       Plot.line(rows, { ...place, y: 'median', stroke: 'name' }),
       Plot.dot(rows, { ...place, y: 'median', fill: 'name' }),
     ],
