@@ -31,8 +31,8 @@ const sandboxInjectedGlobals = [
 // Unit and simulation tests run on the sources; the others on the built packages, which is what ships.
 const onSources = {
   moduleNameMapper: {
-    '^@aeron/([a-z]+)$': '<rootDir>/packages/$1/src/index.ts',
-    '^@aeron/([a-z]+)/(.*)$': '<rootDir>/packages/$1/src/$2.ts',
+    '^@aeron/([a-z-]+)$': '<rootDir>/packages/$1/src/index.ts',
+    '^@aeron/([a-z-]+)/(.*)$': '<rootDir>/packages/$1/src/$2.ts',
   },
   setupFilesAfterEnv: ['<rootDir>/tools/jest/long-time-limit.ts'],
 };

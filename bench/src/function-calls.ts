@@ -8,7 +8,7 @@ import { type Profiler, Session } from 'node:inspector';
 /** Calls by `name file:offset`. */
 export type CallCounts = Record<string, number>;
 
-const OUR_CODE = /\/packages\/\w+\/dist\//;
+const OUR_CODE = /\/packages\/[\w-]+\/dist\//;
 
 /** Call it before the code runs. @returns a function that returns the calls since it was last called. */
 export function countFunctionCalls(isCounted = (url: string) => OUR_CODE.test(url)): () => CallCounts {

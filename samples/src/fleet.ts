@@ -4,7 +4,7 @@
  * of each as you like.
  */
 import { once } from 'node:events';
-import { connect } from '@aeron/services';
+import { connect } from '@aeron/thin-client';
 import { Argument, program } from 'commander';
 import { bill, drive, keepJournal, openDatabase, openTrips } from './fleet/fleet.ts';
 import { serveSite } from './fleet/site.ts';

@@ -6,7 +6,7 @@ import { chmodSync, writeFileSync } from 'node:fs';
 import { createConnection } from 'node:net';
 import { join } from 'node:path';
 import { AeronError } from '@aeron/core';
-import { connect as connectThin } from '@aeron/services';
+import { connect as connectThin } from '@aeron/thin-client';
 import { type ClientOf, type ConnectionChange, connect } from '@aeron/typed';
 import * as v from 'valibot';
 import { Child } from '../support/child.ts';
@@ -90,7 +90,7 @@ it('a client over UDP waits for a name that does not resolve yet, until its time
 
 it('a process ends by itself when its thin client waits for nothing, and aeron-topics takes a URL @weekly', async () => {
   const url = leaderUrl();
-  const script = `const client = await (await import('@aeron/services')).connect({ url: '${url}' });
+  const script = `const client = await (await import('@aeron/thin-client')).connect({ url: '${url}' });
     await (await client.topic('notes')).publish('hello');`;
   const child = new Child('--eval', [script], { execArgv: ['--input-type=module'], cwd: __dirname });
   expect(await child.ended).toMatchObject({ code: 0 });

@@ -16,7 +16,7 @@ const UNPACKED_LENGTH_MAX = 3_200_000;
 /** By the folder of the package: its file of licences, and one library that this must name. */
 const BUNDLED: Readonly<Record<string, readonly [file: string, library: string]>> = {
   typed: ['dist/third-party-licences.txt', 'hono'],
-  services: ['dist/third-party-licences.txt', '@msgpack/msgpack'],
+  'thin-client': ['dist/third-party-licences.txt', '@msgpack/msgpack'],
   driver: ['dist/third-party-licences.txt', 'log-update'],
   view: ['dist/page/third-party-licences.txt', 'preact'],
 };

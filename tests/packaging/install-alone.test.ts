@@ -25,7 +25,7 @@ describe('packed packages', () => {
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   // The thin client, the top of Aeron's layer, and the top of ours.
-  const packages = variants(PACKAGES, ({ folder }) => ['services', 'cluster'].includes(folder));
+  const packages = variants(PACKAGES, ({ folder }) => ['thin-client', 'cluster'].includes(folder));
   it.each(packages.map((each) => [each.manifest.name, each]))(
     '%s installs with only the packages that it needs',
     (name, each) => {
@@ -38,16 +38,16 @@ describe('packed packages', () => {
       const installed = readdirSync(join(alone.path, 'node_modules', '@aeron')).map((one) => `@aeron/${one}`);
       expect(installed.sort()).toEqual(closure.map(({ manifest }) => manifest.name).sort());
       expect([name, alone.run('entries.mjs', entriesProgram(entriesOf(each)))]).toEqual([name, 'all entries']);
-      if (each.folder === 'services') {
+      if (each.folder === 'thin-client') {
         // The thin client brings no native code.
         const all = readdirSync(join(alone.path, 'node_modules')).filter((one) => !/^[.@]/.test(one));
         const forProxies = ['agent-base', 'debug', 'https-proxy-agent', 'ms', 'proxy-from-env'];
-        expect([...installed, ...all]).toEqual(['@aeron/base', '@aeron/services', ...forProxies, 'ws']);
+        expect([...installed, ...all]).toEqual(['@aeron/base', '@aeron/thin-client', ...forProxies, 'ws']);
       }
       if (each.folder === 'cluster') {
         // Aeron's cluster brings neither our additions nor the libraries of the gateway.
         const all = [...installed, ...readdirSync(join(alone.path, 'node_modules'))];
-        expect(all.filter((one) => /^(@aeron\/(services|typed|topics)|jose|ws)$/.test(one))).toEqual([]);
+        expect(all.filter((one) => /^(@aeron\/(thin-client|typed|topics)|jose|ws)$/.test(one))).toEqual([]);
       }
       if (!TOOLS.includes(each.folder)) {
         const maxBytes = installed.includes('@aeron/typed') ? MAX_BYTES_WITH_ADDITIONS : MAX_BYTES_OF_AERON;

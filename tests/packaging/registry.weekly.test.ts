@@ -21,7 +21,7 @@ const VERDACCIO = 'verdaccio@6.2.9';
 const INSTALLED_BESIDE: Readonly<Record<string, readonly string[]>> = {
   agent: ['@aeron/driver'],
   client: ['@aeron/driver'],
-  services: ['valibot', '@aeron/typed'],
+  'thin-client': ['valibot', '@aeron/typed'],
   typed: ['valibot'],
 };
 

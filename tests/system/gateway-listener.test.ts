@@ -14,7 +14,7 @@ import {
   GATEWAY_PROTOCOL,
   MAX_FRAME_LENGTH,
   NO_RULES,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import { exportJWK, generateKeyPair, SignJWT, UnsecuredJWT } from 'jose';
 import { type ClientOptions, WebSocket } from 'ws';
 import { listen } from '../../packages/typed/src/gateway/listener/listen.ts';

@@ -30,7 +30,7 @@ function mistake(title: string, make: () => Promise<void>): void {
 /** Runs a user's program in a folder where it finds the packages. */
 function program(folder: string, text: string): Child {
   const script = join(folder, 'program.mjs');
-  writeFileSync(script, text.replaceAll(/'@aeron\/(\w+)'/g, `'${ROOT}/packages/$1/dist/index.js'`));
+  writeFileSync(script, text.replaceAll(/'@aeron\/([\w-]+)'/g, `'${ROOT}/packages/$1/dist/index.js'`));
   return new Child(script);
 }
 

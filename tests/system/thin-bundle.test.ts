@@ -2,8 +2,8 @@
 import { gzipSync } from 'node:zlib';
 import { bundleForBrowsers } from '../support/clients/bundles.ts';
 
-it('all of @aeron/services takes at most 53 KiB in a browser, and needs no globals of Node', () => {
-  const code = bundleForBrowsers('@aeron/services');
+it('all of @aeron/thin-client takes at most 53 KiB in a browser, and needs no globals of Node', () => {
+  const code = bundleForBrowsers('@aeron/thin-client');
   expect(code).toContain('aeron.publish');
   expect(gzipSync(code).length).toBeLessThanOrEqual(53 * 1024);
   expect(code.match(/(?<![\w.])(Buffer\b|setImmediate|process\.(?!getBuiltinModule)\w+)/g)).toBeNull();

@@ -10,13 +10,19 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runInNewContext } from 'node:vm';
-import { connect } from '@aeron/services';
-import { ANSWER_FRAME, decodeControlFrame, encodeControlFrame, NO_RULES, portableHost } from '@aeron/services/internal';
+import { connect } from '@aeron/thin-client';
+import {
+  ANSWER_FRAME,
+  decodeControlFrame,
+  encodeControlFrame,
+  NO_RULES,
+  portableHost,
+} from '@aeron/thin-client/internal';
 import { buildSync } from 'esbuild';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { WebSocket } from 'ws';
-import { GatewayLink, TICK_MS } from '../../packages/services/src/thin/gateway-link.ts';
-import { socketUrlOf, webSocketsTo } from '../../packages/services/src/thin/web-sockets.ts';
+import { GatewayLink, TICK_MS } from '../../packages/thin-client/src/thin/gateway-link.ts';
+import { socketUrlOf, webSocketsTo } from '../../packages/thin-client/src/thin/web-sockets.ts';
 import { Tokens } from '../../packages/typed/src/gateway/access/tokens.ts';
 import { listen } from '../../packages/typed/src/gateway/listener/listen.ts';
 import type { GatewayOptions } from '../../packages/typed/src/gateway/plan/options.ts';
@@ -78,7 +84,7 @@ async function tunnelTo(port: number, pauseMs: number): Promise<string> {
 
 /** A client in a process of its own. It prints why it can't connect. */
 function startClient(options: object, env: Record<string, string> = {}) {
-  const script = `require('@aeron/services').connect(${JSON.stringify(options)}).catch((error) => console.log(error.message))`;
+  const script = `require('@aeron/thin-client').connect(${JSON.stringify(options)}).catch((error) => console.log(error.message))`;
   const child = new Child('--eval', [script], { cwd: __dirname, env });
   closers.push(() => child.signal('SIGKILL'));
   return { child, output: child.ended.then(({ stdout }) => stdout) };
@@ -255,7 +261,7 @@ it.each([{}, { getBuiltinModule: process.getBuiltinModule }])(
   'an edge runtime that imitates Node uses its own WebSocket: %p',
   async (more) => {
     const { url, sessions } = await start();
-    const contents = "import { connect } from '@aeron/services'; connect(options).catch(onError);";
+    const contents = "import { connect } from '@aeron/thin-client'; connect(options).catch(onError);";
     const stdin = { contents, resolveDir: __dirname };
     const { outputFiles } = buildSync({ stdin, bundle: true, platform: 'browser', tsconfigRaw: {}, write: false });
     const [stop, onError] = [new AbortController(), jest.fn()];

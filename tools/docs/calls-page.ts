@@ -5,7 +5,7 @@ import {
   type CallRow,
   NEEDED_RIGHTS,
   needsFreeDisk,
-} from '../../packages/services/src/wire/built-in-calls.ts';
+} from '../../packages/thin-client/src/wire/built-in-calls.ts';
 import { GENERATED, groupedBy, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# Built-in calls

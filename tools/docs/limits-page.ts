@@ -13,9 +13,9 @@ import {
   limitLabel,
 } from '../../packages/codecs/src/status/limits.ts';
 import { driverSettings } from '../../packages/driver/src/config/driver-config.ts';
-import { NO_RULES } from '../../packages/services/src/definition/rules.ts';
-import { MAX_LIST_COUNT, MAX_LIST_LENGTH } from '../../packages/services/src/wire/envelope.ts';
-import { RESOURCES } from '../../packages/services/src/wire/resources.ts';
+import { NO_RULES } from '../../packages/thin-client/src/definition/rules.ts';
+import { MAX_LIST_COUNT, MAX_LIST_LENGTH } from '../../packages/thin-client/src/wire/envelope.ts';
+import { RESOURCES } from '../../packages/thin-client/src/wire/resources.ts';
 import { GENERATED, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# What a peer can make a node spend

@@ -11,7 +11,7 @@
 
 const RULES = 'packages/cluster/src/consensus';
 const TYPED = 'packages/typed/src';
-const SERVICES = 'packages/services/src';
+const SERVICES = 'packages/thin-client/src';
 
 /** The safety rules. Code that decides only about time or wording is left out. */
 const consensus = {

@@ -17,10 +17,10 @@ describe('tidy', () => {
     ['packages/codecs/src/a.ts', "import { x } from '../../../tools/codegen/layout.ts';", ['imports']],
     ['packages/core/src/a.ts', "import type { X } from '../../client/src/aeron.ts';", ['imports']],
     ['packages/view/src/a.ts', "import { x } from '@aeron/driver/observe';", []],
-    ['packages/services/src/a.ts', "import { x } from '@aeron/core';", ['imports']],
-    ['packages/services/src/a.ts', "import { x } from '@aeron/base/internal';", []],
+    ['packages/thin-client/src/a.ts', "import { x } from '@aeron/core';", ['imports']],
+    ['packages/thin-client/src/a.ts', "import { x } from '@aeron/base/internal';", []],
     ['packages/view/src/a.ts', "import { x } from '@aeron/driver';", ['imports']],
-    ['packages/cluster/src/a.ts', "import type { X } from '@aeron/services/internal';", ['imports']],
+    ['packages/cluster/src/a.ts', "import type { X } from '@aeron/thin-client/internal';", ['imports']],
     ['packages/cluster/src/a.test.ts', "import { x } from '@aeron/typed';", ['imports']],
     ['packages/typed/src/a.ts', "import { x } from '@aeron/cluster';", []],
     ['packages/codecs/src/uri/a.ts', "import fs from 'node:fs';", ['imports']],
@@ -33,7 +33,7 @@ describe('tidy', () => {
 
   it('refuses a package of Aeron that depends on one of our additions', () => {
     const findings = upwardDependencies([
-      { name: 'cluster', imports: ['archive', 'services'] },
+      { name: 'cluster', imports: ['archive', 'thin-client'] },
       { name: 'topics', imports: ['cluster', 'typed'] },
     ]);
     expect(findings.map(({ path }) => path)).toEqual(['packages/cluster/package.json']);

@@ -16,7 +16,7 @@ console.log(JSON.stringify(result));
 await client.close();
 
 async function publishOurs() {
-  const { connect } = await import('@aeron/services');
+  const { connect } = await import('@aeron/thin-client');
   const connection = await connect({ url: text('address') });
   await (await connection.topic('first')).publish('hello');
   return connection;

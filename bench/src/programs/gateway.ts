@@ -73,7 +73,7 @@ async function timeStart(site: JobSite): Promise<Values> {
 
 async function weighBundle(): Promise<Values> {
   const { buildSync } = await import('esbuild');
-  const entryPoints = [fileURLToPath(import.meta.resolve('@aeron/services'))];
+  const entryPoints = [fileURLToPath(import.meta.resolve('@aeron/thin-client'))];
   const options = { bundle: true, minify: true, format: 'esm', tsconfigRaw: {}, write: false } as const;
   return { length: gzipSync(buildSync({ entryPoints, ...options }).outputFiles[0]?.contents ?? '').length / 1024 };
 }

@@ -4,7 +4,7 @@
  * billing. The lines that know of Aeron are marked. All others are the application. See docs/guides/topics.
  */
 import { setTimeout } from 'node:timers/promises';
-import type { Topic, TopicCalls } from '@aeron/services';
+import type { Topic, TopicCalls } from '@aeron/thin-client';
 import Database from 'libsql';
 import { Trip } from './trip.ts';
 

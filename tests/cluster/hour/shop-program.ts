@@ -30,7 +30,7 @@ const ONE_IN = { failing: 101, hanging: 4999, poisonous: 1009 };
 
 const [role, name, json] = process.argv.slice(2) as [string, string, string];
 const options = JSON.parse(json);
-const { connect } = (await import('url' in options ? '@aeron/services' : '@aeron/topics')) as typeof topics;
+const { connect } = (await import('url' in options ? '@aeron/thin-client' : '@aeron/topics')) as typeof topics;
 const client = await connect(options);
 const orders = await client.topic('orders');
 const invoices = await client.topic('invoices');

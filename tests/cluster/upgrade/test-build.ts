@@ -19,7 +19,7 @@ export function installTestBuild(root: string, level: number): string {
   const folder = join(root, '.build', 'next-release');
   const scope = join(folder, 'node_modules', '@aeron');
   rmSync(folder, { recursive: true, force: true });
-  cpSync(join(root, 'packages'), scope, { recursive: true, filter: (path) => !/packages.\w+.src$/.test(path) });
+  cpSync(join(root, 'packages'), scope, { recursive: true, filter: (path) => !/packages.[\w-]+.src$/.test(path) });
   const replace = (packageName: string, pattern: RegExp, replacement: (found: string) => string): void => {
     const dist = join(scope, packageName, 'dist');
     const paths = readdirSync(dist).flatMap((name) => (name.endsWith('.js') ? join(dist, name) : []));
@@ -34,7 +34,7 @@ export function installTestBuild(root: string, level: number): string {
   // A release changes the manifests, and the two constants that tools/release/write-version.mjs writes.
   for (const name of readdirSync(scope)) {
     const path = join(scope, name, 'package.json');
-    const ownVersions = new RegExp(`(?<="(version|@aeron/\\w+)": ")${VERSION}`, 'g');
+    const ownVersions = new RegExp(`(?<="(version|@aeron/[\\w-]+)": ")${VERSION}`, 'g');
     writeFileSync(path, readFileSync(path, 'utf8').replace(ownVersions, NEW_VERSION));
   }
   replace('core', /(?<=const VERSION=")[^"]+/, () => NEW_VERSION);

@@ -84,15 +84,15 @@ export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, 
     ['token', ONE_CALL],
     ['token', ONE_CALL],
   ],
-  'services/src/definition/limits.ts': [['set-limit', 'SMALL_HEAP']],
-  'services/src/topics/messages.ts': [['skip', by('tests/sim/topics/stuck.slow.test.ts', 'and skip gets it going')]],
-  'services/src/topics/sink.ts': [['reset', by('tests/sim/topics/sinks.slow.test.ts', 'until the advised reset')]],
-  'services/src/topics/settings.ts': [['configure', ONE_CALL]],
-  'services/src/wire/damage.ts': [
+  'thin-client/src/definition/limits.ts': [['set-limit', 'SMALL_HEAP']],
+  'thin-client/src/topics/messages.ts': [['skip', by('tests/sim/topics/stuck.slow.test.ts', 'and skip gets it going')]],
+  'thin-client/src/topics/sink.ts': [['reset', by('tests/sim/topics/sinks.slow.test.ts', 'until the advised reset')]],
+  'thin-client/src/topics/settings.ts': [['configure', ONE_CALL]],
+  'thin-client/src/wire/damage.ts': [
     ['repair', 'MESSAGES_DAMAGED'],
     ['accept-loss', 'MESSAGES_DAMAGED'],
   ],
-  'services/src/wire/resources.ts': [
+  'thin-client/src/wire/resources.ts': [
     ['set-limit', TABLES_FULL],
     ['set-limit', 'IDS_FULL'],
     ['set-limit', 'TOPICS_FULL'],

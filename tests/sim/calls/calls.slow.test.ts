@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { encode } from '../../../packages/services/src/wire/encoding.ts';
+import { encode } from '../../../packages/thin-client/src/wire/encoding.ts';
 import { pay } from '../typed/bank.ts';
 import { type CallScene, openScene } from './call-scene.ts';
 import { CALLS, type Call, type Kind, rowsFor } from './call-table.ts';

@@ -15,7 +15,7 @@ import { MessageWriter } from '../../../packages/cluster/src/protocol/message-wr
 import { parseProperties } from '../../../packages/core/src/config/properties.ts';
 import { parseFlowControl } from '../../../packages/driver/src/strategies/create-flow-control.ts';
 import { parseStatArguments } from '../../../packages/driver/src/tools/aeron-stat.ts';
-import { boundedBytes, boundedMs } from '../../../packages/services/src/topics/topic-link.ts';
+import { boundedBytes, boundedMs } from '../../../packages/thin-client/src/topics/topic-link.ts';
 import { parsePlace } from '../../../packages/topics/src/tool/texts.ts';
 import { pay } from '../typed/bank.ts';
 import { type CallScene, IPC, openScene } from './call-scene.ts';

@@ -13,7 +13,7 @@ import {
   openGatewayTransport,
   type ServiceCalls,
   type Shape,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import { LIVENESS_INTERVAL_MS, Liveness } from '@aeron/typed/gateway/listener/liveness';
 import { Relay } from '@aeron/typed/gateway/relay/relay';
 import type { Connection } from '@aeron/typed/gateway/relay/relay-dependencies';

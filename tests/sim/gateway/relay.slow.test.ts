@@ -5,7 +5,7 @@
  */
 
 import { simulateWork } from '@aeron/cluster/testing';
-import { ANSWER_FRAME, encode, encodeControlFrame, frameOf, QUERY, QUERY_FRAME } from '@aeron/services/internal';
+import { ANSWER_FRAME, encode, encodeControlFrame, frameOf, QUERY, QUERY_FRAME } from '@aeron/thin-client/internal';
 import { type Definition, defineService, type ServiceClient, table } from '@aeron/typed';
 import { Sessions } from '@aeron/typed/gateway/relay/sessions';
 import { type ServiceSimulation, simulateService } from '@aeron/typed/testing';

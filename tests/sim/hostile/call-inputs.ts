@@ -8,8 +8,8 @@ import {
   encodeRecord,
   MAX_DURATION_MS,
   TOPIC_RIGHTS,
-} from '@aeron/services/internal';
-import type { RecordFields } from '@aeron/services/wire/records';
+} from '@aeron/thin-client/internal';
+import type { RecordFields } from '@aeron/thin-client/wire/records';
 import { HOSTILE_HOST } from './hostile-scene.ts';
 
 export const CALL_NAMES = Object.keys(BUILT_IN_CALLS) as BuiltInName[];

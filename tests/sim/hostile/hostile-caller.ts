@@ -21,8 +21,8 @@ import {
   type Received,
   requestFields,
   resultCodecOf,
-} from '@aeron/services/internal';
-import { decodeAnswer } from '@aeron/services/wire/envelope';
+} from '@aeron/thin-client/internal';
+import { decodeAnswer } from '@aeron/thin-client/wire/envelope';
 import { decode, encode } from '@msgpack/msgpack';
 import { chooseInput, GUESSES, type Known } from './call-inputs.ts';
 

@@ -5,7 +5,7 @@
 import type { SupportedLevels } from '@aeron/cluster/config/feature-levels';
 import type { Cluster } from '@aeron/cluster/service/cluster';
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
-import type { Definition } from '@aeron/services';
+import type { Definition } from '@aeron/thin-client';
 import { bankV1, bankV2, pay } from '../typed/bank.ts';
 import { connect, runService, tool } from './stage.ts';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A typed service on simulated members, with the hooks that only our own tests have. */
 import { type SimulatedCluster, type SimulationOptions, simulate } from '@aeron/cluster/testing';
-import type { Definition, Shape } from '@aeron/services';
+import type { Definition, Shape } from '@aeron/thin-client';
 import { openClient } from '@aeron/typed/client/open-client';
 import { serviceOfRules, type TypedServiceOptions } from '@aeron/typed/service/typed-service';
 import { TypedTool } from '@aeron/typed/tool';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Runs the suite where there is no jest. */
-import { connect } from '@aeron/services';
+import { connect } from '@aeron/thin-client';
 import { SUITE, shop } from './suite.ts';
 
 /** @returns the titles of the checks that have passed. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a client must do over each transport, and on each platform. So this file uses neither jest nor Node. */
-import { type CallError, defineService, type ServiceCalls, table } from '@aeron/services';
+import { type CallError, defineService, type ServiceCalls, table } from '@aeron/thin-client';
 import * as v from 'valibot';
 
 const Parcel = v.object({ cents: v.bigint(), at: v.date(), bytes: v.instance(Uint8Array), text: v.string() });

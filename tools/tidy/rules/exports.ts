@@ -228,7 +228,7 @@ function resolve(from: string, specifier: ts.Expression | undefined): string | u
 }
 
 function resolveSpecifier(from: string, specifier: string): string | undefined {
-  const sister = /^@aeron\/([a-z]+)(?:\/(.+))?$/.exec(specifier);
+  const sister = /^@aeron\/([a-z-]+)(?:\/(.+))?$/.exec(specifier);
   if (sister !== null) {
     return `packages/${sister[1]}/src/${sister[2] ?? 'index'}.ts`;
   }

@@ -14,12 +14,12 @@ const ENTRY_POINTS = new Set(
 );
 
 /** Our additions to Aeron. All other packages are Aeron itself, and must work without them. */
-const UPPER_LAYER = new Set(['services', 'typed', 'topics']);
+const UPPER_LAYER = new Set(['thin-client', 'typed', 'topics']);
 
 /**
  * Only launchers and test stages start a driver; all else of a package works with any driver, Java Aeron's included.
  */
-const LAUNCHER = /^packages\/[a-z]+\/src\/(bin|launcher|testing)\//;
+const LAUNCHER = /^packages\/[a-z-]+\/src\/(bin|launcher|testing)\//;
 
 /** Entry points of the driver that only read files, and so work with any driver. */
 const OBSERVING_ENTRY_POINTS = new Set(['observe', 'findings']);
@@ -33,7 +33,7 @@ const HARMLESS_MODULES = new Set(['node:events']);
 /** Folders and files that may reach the operating system directly. */
 const MAY_TOUCH_SYSTEM = [
   /^packages\/core\/src\/platform\/(node|conformance)\//,
-  /^packages\/[a-z]+\/src\/(bin|launcher)\//,
+  /^packages\/[a-z-]+\/src\/(bin|launcher)\//,
   /^packages\/client\/src\/api\/node-streams\.ts$/,
   /^packages\/core\/src\/(program|testing)\//,
   // These files serve HTTP, so they need Node's network modules and a validator for what arrives.
@@ -41,12 +41,12 @@ const MAY_TOUCH_SYSTEM = [
   /^packages\/view\/src\/(http\/|snapshot\/snapshot-schema\.ts$)/,
   /^packages\/typed\/src\/gateway\/(plan|access|http|listener)\//,
   // Use libraries that only compute: MessagePack, B-trees, checksums and hashes.
-  /^packages\/services\/src\/wire\/encoding\.ts$/,
+  /^packages\/thin-client\/src\/wire\/encoding\.ts$/,
   /^packages\/typed\/src\/(state\/ordered-map|topics\/store\/(topic-log|topics))\.ts$/,
   /^packages\/cluster\/src\/(files\/file-blocks|points\/(manifest|part-store)|tools\/restore)\.ts$/,
   /^packages\/archive\/src\/checksum\/checksum\.ts$/,
   // Node 20 has no WebSocket.
-  /^packages\/services\/src\/thin\/web-sockets\.ts$/,
+  /^packages\/thin-client\/src\/thin\/web-sockets\.ts$/,
   /^packages\/driver\/src\/tools\/issue-token\.ts$/,
   // Defines services for tests, with their schemas.
   /^packages\/typed\/src\/service\/fixtures\/rights-table\.ts$/,
@@ -57,7 +57,7 @@ const MAY_TOUCH_SYSTEM = [
 export const imports: Rule = (files) => {
   const findings: Finding[] = [];
   for (const file of files) {
-    const owner = /^packages\/([a-z]+)\/src\//.exec(file.path)?.[1];
+    const owner = /^packages\/([a-z-]+)\/src\//.exec(file.path)?.[1];
     if (owner === undefined) {
       continue;
     }
@@ -88,7 +88,7 @@ export function upwardDependencies(packages: readonly { name: string; imports: r
 }
 
 function problemWith(file: SourceFile, owner: string, specifier: string): string | undefined {
-  const sister = /^@aeron\/([a-z]+)(?:\/(.+))?$/.exec(specifier);
+  const sister = /^@aeron\/([a-z-]+)(?:\/(.+))?$/.exec(specifier);
   if (sister !== null) {
     if (sister[1] === owner) {
       return `a package does not import itself by name: ${specifier}`;

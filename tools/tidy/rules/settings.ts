@@ -39,7 +39,7 @@ export const settings: Rule = (files) => {
 
 /** The client and the backup of a package repeat keys of its server, so only their own folders count for them. */
 function scopeOf(path: string): string {
-  return /^packages\/\w+\/(src\/(client|backup)\/)?|^\w+\//.exec(path)?.[0] ?? '';
+  return /^packages\/[\w-]+\/(src\/(client|backup)\/)?|^\w+\//.exec(path)?.[0] ?? '';
 }
 
 function rowsOf(file: SourceFile): { key: string; node: ts.Node }[] {

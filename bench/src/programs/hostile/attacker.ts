@@ -14,7 +14,7 @@ import {
   MESSAGE_FRAME,
   QUERY,
   QUERY_FRAME,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import { type Target, tokenOf } from './victim.ts';
 
 const SECRET = 7;

@@ -62,7 +62,7 @@ export function serve({ directory = DEFAULT_DIRECTORY, ...options }: TopicServer
 }
 
 /**
- * Connects through a gateway, as `connect` of `@aeron/services` does. It needs no media driver.
+ * Connects through a gateway, as `connect` of `@aeron/thin-client` does. It needs no media driver.
  *
  *     await using client = await connect({ url: 'http://localhost:9080' });
  */

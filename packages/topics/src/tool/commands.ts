@@ -10,8 +10,8 @@ import {
   differencesOf,
   EVERY_CALLER,
   incarnationIdOf,
-} from '@aeron/services/internal';
-import type { ConsumerInfo, Message, Position, Schema, Topic, TopicInfo, TopicServerCalls } from '@aeron/typed';
+} from '@aeron/thin-client/internal';
+import type { ConsumerInfo, Message, Schema, Topic, TopicInfo, TopicPlace, TopicServerCalls } from '@aeron/typed';
 import { copyTopic } from './copy-topic.ts';
 import {
   callerTable,
@@ -439,8 +439,8 @@ function show<Row>(call: ToolCall, rows: readonly Row[], linesOf: (rows: readonl
 async function printMessages(
   call: ToolCall,
   topic: Pick<Topic<unknown>, 'readBatches'>,
-  from: Position,
-  end: Position | undefined,
+  from: TopicPlace,
+  end: TopicPlace | undefined,
 ): Promise<void> {
   for await (const batch of topic.readBatches({ from, end, signal: call.signal })) {
     await show<Message<unknown>>(call, batch, (messages) => messages.map(messageLine));

@@ -5,7 +5,7 @@
  * copy has come, even if others publish to it too.
  */
 
-import { type DecodedRecord, encodeRecord, MAX_RECORD_LENGTH, VERBATIM } from '@aeron/services/internal';
+import { type DecodedRecord, encodeRecord, MAX_RECORD_LENGTH, VERBATIM } from '@aeron/thin-client/internal';
 import type { Topic } from '@aeron/typed';
 import type { TopicClient } from '../server/topic-server.ts';
 

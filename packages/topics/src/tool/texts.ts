@@ -3,7 +3,7 @@
 
 import { ConfigurationError, parseDurationNs } from '@aeron/core';
 import { columns, durationText, printable, sizeText } from '@aeron/core/internal';
-import { offsetsText, TOPIC_RIGHTS } from '@aeron/services/internal';
+import { offsetsText, TOPIC_RIGHTS } from '@aeron/thin-client/internal';
 import type {
   CallerInfo,
   ConsumerInfo,
@@ -11,9 +11,9 @@ import type {
   Grant,
   Inspection,
   Message,
-  Position,
   TopicEncoding,
   TopicInfo,
+  TopicPlace,
   TopicRight,
   TopicSettingsOptions,
 } from '@aeron/typed';
@@ -28,7 +28,7 @@ const SENT_BACK = 'dead:';
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** @throws ConfigurationError. */
-export function parsePlace(text: string, nowMs: number): Position {
+export function parsePlace(text: string, nowMs: number): TopicPlace {
   if (text === 'start' || text === 'now' || /^\d+-[\da-f]+$/.test(text)) {
     return text;
   }

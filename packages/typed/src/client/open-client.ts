@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Runs the client of `@aeron/services` over an Aeron session. */
+/** Runs the client of `@aeron/thin-client` over an Aeron session. */
 
 import type { ClusterClient, ClusterConnectOptions } from '@aeron/cluster';
 import { NS_PER_MS } from '@aeron/core/internal';
@@ -13,7 +13,7 @@ import {
   type ServiceCalls,
   type Shape,
   type StandbyCalls,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 
 /** The extra field of a client that is connected through an Aeron session. */
 export interface SessionHolder {

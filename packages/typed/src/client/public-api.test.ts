@@ -16,7 +16,7 @@ const PACKAGES = [
   '@aeron/cluster/low-level',
   '@aeron/core',
   '@aeron/core/internal',
-  '@aeron/services/internal',
+  '@aeron/thin-client/internal',
   'sorted-btree',
   'node:zlib',
   'node:crypto',

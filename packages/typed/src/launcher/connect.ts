@@ -14,8 +14,8 @@ import {
   type OutageOptions,
   type ServiceCalls,
   type UrlConnectOptions,
-} from '@aeron/services';
-import { BATCH_LENGTH, DEFAULT_TIMEOUT_MS, type Definition, type Shape } from '@aeron/services/internal';
+} from '@aeron/thin-client';
+import { BATCH_LENGTH, DEFAULT_TIMEOUT_MS, type Definition, type Shape } from '@aeron/thin-client/internal';
 import { openClient, type ServiceClient, type StandbyClient } from '../client/open-client.ts';
 import { leaseDriver } from './client-drivers.ts';
 
@@ -57,7 +57,7 @@ export type StandbyConnectOptions = Omit<ConnectOptions, 'peers' | 'ingressEndpo
 };
 
 /**
- * Connects to a typed service through a gateway, as `connect` of `@aeron/services` does. It needs no media driver.
+ * Connects to a typed service through a gateway, as `connect` of `@aeron/thin-client` does. It needs no media driver.
  *
  *     await using client = await connect(ledger, { url: 'https://ledger.example.com', token });
  */

@@ -8,7 +8,7 @@ import { type NodeReporting, type NodeSources, type Part, sessionSettings } from
 import { AeronError } from '@aeron/core';
 import { ComponentLogger, nodePlatform, resolveSettings, startServerThread, threadModule } from '@aeron/core/internal';
 import { inspectKeys, securitySettings } from '@aeron/driver/internal';
-import { messageOf, type Rules } from '@aeron/services/internal';
+import { messageOf, type Rules } from '@aeron/thin-client/internal';
 import { serveInputChecks } from '../gateway/plan/input-checks.ts';
 import { gatewayHeapMiB } from '../gateway/plan/limits.ts';
 import type { GatewayOptions } from '../gateway/plan/options.ts';

@@ -44,7 +44,7 @@ import {
   withoutErrors,
 } from '@aeron/core/internal';
 import { inspectKeys, securitySettings } from '@aeron/driver/internal';
-import type { Definition, Shape } from '@aeron/services/internal';
+import type { Definition, Shape } from '@aeron/thin-client/internal';
 import type { ServiceClient } from '../client/open-client.ts';
 import type { GatewayOptions } from '../gateway/plan/options.ts';
 import type { MemberCredentials } from '../service/announcer.ts';

@@ -3,7 +3,7 @@
  * The quota of each caller for the resources in `RESOURCES`, so that no caller can use up what the others need. See
  * docs/internals/typed-services.md#rights-and-quotas. docs/reference/LIMITS.md compares the three kinds of quotas.
  */
-import { RESOURCES, type Resource } from '@aeron/services/internal';
+import { RESOURCES, type Resource } from '@aeron/thin-client/internal';
 import { reject } from './budgets.ts';
 
 /** How full the quota of one identity is. */

@@ -9,7 +9,7 @@
 
 import type { ClientSession, Cluster } from '@aeron/cluster';
 import { AeronError } from '@aeron/core';
-import { answerFields, encode, failureText, type Outcome, PackedWriter } from '@aeron/services/internal';
+import { answerFields, encode, failureText, type Outcome, PackedWriter } from '@aeron/thin-client/internal';
 import type { Execution, PackedOutcome } from './budgets.ts';
 
 /** One message to a client. */

@@ -9,7 +9,7 @@ import type { Cluster, ClusterClientConfig } from '@aeron/cluster';
 import { type Membership, membershipOf } from '@aeron/cluster/internal';
 import { AeronCluster, AsyncConnect, resolveClusterClientOptions } from '@aeron/cluster/low-level';
 import { AeronError, isAeronError } from '@aeron/core';
-import { ANNOUNCE, encode, messageOf, requestFields } from '@aeron/services/internal';
+import { ANNOUNCE, encode, messageOf, requestFields } from '@aeron/thin-client/internal';
 import type { ServiceState } from '../state/service-state.ts';
 import type { NextVersion } from './versions.ts';
 

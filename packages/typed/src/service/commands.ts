@@ -17,7 +17,7 @@ import {
   MAX_LIST_LENGTH,
   MAX_VALUE_LENGTH,
   messageOf,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import {
   type Execution,
   type PackedOutcome,

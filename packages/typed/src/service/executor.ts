@@ -31,7 +31,7 @@ import {
   storedInputOf,
   validate,
   withLimitsInForce,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import { type Execution, Rejection, refusal, reject, WRITE_WORK, workOfBytes } from '../machine/budgets.ts';
 import type { Replies } from '../machine/replies.ts';
 import { type ServiceState, TIMER_LENGTH } from '../state/service-state.ts';

@@ -5,12 +5,12 @@
  */
 
 import { DISK_LOW } from '@aeron/cluster/consensus/disk-levels';
-import { defineService } from '@aeron/services/definition/service-definition';
-import { bufferOf } from '@aeron/services/wire/bytes';
-import { joinedLosses, type Verified } from '@aeron/services/wire/damage';
-import { decode } from '@aeron/services/wire/encoding';
-import { decodeRecord, encodeRecord } from '@aeron/services/wire/records';
-import { READ_RESULT } from '@aeron/services/wire/results';
+import { defineService } from '@aeron/thin-client/definition/service-definition';
+import { bufferOf } from '@aeron/thin-client/wire/bytes';
+import { joinedLosses, type Verified } from '@aeron/thin-client/wire/damage';
+import { decode } from '@aeron/thin-client/wire/encoding';
+import { decodeRecord, encodeRecord } from '@aeron/thin-client/wire/records';
+import { READ_RESULT } from '@aeron/thin-client/wire/results';
 import fc from 'fast-check';
 import { codeOf, MEMBER, TestService } from './fixtures/test-service.ts';
 import { TestWorker } from './fixtures/test-worker.ts';

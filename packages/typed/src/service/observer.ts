@@ -19,7 +19,7 @@ import {
   type Resource,
   type Rules,
   SPAN,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import type { Execution } from '../machine/budgets.ts';
 import { type Usage, usageText } from '../machine/caller-quotas.ts';
 import type { ServiceState } from '../state/service-state.ts';

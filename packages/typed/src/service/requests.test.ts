@@ -3,13 +3,13 @@
 
 import type { ClientSession } from '@aeron/cluster/service/client-session';
 import type { Cluster } from '@aeron/cluster/service/cluster';
-import { schemaHashOf } from '@aeron/services/definition/rules';
-import { type Definition, defineService } from '@aeron/services/definition/service-definition';
-import { table } from '@aeron/services/definition/shape';
-import { bufferOf } from '@aeron/services/wire/bytes';
-import { decode, encode } from '@aeron/services/wire/encoding';
-import { decodeRecord } from '@aeron/services/wire/records';
-import { READ_RESULT } from '@aeron/services/wire/results';
+import { schemaHashOf } from '@aeron/thin-client/definition/rules';
+import { type Definition, defineService } from '@aeron/thin-client/definition/service-definition';
+import { table } from '@aeron/thin-client/definition/shape';
+import { bufferOf } from '@aeron/thin-client/wire/bytes';
+import { decode, encode } from '@aeron/thin-client/wire/encoding';
+import { decodeRecord } from '@aeron/thin-client/wire/records';
+import { READ_RESULT } from '@aeron/thin-client/wire/results';
 import * as v from 'valibot';
 import { ServiceState } from '../state/service-state.ts';
 import { memoryFiles } from '../topics/store/fixtures/memory-files.ts';

@@ -23,7 +23,7 @@ import {
   type Rules,
   type RulesInForce,
   SET_LIMIT,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import type { Execution } from '../machine/budgets.ts';
 import type { Usage } from '../machine/caller-quotas.ts';
 import { Replies } from '../machine/replies.ts';

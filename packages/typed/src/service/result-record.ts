@@ -16,7 +16,7 @@ import {
   fnv1a,
   formatHeadersOf,
 } from '@aeron/core/internal';
-import { messageOf } from '@aeron/services/internal';
+import { messageOf } from '@aeron/thin-client/internal';
 
 export const RESULTS_FILE_NAME = 'typed-results.dat';
 const FILE_LENGTH = 4096;

@@ -3,7 +3,7 @@
 
 import { on, once } from 'node:events';
 import { assert, mixText } from '@aeron/base/internal';
-import { defineService } from '@aeron/services';
+import { defineService } from '@aeron/thin-client';
 import {
   BUILT_IN_CALLS,
   decode,
@@ -17,7 +17,7 @@ import {
   portableHost,
   QUERY_FRAME,
   type Rules,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import * as v from 'valibot';
 import { WebSocket } from 'ws';
 import { http } from '../../../../tests/support/gateway-http.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { defineService } from '@aeron/services';
+import { defineService } from '@aeron/thin-client';
 import { ServiceState } from '../state/service-state.ts';
 import { memoryFiles } from '../topics/store/fixtures/memory-files.ts';
 import { MEMBER, TestService } from './fixtures/test-service.ts';

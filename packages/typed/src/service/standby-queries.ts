@@ -2,7 +2,7 @@
 /** A standby answers queries from its own state, which may lag. So each answer tells the age of that state. */
 
 import type { ClientSession, StandbyQuery } from '@aeron/cluster';
-import { agedOutcomeFields, failure, type Outcome, QUERY, type Request, STATUS } from '@aeron/services/internal';
+import { agedOutcomeFields, failure, type Outcome, QUERY, type Request, STATUS } from '@aeron/thin-client/internal';
 import type { Queries } from './queries.ts';
 import { INVALID_MESSAGE } from './validation.ts';
 

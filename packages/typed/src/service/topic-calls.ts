@@ -9,7 +9,7 @@ import {
   type HandlerCall,
   type Outcome,
   RESOURCES,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import { type Execution, refusal } from '../machine/budgets.ts';
 import type { Usage } from '../machine/caller-quotas.ts';
 import type { RegisteredClient } from '../state/service-state.ts';

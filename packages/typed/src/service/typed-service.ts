@@ -20,7 +20,7 @@ import {
   type Rules,
   schemaHashOf,
   UNDECODED_INPUT,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import { ServiceState } from '../state/service-state.ts';
 import type { TableStore } from '../state/tables.ts';
 import { Announcer, type MemberCredentials } from './announcer.ts';

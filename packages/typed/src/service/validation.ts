@@ -32,7 +32,7 @@ import {
   REQUEST_NAMES,
   type Request,
   STATUS,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import { unpacked } from '../machine/budgets.ts';
 import { CallerQuotas, fullestOf, type Usage, usageText } from '../machine/caller-quotas.ts';
 import { identityOf, isMember } from '../machine/identity.ts';

@@ -10,7 +10,7 @@ import {
   schemaHashDifferences,
   schemaHashOf,
   versionsOf,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import type { ServiceState } from '../state/service-state.ts';
 
 /** The version and the feature level that a member announces. Each is 0 if the member's code has no newer one. */

@@ -5,9 +5,9 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { Cluster } from '@aeron/cluster/service/cluster';
-import { defineService } from '@aeron/services/definition/service-definition';
-import { type Schema, table } from '@aeron/services/definition/shape';
-import { decode, encode } from '@aeron/services/wire/encoding';
+import { defineService } from '@aeron/thin-client/definition/service-definition';
+import { type Schema, table } from '@aeron/thin-client/definition/shape';
+import { decode, encode } from '@aeron/thin-client/wire/encoding';
 import { variants } from '../../../../tests/support/variants.ts';
 import { packed, storable } from '../machine/budgets.ts';
 import { Executor } from '../service/executor.ts';

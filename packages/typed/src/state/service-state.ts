@@ -27,7 +27,7 @@ import {
   requestFields,
   type ServiceLimits,
   withLimitsInForce,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import { Work } from '../machine/budgets.ts';
 import { CallerQuotas } from '../machine/caller-quotas.ts';
 import { IdempotencyKeys, keyRecordOf, MAX_DROPS_PER_STEP } from '../machine/idempotency-keys.ts';

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createHash } from 'node:crypto';
-import { NO_RULES, nextRules } from '@aeron/services/definition/rules';
-import { type Bounds, type ServiceLimits, type Table, type TableKey, table } from '@aeron/services/definition/shape';
-import { decode, encode } from '@aeron/services/wire/encoding';
-import type { Outcome } from '@aeron/services/wire/envelope';
-import { decodeRecord, encodeRecord } from '@aeron/services/wire/records';
-import { EVENTS_TOPIC } from '@aeron/services/wire/topic-values';
+import { NO_RULES, nextRules } from '@aeron/thin-client/definition/rules';
+import { type Bounds, type ServiceLimits, type Table, type TableKey, table } from '@aeron/thin-client/definition/shape';
+import { decode, encode } from '@aeron/thin-client/wire/encoding';
+import type { Outcome } from '@aeron/thin-client/wire/envelope';
+import { decodeRecord, encodeRecord } from '@aeron/thin-client/wire/records';
+import { EVENTS_TOPIC } from '@aeron/thin-client/wire/topic-values';
 import fc from 'fast-check';
 import { packed, storable } from '../machine/budgets.ts';
 import { CallerQuotas } from '../machine/caller-quotas.ts';

@@ -2,7 +2,7 @@
 /** The tables of the user, and the undo log that makes a command atomic. */
 import { AeronError } from '@aeron/core';
 import { mix, mixText } from '@aeron/core/internal';
-import { type Bounds, FrozenCopier, type IndexSpec, type TableKey, type TableSpecs } from '@aeron/services/internal';
+import { type Bounds, FrozenCopier, type IndexSpec, type TableKey, type TableSpecs } from '@aeron/thin-client/internal';
 import { LOOKUP_WORK, Rejection, refusal, type Work, WRITE_WORK, workOfBytes } from '../machine/budgets.ts';
 import type { RowLoader, Section } from '../machine/sections.ts';
 import { type Entry, Index, OrderedMap } from './ordered-map.ts';

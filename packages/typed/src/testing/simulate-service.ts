@@ -12,7 +12,7 @@ import {
 } from '@aeron/cluster/testing';
 import { millisecondsOf } from '@aeron/core/internal';
 import type { SeededRandom } from '@aeron/core/testing';
-import { CallError, type Definition, type ReadonlyTables, type Shape } from '@aeron/services';
+import { CallError, type Definition, type ReadonlyTables, type Shape } from '@aeron/thin-client';
 import { openClient, type ServiceClient, type StandbyClient } from '../client/open-client.ts';
 import type { MemberCredentials } from '../service/announcer.ts';
 import { serviceOfRules } from '../service/typed-service.ts';

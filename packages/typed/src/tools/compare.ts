@@ -7,7 +7,7 @@
 import type { Cluster } from '@aeron/cluster';
 import { type ClusterToolCall, fail, StoredLog, toPositionOf } from '@aeron/cluster/tool';
 import { AeronError, EXIT_SUCCESS } from '@aeron/core/internal';
-import { failureText, type Rules, versionsOf } from '@aeron/services/internal';
+import { failureText, type Rules, versionsOf } from '@aeron/thin-client/internal';
 import { Replies } from '../machine/replies.ts';
 import { Executor } from '../service/executor.ts';
 import { callText, Evidence, jsonOf } from './inspect.ts';

@@ -3,7 +3,7 @@
 
 import { type ClusterToolCall, type ReplayStart, StoredLog, toPositionOf } from '@aeron/cluster/tool';
 import { AeronError, ConfigurationError, EXIT_SUCCESS, type Files } from '@aeron/core/internal';
-import { failureText } from '@aeron/services/internal';
+import { failureText } from '@aeron/thin-client/internal';
 import { readSections } from '../machine/sections.ts';
 import { newestRecord, RESULTS_FILE_NAME } from '../service/result-record.ts';
 import { importRules, type PastCall, type ReplayedService, withServices } from './replayed-service.ts';

@@ -27,7 +27,7 @@ import { CLUSTER_SCHEMA, ClusterTimeUnit, SessionMessageHeaderFlyweight } from '
 import { refuseNewerMessage } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, importConfigured, resolveSettings } from '@aeron/core/internal';
-import { currentTracer, type Definition, hasContext, parentOf, type Rules } from '@aeron/services/internal';
+import { currentTracer, type Definition, hasContext, parentOf, type Rules } from '@aeron/thin-client/internal';
 import type { Execution } from '../machine/budgets.ts';
 import type { Call, RequestListener } from '../service/request-listener.ts';
 import { Requests } from '../service/requests.ts';

@@ -6,7 +6,7 @@
 import type { IncomingMessage } from 'node:http';
 import { BlockList, isIP } from 'node:net';
 import { AeronError } from '@aeron/base/internal';
-import { type CallError, isLoopback } from '@aeron/services/internal';
+import { type CallError, isLoopback } from '@aeron/thin-client/internal';
 import { GATEWAY_LIMITS } from '../plan/limits.ts';
 import type { GatewayPlan } from '../plan/plan.ts';
 import { TimeSlices, threadHost } from '../relay/time-slices.ts';

@@ -6,7 +6,7 @@
  */
 
 import { fail } from '@aeron/base/internal';
-import type { CallError } from '@aeron/services/internal';
+import type { CallError } from '@aeron/thin-client/internal';
 import { GATEWAY_LIMITS } from '../plan/limits.ts';
 import { refusal } from './refusal.ts';
 

@@ -2,7 +2,7 @@
 /** The public keys of an identity provider, from a file or a URL. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AeronError, ConfigurationError } from '@aeron/base/internal';
-import { messageOf } from '@aeron/services/internal';
+import { messageOf } from '@aeron/thin-client/internal';
 import {
   createLocalJWKSet,
   createRemoteJWKSet,

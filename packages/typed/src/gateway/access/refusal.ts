@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The errors that the gateway itself answers with. */
 import { type Format, newerVersion } from '@aeron/core/internal';
-import { CallError, type CallErrorCode, type PassingReason } from '@aeron/services/internal';
+import { CallError, type CallErrorCode, type PassingReason } from '@aeron/thin-client/internal';
 
 export type OnError = (error: Error) => void;
 

@@ -18,7 +18,7 @@ import {
   verifyingKeyOf,
 } from '@aeron/codecs/internal';
 import { FORMATS, refuseNewer, versionOfText } from '@aeron/core/internal';
-import { CallError, MAX_TOKEN_LENGTH, messageOf } from '@aeron/services/internal';
+import { CallError, MAX_TOKEN_LENGTH, messageOf } from '@aeron/thin-client/internal';
 import { decodeJwt, decodeProtectedHeader, type JWTPayload, jwtVerify } from 'jose';
 import { type GatewayPlan, TOKEN_ADVICE } from '../plan/plan.ts';
 import { Queues } from './gateway-quotas.ts';

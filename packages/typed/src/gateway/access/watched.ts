@@ -3,7 +3,7 @@
 
 import { readFileSync, statSync } from 'node:fs';
 import { AeronError, ConfigurationError } from '@aeron/base/internal';
-import { messageOf } from '@aeron/services/internal';
+import { messageOf } from '@aeron/thin-client/internal';
 import type { OnError } from './refusal.ts';
 
 const MAX_FILE_LENGTH = 4 * 1024 ** 2;

@@ -13,7 +13,7 @@ import {
   SET_LIMIT,
   STATUS,
   type TopicLink,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import { refusal } from '../access/refusal.ts';
 import type { CallDescription, ServiceDescription } from '../plan/service-description.ts';
 import { JSON_TYPE } from './exchange.ts';

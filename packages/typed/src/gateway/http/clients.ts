@@ -15,7 +15,7 @@ import {
   openGatewayTransport,
   portableHost,
   TopicLink,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import { type OnError, refusal } from '../access/refusal.ts';
 import type { Entrance } from '../relay/relay-dependencies.ts';
 

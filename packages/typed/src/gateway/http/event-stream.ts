@@ -25,7 +25,7 @@ import {
   READ_RESULT,
   requestFields,
   resultOf,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import { refusal } from '../access/refusal.ts';
 import type { Connection, Entrance, Peer } from '../relay/relay-dependencies.ts';
 import type { Task, TimeSlices } from '../relay/time-slices.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One HTTP request with its answer. It bounds the time and the memory that both take. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { CallError } from '@aeron/services/internal';
+import { CallError } from '@aeron/thin-client/internal';
 import { type Gate, Visit } from '../access/gate.ts';
 import { asCallError, refusal, textOf } from '../access/refusal.ts';
 import type { Line } from '../access/sockets.ts';

@@ -3,7 +3,7 @@
 import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { FORMATS } from '@aeron/core/internal';
-import { DROPPED_UPGRADE } from '@aeron/services/internal';
+import { DROPPED_UPGRADE } from '@aeron/thin-client/internal';
 import { TrieRouter } from 'hono/router/trie-router';
 import type { Gate } from '../access/gate.ts';
 import { refusal, versionRefusal } from '../access/refusal.ts';

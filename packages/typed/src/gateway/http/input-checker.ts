@@ -3,7 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { BroadcastChannel } from 'node:worker_threads';
-import { DEFAULT_TIMEOUT_MS, LONGEST_MESSAGE } from '@aeron/services/internal';
+import { DEFAULT_TIMEOUT_MS, LONGEST_MESSAGE } from '@aeron/thin-client/internal';
 import { Queues } from '../access/gateway-quotas.ts';
 import { refusal } from '../access/refusal.ts';
 import type { InputAnswer, InputQuestion } from '../plan/input-checks.ts';

@@ -5,7 +5,7 @@
  * back unchanged. See docs/internals/typed-services.md#the-gateway.
  */
 import { isDate } from 'node:util/types';
-import { MAX_DECODED_DEPTH, messageOf, SLOTS_PER_VALUE, slotCountOf } from '@aeron/services/internal';
+import { MAX_DECODED_DEPTH, messageOf, SLOTS_PER_VALUE, slotCountOf } from '@aeron/thin-client/internal';
 import { refusal } from '../access/refusal.ts';
 
 /** The most values of a JSON text. No value with more fits into a message. */

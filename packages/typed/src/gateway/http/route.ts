@@ -17,7 +17,7 @@ import {
   type Start,
   type TopicLink,
   type ValueOf,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import { refusal } from '../access/refusal.ts';
 import type { Client } from './clients.ts';
 import type { Exchange } from './exchange.ts';

@@ -19,7 +19,7 @@ import {
   TOPIC_NAME,
   type TopicLink,
   textUpTo,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import { refusal } from '../access/refusal.ts';
 import { RequestError } from './errors.ts';
 import { JSON_TYPE, STREAM_TYPE } from './exchange.ts';

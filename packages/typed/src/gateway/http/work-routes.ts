@@ -26,7 +26,7 @@ import {
   recordEndOf,
   textUpTo,
   type WorkReport,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import { refusal, textOf } from '../access/refusal.ts';
 import { messagesSchemaOf, messageToJson, text } from './messages.ts';
 import type { Steps } from './packed-json.ts';

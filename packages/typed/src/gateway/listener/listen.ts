@@ -10,7 +10,7 @@ import type { AddressInfo, Socket } from 'node:net';
 import { createSecureContext } from 'node:tls';
 import { AeronError, ConfigurationError } from '@aeron/base/internal';
 import { FORMATS } from '@aeron/core/internal';
-import { type CallError, GATEWAY_PROTOCOL, MAX_FRAME_LENGTH, messageOf } from '@aeron/services/internal';
+import { type CallError, GATEWAY_PROTOCOL, MAX_FRAME_LENGTH, messageOf } from '@aeron/thin-client/internal';
 import { WebSocketServer } from 'ws';
 import { Gate } from '../access/gate.ts';
 import { type OnError, refusal, versionRefusal } from '../access/refusal.ts';

@@ -15,7 +15,7 @@ import {
   MESSAGE_FRAME,
   PART_FRAME,
   QUERY_FRAME,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import type { WebSocket } from 'ws';
 import { type Gate, Visit } from '../access/gate.ts';
 import { asCallError, PassingRefusal, refusal, textOf } from '../access/refusal.ts';

@@ -13,7 +13,7 @@ import {
   requireBoundedValidation,
   storedInputOf,
   versionsOf,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 
 export interface InputQuestion {
   readonly version: number;

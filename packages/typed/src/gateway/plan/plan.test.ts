@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { defineService } from '@aeron/services';
+import { defineService } from '@aeron/thin-client';
 import * as v from 'valibot';
 import { type MemberInfo, planGateway } from './plan.ts';
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Describes a service for the gateway's thread, which has none of the service's code. */
-import { type JsonSchema, messageOf, type Rules, type Schema, versionsOf } from '@aeron/services/internal';
+import { type JsonSchema, messageOf, type Rules, type Schema, versionsOf } from '@aeron/thin-client/internal';
 import { toJsonSchema } from '@valibot/to-json-schema';
 
 export interface CallDescription {

@@ -3,7 +3,7 @@
  * Shares the gateway's own session among the callers for which it reads. The leader gives that session one turn, and
  * takes its queries in order. So only a few may be on their way, and the others wait here, where callers take turns.
  */
-import type { CallInput, Outcome } from '@aeron/services/internal';
+import type { CallInput, Outcome } from '@aeron/thin-client/internal';
 import { FairQueue } from './fair-queue.ts';
 import type { Sessions } from './sessions.ts';
 import type { Task } from './time-slices.ts';

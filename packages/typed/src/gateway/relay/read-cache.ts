@@ -5,7 +5,7 @@
  * and answers the other callers with a reference, which this cache resolves. A caller gets only messages that its own
  * reference covers, so the cache decides nothing about rights. See docs/internals/typed-services.md#the-gateway.
  */
-import { type CallInput, type Outcome, READ_RESULT, type ReadResult, RUN_LENGTH } from '@aeron/services/internal';
+import { type CallInput, type Outcome, READ_RESULT, type ReadResult, RUN_LENGTH } from '@aeron/thin-client/internal';
 import type { RelayHost } from './relay-dependencies.ts';
 import type { Session, Sessions } from './sessions.ts';
 

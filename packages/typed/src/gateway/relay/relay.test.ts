@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-import { decodeControlFrame, encodeControlFrame, frameOf, MESSAGE_FRAME, type Place } from '@aeron/services/internal';
-import { encodeRecord } from '@aeron/services/wire/records';
+import {
+  decodeControlFrame,
+  encodeControlFrame,
+  frameOf,
+  MESSAGE_FRAME,
+  type Place,
+} from '@aeron/thin-client/internal';
+import { encodeRecord } from '@aeron/thin-client/wire/records';
 import fc from 'fast-check';
 import { chooseEvicted, Relay } from './relay.ts';
 import type { UpstreamListener } from './relay-dependencies.ts';

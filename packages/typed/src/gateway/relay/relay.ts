@@ -24,7 +24,7 @@ import {
   type Outcome,
   QUERY,
   QUERY_FRAME,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import type { Connection, Entrance, Peer, RelayHost, Upstream, UpstreamListener } from './relay-dependencies.ts';
 import { type Session, type SessionListener, Sessions, WAITING_OVERHEAD_LENGTH } from './sessions.ts';
 import { type Follower, type FollowerOwner, SharedReads } from './shared-reads.ts';

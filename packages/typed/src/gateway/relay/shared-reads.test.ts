@@ -8,8 +8,8 @@ import {
   QUERY,
   QUERY_FRAME,
   READ_RESULT,
-} from '@aeron/services/internal';
-import { encodeRecord } from '@aeron/services/wire/records';
+} from '@aeron/thin-client/internal';
+import { encodeRecord } from '@aeron/thin-client/wire/records';
 import { Relay } from './relay.ts';
 import type { UpstreamListener } from './relay-dependencies.ts';
 

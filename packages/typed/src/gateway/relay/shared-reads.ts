@@ -19,7 +19,7 @@ import {
   READ_RESULT,
   type ReadResult,
   type Start,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import { OwnQueries } from './own-queries.ts';
 import { ReadCache } from './read-cache.ts';
 import type { RelayHost } from './relay-dependencies.ts';

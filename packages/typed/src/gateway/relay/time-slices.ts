@@ -3,7 +3,7 @@
  * Shares the time of the gateway's thread among the callers. Work is measured in time, because its length in bytes says
  * little about its cost. See docs/internals/typed-services.md#the-gateway.
  */
-import { portableHost } from '@aeron/services/internal';
+import { portableHost } from '@aeron/thin-client/internal';
 import { FairQueue } from './fair-queue.ts';
 import type { RelayHost } from './relay-dependencies.ts';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The newest messages of a topic, as one shared read has fetched them. It has no gaps, and does no I/O. */
 
-import { type Place, type ReadResult, RUN_LENGTH, type Run, recordEndOf } from '@aeron/services/internal';
+import { type Place, type ReadResult, RUN_LENGTH, type Run, recordEndOf } from '@aeron/thin-client/internal';
 
 /** What an answer takes on the heap besides its runs. */
 const CHUNK_OVERHEAD_LENGTH = 512;

@@ -4,7 +4,7 @@
  * and the loss of messages (docs/internals/typed-services.md#topics).
  */
 
-import { EVERY_CALLER, RESOURCES, TOPIC_RIGHTS } from '@aeron/services/internal';
+import { EVERY_CALLER, RESOURCES, TOPIC_RIGHTS } from '@aeron/thin-client/internal';
 import { reject } from '../../machine/budgets.ts';
 import { Grants } from '../store/grants.ts';
 import { rootOf, type Topic } from '../store/topic.ts';

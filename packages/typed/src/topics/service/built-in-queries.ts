@@ -17,7 +17,7 @@ import {
   type ReadResult,
   resultCodecOf,
   type Start,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import { reject } from '../../machine/budgets.ts';
 import { timedInfoOf } from '../store/consumer-waits.ts';
 import { consumerOf, type Topic, topicInfo } from '../store/topic.ts';

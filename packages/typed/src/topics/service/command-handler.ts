@@ -2,7 +2,7 @@
 /** The form of the handlers of built-in commands. */
 
 import type { Moment } from '@aeron/cluster/internal';
-import type { BUILT_IN_CALLS, BuiltInCommand, CallInput, CallResult, RulesInForce } from '@aeron/services/internal';
+import type { BUILT_IN_CALLS, BuiltInCommand, CallInput, CallResult, RulesInForce } from '@aeron/thin-client/internal';
 import type { Usage } from '../../machine/caller-quotas.ts';
 import type { Topics } from '../store/topics.ts';
 import type { Guard } from './guard.ts';

@@ -11,7 +11,7 @@ import {
   MAX_INSPECTED_INSTANCES,
   MAX_INSPECTED_MESSAGES,
   type WaitingMessage,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import { BEHIND, DELAYED, DYING, ENDED, HELD, IS_SENT_BACK, RETRY } from '../store/message-table.ts';
 import type { Consumer, SharedConsumer, SingleConsumer, Topic } from '../store/topic.ts';
 import type { TopicReader } from '../store/topic-reader.ts';

@@ -17,7 +17,7 @@ import {
   RUN_LENGTH,
   type Run,
   type Verified,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import { reject } from '../../machine/budgets.ts';
 import type { MessagePlace } from '../store/deliveries.ts';
 import type { Batch } from '../store/segment-format.ts';

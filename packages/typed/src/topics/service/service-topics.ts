@@ -2,7 +2,7 @@
 /** The topics to which the handlers of a service publish. See docs/internals/typed-services.md#consumers. */
 import { AeronError } from '@aeron/core';
 import { fail } from '@aeron/core/internal';
-import { type Rules, type RulesInForce, recordOf, refuseUnknown } from '@aeron/services/internal';
+import { type Rules, type RulesInForce, recordOf, refuseUnknown } from '@aeron/thin-client/internal';
 import { type Execution, Rejection } from '../../machine/budgets.ts';
 import { DEFAULT_SETTINGS, rootOf } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';

@@ -7,7 +7,7 @@
 
 import { DISK_OK, type Moment } from '@aeron/cluster/internal';
 import { mix } from '@aeron/core/internal';
-import { type CallInput, type TakeResult, withOwnHeaders } from '@aeron/services/internal';
+import { type CallInput, type TakeResult, withOwnHeaders } from '@aeron/thin-client/internal';
 import type { Work } from '../../machine/budgets.ts';
 import type { Circumstances, Dying, MessagePlace } from '../store/deliveries.ts';
 import { handOut, type Supply } from '../store/hand-out.ts';

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a client that writes its own requests can make a topic server spend. */
 
-import { schemaHashOf } from '@aeron/services/definition/rules';
-import { type Definition, defineService } from '@aeron/services/definition/service-definition';
+import { schemaHashOf } from '@aeron/thin-client/definition/rules';
+import { type Definition, defineService } from '@aeron/thin-client/definition/service-definition';
 import {
   BUILT_IN_CALLS,
   type BuiltInCommand,
   isBuiltInCommand,
   isBuiltInQuery,
-} from '@aeron/services/wire/built-in-calls';
-import { decode, encode } from '@aeron/services/wire/encoding';
-import { decodeAnswer, SET_LIMIT } from '@aeron/services/wire/envelope';
-import { encodeRecord } from '@aeron/services/wire/records';
-import { RESOURCE_NAMES } from '@aeron/services/wire/resources';
+} from '@aeron/thin-client/wire/built-in-calls';
+import { decode, encode } from '@aeron/thin-client/wire/encoding';
+import { decodeAnswer, SET_LIMIT } from '@aeron/thin-client/wire/envelope';
+import { encodeRecord } from '@aeron/thin-client/wire/records';
+import { RESOURCE_NAMES } from '@aeron/thin-client/wire/resources';
 import * as v from 'valibot';
 import { QUEUE_LENGTH } from '../../machine/record-queue.ts';
 import { TestWorker } from '../../service/fixtures/test-worker.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a member shows of its topics: how full their resources are, and which topics and consumers get metrics. */
-import { EVENTS_TOPIC, RESOURCES, type Resource, type RulesInForce } from '@aeron/services/internal';
+import { EVENTS_TOPIC, RESOURCES, type Resource, type RulesInForce } from '@aeron/thin-client/internal';
 import { fullestOf, inTurns, type Usage } from '../../machine/caller-quotas.ts';
 import { type Consumer, deadLetterCountOf, lagOf, type Topic } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';

@@ -14,7 +14,7 @@ import {
   type Received,
   type Run,
   type TopicSettings,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import { reject } from '../../machine/budgets.ts';
 import { CallerQuotas, requireRoom } from '../../machine/caller-quotas.ts';
 import { identityOf } from '../../machine/identity.ts';

@@ -5,7 +5,7 @@
  */
 
 import type { ClientSession } from '@aeron/cluster';
-import { LEASED_LENGTH, type Leased, REPEAT_LENGTH, type Received, type Repeat } from '@aeron/services/internal';
+import { LEASED_LENGTH, type Leased, REPEAT_LENGTH, type Received, type Repeat } from '@aeron/thin-client/internal';
 import { hasDue } from '../store/hand-out.ts';
 import { IS_POSSIBLE_POISON, IS_SENT_BACK, NONE, ROW_LENGTH } from '../store/message-table.ts';
 import { maxDeliveriesOf } from '../store/retry-policy.ts';

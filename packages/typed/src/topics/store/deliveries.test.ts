@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { NO_KEY } from '@aeron/services/wire/records';
-import type { RetryPolicy } from '@aeron/services/wire/work-values';
+import { NO_KEY } from '@aeron/thin-client/wire/records';
+import type { RetryPolicy } from '@aeron/thin-client/wire/work-values';
 import fc from 'fast-check';
 import { Deliveries } from './deliveries.ts';
 import { A, B, LEASE_MS, RUNS, range, start } from './fixtures/delivery-scene.ts';

@@ -32,7 +32,7 @@ import {
   type RetryPolicy,
   type TakeResult,
   type WorkReport,
-} from '@aeron/services/internal';
+} from '@aeron/thin-client/internal';
 import {
   BEHIND,
   DELAYED,

@@ -3,7 +3,7 @@
  * The rights that an operator has given. They are replicated, so a change needs no restart. See
  * docs/internals/typed-services.md#rights-and-quotas.
  */
-import { EVERY_CALLER, type Grant, type TopicRight } from '@aeron/services/internal';
+import { EVERY_CALLER, type Grant, type TopicRight } from '@aeron/thin-client/internal';
 
 export class Grants {
   count = 0;

@@ -8,7 +8,7 @@
  */
 
 import { mix } from '@aeron/core/internal';
-import { NO_KEY } from '@aeron/services/internal';
+import { NO_KEY } from '@aeron/thin-client/internal';
 
 export const NONE = -1;
 /**

@@ -7,7 +7,7 @@
 import type { ServiceFiles } from '@aeron/cluster';
 import { FILE_BLOCK_HEADER_BYTES, type Moment } from '@aeron/cluster/internal';
 import { fail, mix } from '@aeron/core/internal';
-import { joinedLosses, type Loss, type Place } from '@aeron/services/internal';
+import { joinedLosses, type Loss, type Place } from '@aeron/thin-client/internal';
 import { BATCH_HEADER_LENGTH, batchHeaderOf, countWhile, indexWith, itemAt } from './segment-format.ts';
 
 const FILE_PAGE_LENGTH = 4096;

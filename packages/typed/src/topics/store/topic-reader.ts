@@ -7,7 +7,7 @@
 import type { ServiceFiles } from '@aeron/cluster';
 import { FILE_BLOCK_HEADER_BYTES } from '@aeron/cluster/internal';
 import { fail } from '@aeron/core/internal';
-import { bufferOf, type Damage, damageText, LONGEST_MESSAGE, type Start } from '@aeron/services/internal';
+import { bufferOf, type Damage, damageText, LONGEST_MESSAGE, type Start } from '@aeron/thin-client/internal';
 import { reject } from '../../machine/budgets.ts';
 import {
   BATCH_HEADER_LENGTH,

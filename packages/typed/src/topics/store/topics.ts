@@ -3,7 +3,7 @@
 import { hash as digest } from 'node:crypto';
 import type { Moment } from '@aeron/cluster/internal';
 import { assert, mix, mixText } from '@aeron/core/internal';
-import { deadLetterTopicOf, type TopicSettings } from '@aeron/services/internal';
+import { deadLetterTopicOf, type TopicSettings } from '@aeron/thin-client/internal';
 import { reject } from '../../machine/budgets.ts';
 import { CallerQuotas } from '../../machine/caller-quotas.ts';
 import type { IdempotencyKeys } from '../../machine/idempotency-keys.ts';

@@ -17,7 +17,7 @@ import { inConsumerSpan } from '../wire/tracing.ts';
 import { errorTextOf } from './delivery.ts';
 import type { Contents, Stored } from './messages.ts';
 import { Cursor, type Source, untilAborted } from './reading.ts';
-import { hasCode, type Position } from './topic-link.ts';
+import { hasCode, type TopicPlace } from './topic-link.ts';
 
 const PATIENT = { timeoutMs: Number.POSITIVE_INFINITY };
 /**
@@ -48,7 +48,7 @@ const RELEASED_CODES = [
 /** The options of `sink`. */
 export interface SinkOptions<Value> {
   /** Where a new consumer begins; default `start`. An existing consumer continues from its stored position. */
-  readonly from?: Exclude<Position, string> | 'start' | 'now' | undefined;
+  readonly from?: Exclude<TopicPlace, string> | 'start' | 'now' | undefined;
   /**
    * Called when the command has ended with `fail`, or with NOT_UNIQUE. The message already counts as done, so if the
    * process crashes before this callback runs, the callback is never called for it. By default, the client's

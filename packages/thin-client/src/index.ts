@@ -70,7 +70,7 @@ export type { Delivered, FailedDelivery, OutputOptions } from './topics/delivery
 export type { Contents, MessageInfo, MessageOptions, Stored } from './topics/messages.ts';
 export type { Published } from './topics/producer.ts';
 export type { SinkOptions } from './topics/sink.ts';
-export type { Position } from './topics/topic-link.ts';
+export type { TopicPlace } from './topics/topic-link.ts';
 export type {
   ConsumableTopic,
   ConsumeOptions,

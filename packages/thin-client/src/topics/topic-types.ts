@@ -15,7 +15,7 @@ import type { Delivered, FailedDelivery } from './delivery.ts';
 import type { Contents, MessageInfo, MessageOptions, Stored } from './messages.ts';
 import type { Published } from './producer.ts';
 import type { SinkOptions } from './sink.ts';
-import type { Position } from './topic-link.ts';
+import type { TopicPlace } from './topic-link.ts';
 
 /** The settings of a topic. Null removes a limit. */
 export interface TopicSettingsOptions {
@@ -81,15 +81,15 @@ export interface LoopOptions<Name = never> {
 /** The options of `read`. */
 export interface ReadOptions<Name = never> extends LoopOptions<Name> {
   /** Default: `start`. */
-  readonly from?: Position | undefined;
+  readonly from?: TopicPlace | undefined;
   /** The loop ends before this place. Default: it goes on with new messages. */
-  readonly end?: Position | undefined;
+  readonly end?: TopicPlace | undefined;
 }
 
 /** The options of `consume`. */
 export interface ConsumeOptions<Name = never> extends LoopOptions<Name> {
   /** Where a new consumer begins; default `start`. An existing consumer continues from its stored position. */
-  readonly from?: Exclude<Position, string> | 'start' | 'now' | undefined;
+  readonly from?: Exclude<TopicPlace, string> | 'start' | 'now' | undefined;
   /**
    * Returns the checkpoint that you have stored with the effect of the last message, or undefined if there is none. The
    * function is called each time that this instance acquires the consumer's name, and its result replaces the position
@@ -203,7 +203,7 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
    */
   resetConsumer(
     consumer: string,
-    to: Position,
+    to: TopicPlace,
     options?: CallOptions & { readonly force?: boolean | undefined },
   ): Promise<ConsumerPlace>;
   /** Forgets a consumer, but keeps its dead letters. Its loops fail. @returns whether there was one. */

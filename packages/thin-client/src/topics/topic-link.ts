@@ -66,7 +66,7 @@ const FUTURE_SLACK_MS = 1000;
  * offset, or the `checkpoint` of the previous message. An offset is valid only in the current incarnation of the
  * cluster, so store checkpoints instead.
  */
-export type Position = 'start' | 'now' | Date | { readonly offset: number } | (string & {});
+export type TopicPlace = 'start' | 'now' | Date | { readonly offset: number } | (string & {});
 
 export class TopicLink {
   readonly host: ClientHost;
@@ -414,7 +414,7 @@ export function countOf(name: string, given: number, maxCount = Number.MAX_SAFE_
   return given;
 }
 
-export function startOf({ host }: TopicLink, name: string, given: Position): Start {
+export function startOf({ host }: TopicLink, name: string, given: TopicPlace): Start {
   if (given === 'start' || given === 'now') {
     return given as Start;
   }

@@ -32,11 +32,11 @@ import {
   boundedMs,
   countOf,
   hasCode,
-  type Position,
   refuseUnknown,
   requireName,
   startOf,
   type TopicLink,
+  type TopicPlace,
 } from './topic-link.ts';
 import type {
   ConsumeOptions,
@@ -182,7 +182,7 @@ class TopicHandle {
 
   async resetConsumer(
     consumer: string,
-    to: Position,
+    to: TopicPlace,
     given: CallOptions & { readonly force?: boolean | undefined } = {},
   ): Promise<ConsumerPlace> {
     const { force = false, ...options } = given;
@@ -267,7 +267,7 @@ class TopicHandle {
  * Parses the option `from` of a consumer. A checkpoint is refused, because one that was read at the start of the
  * program is out of date by the time that this instance takes over.
  */
-function newConsumerStart(link: TopicLink, from: Position = 'start') {
+function newConsumerStart(link: TopicLink, from: TopicPlace = 'start') {
   const start = startOf(link, 'from', from);
   if (typeof start === 'object' && 'fingerprint' in start) {
     const advice = 'To go on at a checkpoint that you store, pass consume the option checkpoint: () => yourCheckpoint';
