@@ -8,8 +8,8 @@ export default defineConfig(
     internal: 'src/internal.ts',
     client: 'src/client.ts',
     'low-level': 'src/low-level.ts',
-    launcher: 'src/launcher.ts',
-    tool: 'src/tool.ts',
+    'internal-launcher': 'src/internal-launcher.ts',
+    'internal-tool': 'src/internal-tool.ts',
     testing: 'src/testing.ts',
     // Not in bin/, because `threadModule` looks for these scripts beside the code that starts the threads.
     'node-thread': 'src/bin/node-thread.ts',

@@ -6,9 +6,9 @@ export default defineConfig(
   packageBuild({
     index: 'src/index.ts',
     internal: 'src/internal.ts',
-    archive: 'src/archive.ts',
-    cluster: 'src/cluster.ts',
-    metrics: 'src/metrics.ts',
+    'internal-archive': 'src/internal-archive.ts',
+    'internal-cluster': 'src/internal-cluster.ts',
+    'internal-metrics': 'src/internal-metrics.ts',
     sbe: 'src/sbe.ts',
   }),
 );

@@ -6,8 +6,8 @@ export default defineConfig(
   packageBuild({
     index: 'src/index.ts',
     internal: 'src/internal.ts',
-    portable: 'src/portable.ts',
-    program: 'src/program.ts',
-    testing: 'src/testing.ts',
+    'internal-portable': 'src/internal-portable.ts',
+    'internal-program': 'src/internal-program.ts',
+    'internal-testing': 'src/internal-testing.ts',
   }),
 );

@@ -6,9 +6,9 @@ export default defineConfig(
   packageBuild({
     index: 'src/index.ts',
     internal: 'src/internal.ts',
-    findings: 'src/findings.ts',
-    health: 'src/health.ts',
-    observe: 'src/observe.ts',
+    'internal-findings': 'src/internal-findings.ts',
+    'internal-health': 'src/internal-health.ts',
+    'internal-observe': 'src/internal-observe.ts',
     // Not in bin/, because `threadModule` looks for these scripts beside the code that starts the threads.
     'driver-thread': 'src/bin/driver-thread.ts',
     'agent-thread': 'src/bin/agent-thread.ts',

@@ -13,7 +13,19 @@ import {
   SimpleAuthenticator,
   SimpleAuthorisationService,
 } from '@aeron/client/low-level';
-import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
+
+/** The id of the archive's SBE schema. An action is the template id of a request in that schema. */
+const ARCHIVE_PROTOCOL_ID = 101;
+const ACTIONS_OF_READERS = {
+  replay: 6,
+  stopReplay: 7,
+  listRecordings: 8,
+  listRecordingsForUri: 9,
+  listRecording: 10,
+  keepAlive: 61,
+  maxRecordedPosition: 67,
+  archiveId: 68,
+};
 
 const encode = (text: string): Uint8Array => new TextEncoder().encode(text);
 const OPERATOR = encode('operator');
@@ -29,23 +41,12 @@ export function createAuthenticator(): Authenticator {
 
 /** Readers may list and replay. Operators may do everything. */
 export function createAuthorisationService(): AuthorisationService {
-  const { id: protocolId, messages } = ARCHIVE_SCHEMA;
-  const forReaders = [
-    messages.ArchiveIdRequest,
-    messages.KeepAliveRequest,
-    messages.ListRecordingRequest,
-    messages.ListRecordingsRequest,
-    messages.ListRecordingsForUriRequest,
-    messages.MaxRecordedPositionRequest,
-    messages.ReplayRequest,
-    messages.StopReplayRequest,
-  ];
   return new SimpleAuthorisationService([
-    { encodedPrincipal: OPERATOR, protocolId, isAllowed: true },
-    ...forReaders.map(({ templateId }) => ({
+    { encodedPrincipal: OPERATOR, protocolId: ARCHIVE_PROTOCOL_ID, isAllowed: true },
+    ...Object.values(ACTIONS_OF_READERS).map((actionId) => ({
       encodedPrincipal: READER,
-      protocolId,
-      actionId: templateId,
+      protocolId: ARCHIVE_PROTOCOL_ID,
+      actionId,
       isAllowed: true,
     })),
   ]);

@@ -15,7 +15,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { SeededRandom } from '@aeron/core/testing';
+import type { SeededRandom } from '@aeron/core/internal-testing';
 import { type ChaosMachine, shell, timed } from './machine.ts';
 
 export const CLUSTER_PROGRAMS = join(import.meta.dirname, '..', '..', 'packages', 'cluster', 'dist', 'bin');

@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { CallError, connect } from '@aeron/typed';
 import { type Ledger, toJson } from '../../samples/src/ledger/journal.ts';
 import { FEE_ACCOUNT, v2 } from '../../samples/src/ledger/ledger.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ClusterClient } from '@aeron/cluster';
 import { isAeronError } from '@aeron/core';
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { until } from '../support/until.ts';
 import { CLUSTER_PROGRAMS } from './faults.ts';

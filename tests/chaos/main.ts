@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { ExchangeWorkload } from './exchange-workload.ts';
 import { MACHINE_FAULTS, NETWORK_FAULTS, type Scene } from './faults.ts';

@@ -8,7 +8,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { connect } from '@aeron/topics';
 import { requireCorrect } from '../support/topics/checker.ts';
 import type { WorkloadClient } from '../support/topics/program.ts';

@@ -4,7 +4,7 @@ import { readdirSync, rmSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodePlatform } from '@aeron/core/internal';
-import { MachineObserver } from '@aeron/driver/observe';
+import { MachineObserver } from '@aeron/driver/internal-observe';
 import { connect, type Topic, type TopicClient } from '@aeron/topics';
 import { usedMetrics } from '../monitoring/shipped.ts';
 import { Child } from '../support/child.ts';

@@ -8,9 +8,9 @@ import { fileURLToPath } from 'node:url';
 import { Catalog } from '@aeron/archive/storage/catalog';
 import { recoverRecordings } from '@aeron/archive/storage/recovery';
 import { StorageStage } from '@aeron/archive/testing/storage-stage';
-import { RecordingState } from '@aeron/codecs/archive';
+import { RecordingState } from '@aeron/codecs/internal-archive';
 import { AtomicBuffer, type Platform } from '@aeron/core/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { goldenLines, goldenRow } from './golden-rows.ts';
 
 const golden = JSON.parse(

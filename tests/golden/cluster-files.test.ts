@@ -13,7 +13,7 @@ import {
 import { MemberFiles } from '@aeron/cluster/files/member-files';
 import { RecordingLog } from '@aeron/cluster/files/recording-log';
 import { type AtomicBuffer, claimMarkFile, type Platform } from '@aeron/core/internal';
-import { SimulatedWorld, testLogger } from '@aeron/core/testing';
+import { SimulatedWorld, testLogger } from '@aeron/core/internal-testing';
 import { goldenLines, goldenRow } from './golden-rows.ts';
 
 const golden = JSON.parse(

@@ -5,8 +5,8 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import * as archive from '@aeron/codecs/archive';
-import * as cluster from '@aeron/codecs/cluster';
+import * as archive from '@aeron/codecs/internal-archive';
+import * as cluster from '@aeron/codecs/internal-cluster';
 import type { SbeFlyweight, SbeMessageRow, SbeSchema } from '@aeron/codecs/sbe';
 import { AtomicBuffer } from '@aeron/core/internal';
 import * as extensions from '../../tools/codegen/tables/archive/extensions.layout.ts';

@@ -68,7 +68,7 @@ describe.each(PACKAGES)('$name', ({ name, clientClass, clientSources, entries, s
 });
 
 it('the thread that starts a member loads its service container, but no consensus module and no tool', () => {
-  const { sources } = loadedBy('module', '@aeron/cluster/launcher');
+  const { sources } = loadedBy('module', '@aeron/cluster/internal-launcher');
   expect(sources).toContain('src/service/service-container.ts');
   expect(sources).not.toContain('src/module/consensus-module.ts');
   expect(sources).not.toContain('src/tools/commands.ts');

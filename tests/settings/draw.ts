@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Draws the settings of one seed. The draw has its own random numbers, so it changes no other choice of that seed. */
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { ARCHIVE_VALUES } from './archive-values.ts';
 import { CHANNEL_VALUES } from './channel-values.ts';
 import { CLUSTER_VALUES } from './cluster-values.ts';

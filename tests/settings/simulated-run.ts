@@ -7,7 +7,7 @@ import { equal, ok } from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import type { ClusterClient } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, SimulationFailure, simulate } from '@aeron/cluster/testing';
-import { MemoryPool } from '@aeron/core/testing';
+import { MemoryPool } from '@aeron/core/internal-testing';
 import { testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { BackupStage, PROPERTIES, VAULT } from '../sim/cluster-nodes/backup/backup-stage.ts';
 import { createTally } from '../sim/cluster-nodes/tally-service.ts';

@@ -5,7 +5,7 @@
  */
 import { SYSTEM_COUNTERS, SystemCounterId } from '@aeron/codecs';
 import { CounterState } from '@aeron/core';
-import type { SimulatedHost } from '@aeron/core/testing';
+import type { SimulatedHost } from '@aeron/core/internal-testing';
 import { freeDisk } from './actions/life-actions.ts';
 import { describeCounter } from './model/counter-text.ts';
 import { expectThat } from './model/expect.ts';

@@ -3,7 +3,7 @@
  * What happened in a run: the last events for people, and a fingerprint of all of them, which is the same for the same
  * seed.
  */
-import type { SimulatedWorld } from '@aeron/core/testing';
+import type { SimulatedWorld } from '@aeron/core/internal-testing';
 
 const TRACE_LENGTH = Number(process.env['TRACE'] ?? 60);
 const NS_PER_MS = 1e6;

@@ -9,7 +9,7 @@
  */
 
 import type { Image, Publication } from '@aeron/client';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import type { Properties } from '../settings/row.ts';
 import type { Action } from './actions/action.ts';
 import { comeToRest, endAll } from './calm.ts';

@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Aeron } from '@aeron/client';
-import { warningLogger } from '@aeron/core/testing';
+import { warningLogger } from '@aeron/core/internal-testing';
 import { MediaDriver, type MediaDriverOptions } from '@aeron/driver';
 
 const SHARED_MEMORY = '/dev/shm';

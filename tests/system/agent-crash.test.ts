@@ -7,7 +7,7 @@
 import { createSocket } from 'node:dgram';
 import { existsSync } from 'node:fs';
 import { Aeron } from '@aeron/client';
-import { testLogger } from '@aeron/core/testing';
+import { testLogger } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { CELLS, provoke, STREAM, suppliersModule, type Way } from '../support/agent-crashes.ts';
 import { freePort } from '../support/ports.ts';

@@ -7,7 +7,7 @@ import { readdirSync, rmSync, unlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Archive, ArchiveClient, type ArchiveOptions } from '@aeron/archive';
 import { ChannelUri } from '@aeron/client';
-import { testLogger } from '@aeron/core/testing';
+import { testLogger } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { describeUnless } from '../support/skips.ts';
 import { MIB, onDisk, whyNoDisk } from '../support/small-disk.ts';

@@ -7,7 +7,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Archive, ArchiveClient, ArchivingMediaDriver } from '@aeron/archive';
 import { DATA_HEADER_SESSION_ID_OFFSET } from '@aeron/codecs/internal';
-import { testLogger } from '@aeron/core/testing';
+import { testLogger } from '@aeron/core/internal-testing';
 import { onStage, type Stage } from '../support/stage.ts';
 
 jest.setTimeout(10 * 60_000);

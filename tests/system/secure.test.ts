@@ -8,7 +8,7 @@ import { chmodSync, existsSync, readFileSync, renameSync, statSync, writeFileSyn
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { SECURITY_COUNTER_TYPE_ID } from '@aeron/codecs/internal';
-import { testLogger } from '@aeron/core/testing';
+import { testLogger } from '@aeron/core/internal-testing';
 import type { MediaDriverOptions } from '@aeron/driver';
 import { Consumer, Producer } from '../sim/udp/traffic.ts';
 import { Loopback, type LoopbackNode, turnsUntil } from '../support/loopback.ts';

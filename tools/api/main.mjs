@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes a report of each entry for users into tools/api/reports: `npm run api`. With `--check` it writes nothing, and
-// fails if a report would change.
+// Writes a report of each public entry point into tools/api/reports: `npm run api`. With `--check` it writes nothing,
+// and fails if a report would change.
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -8,18 +8,16 @@ import { fileURLToPath } from 'node:url';
 import { CompilerState, Extractor, ExtractorConfig } from '@microsoft/api-extractor';
 import { readPackages } from '../bootstrap/packages.cjs';
 
-/** Entries without a promise of stability, and one without exports. */
-const NOT_FOR_USERS =
-  /\/internal$|^core\/(?!index)|^codecs\/(archive|cluster|metrics)$|^driver\/(?!index)|^agent\/register$|^cluster\/(launcher|tool)$/;
-
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const work = join(root, '.build', 'api');
 const committed = join(root, 'tools', 'api', 'reports');
 const packages = readPackages(root);
-const entries = packages.flatMap(({ name, entryPoints }) =>
-  entryPoints
-    .filter((entryPoint) => !NOT_FOR_USERS.test(`${name}/${entryPoint}`))
-    .map((entryPoint) => ({ name, entryPoint, report: entryPoint === 'index' ? name : `${name}-${entryPoint}` })),
+const entries = packages.flatMap(({ name, publicEntryPoints }) =>
+  publicEntryPoints.map((entryPoint) => ({
+    name,
+    entryPoint,
+    report: entryPoint === 'index' ? name : `${name}-${entryPoint}`,
+  })),
 );
 
 rmSync(work, { recursive: true, force: true });

@@ -7,7 +7,7 @@ const builtPackages = {
   name: 'built-packages',
   setup(build) {
     // Other paths are helpers of tests, which no package exports.
-    build.onResolve({ filter: /^@aeron\/[a-z-]+(\/testing)?$/ }, ({ importer }) =>
+    build.onResolve({ filter: /^@aeron\/[a-z-]+(\/(internal-)?testing)?$/ }, ({ importer }) =>
       importer.includes('cluster-nodes') ? { external: true } : undefined,
     );
   },

@@ -36,7 +36,9 @@ function readPackage(root, name) {
   const entryPoints = Object.keys(manifest.exports)
     .filter((entryPoint) => !entryPoint.endsWith('.json'))
     .map((entryPoint) => (entryPoint === '.' ? 'index' : entryPoint.slice('./'.length)));
-  return { name, folder: `packages/${name}`, isPrivate: manifest.private === true, imports, entryPoints };
+  const publicEntryPoints = entryPoints.filter((entryPoint) => !entryPoint.startsWith('internal'));
+  const isPrivate = manifest.private === true;
+  return { name, folder: `packages/${name}`, isPrivate, imports, entryPoints, publicEntryPoints };
 }
 
 module.exports = { readPackages };

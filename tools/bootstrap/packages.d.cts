@@ -10,6 +10,8 @@ export interface PackageInfo {
   readonly imports: readonly string[];
   /** Source files that `exports` opens, without folder and ending: `index`, `internal`, … */
   readonly entryPoints: readonly string[];
+  /** Those whose name does not begin with `internal`. Each has an API report. */
+  readonly publicEntryPoints: readonly string[];
 }
 
 /** All packages, each after the ones that it depends on. */

@@ -12,11 +12,10 @@ import type { SettingRows, SettingsTable } from '@aeron/core/internal';
 import { build, type Options } from 'tsup';
 import { withoutInternals } from './hide-internals.ts';
 import { tableNamesIn, withSettingComments } from './setting-comments.ts';
-import { withTabs } from './tabs.ts';
 import { withoutPrograms } from './tsup-preset.ts';
 
 /** Only our own packages import these entries, so their docstrings are not shipped. */
-const NOT_FOR_USERS = /(codecs.dist.(archive|cluster)|(archive|client|cluster|core|driver).dist.internal)\.d\.cts$/;
+const INTERNAL_ENTRY_POINT = /^internal(-[a-z]+)?\.d\.cts$/;
 const DOCSTRING = /^ *\/\*\*(?:(?!\*\/)[\s\S])*\*\/\n/gm;
 
 const root = resolve('..', '..');
@@ -30,9 +29,8 @@ for (const path of filesIn(work, /\.d\.ts$/)) {
 }
 await bundle();
 await documentSettings();
-for (const path of filesIn('dist', /\.d\.cts$/)) {
-  const declarations = readFileSync(path, 'utf8');
-  writeFileSync(path, withTabs(NOT_FOR_USERS.test(path) ? declarations.replace(DOCSTRING, '') : declarations, 4));
+for (const path of filesIn('dist', INTERNAL_ENTRY_POINT)) {
+  writeFileSync(path, readFileSync(path, 'utf8').replace(DOCSTRING, ''));
 }
 // The .d.cts files are the copy that stays. A .d.ts file can always import them, but the reverse needs TypeScript 5.8.
 for (const [name] of entries) {

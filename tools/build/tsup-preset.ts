@@ -10,7 +10,6 @@ import type { Options } from 'tsup';
 import { writeBundledLicences } from './bundled-licences.ts';
 import { compactCommonJs } from './compact-commonjs.ts';
 import { withConstants } from './constants.ts';
-import { withTabs } from './tabs.ts';
 import { loadsFiles, writeTracedFiles } from './traced-files.ts';
 
 /**
@@ -61,7 +60,7 @@ export function packageBuild(entry: Record<string, string>): Options {
         options.banner = { js: 'const ownModuleUrl = require("node:url").pathToFileURL(__filename).href;' };
       }
     },
-    plugins: [constants, docstrings, tabs, finishing(entry)],
+    plugins: [constants, docstrings, finishing(entry)],
     esbuildPlugins: [licences],
     define: { AERON_BUILD_COMMIT: JSON.stringify(commit()) },
   };
@@ -93,13 +92,6 @@ const docstrings: NonNullable<Options['plugins']>[number] = {
       [code, shorter].map((each) => transform(each, { minifyWhitespace: true })),
     );
     return before?.code === after?.code ? { code: shorter } : undefined;
-  },
-};
-
-const tabs: NonNullable<Options['plugins']>[number] = {
-  name: 'tabs',
-  renderChunk(code, { path }) {
-    return path.endsWith('.js') ? { code: withTabs(code, 2) } : undefined;
   },
 };
 

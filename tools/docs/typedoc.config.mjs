@@ -9,23 +9,12 @@ import { nameEntries } from './entry-names.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const published = readPackages(root).filter(({ isPrivate }) => !isPrivate);
-/** Entries with an API for users, besides the main one. */
-const FURTHER_ENTRY_POINTS = ['client', 'low-level', 'metrics', 'sbe'];
-/** Other packages have entries with these names too, which are for this repository alone. */
-const TOOLS_AND_TEST_KITS = ['archive/tool', 'typed/tool', 'cluster/testing', 'typed/testing'];
 
 /** @type {Partial<import('typedoc').TypeDocOptions>} */
 export default {
   name: 'Aeron in TypeScript',
-  entryPoints: published.flatMap(({ name, folder, entryPoints }) =>
-    entryPoints
-      .filter(
-        (entryPoint) =>
-          entryPoint === 'index' ||
-          FURTHER_ENTRY_POINTS.includes(entryPoint) ||
-          TOOLS_AND_TEST_KITS.includes(`${name}/${entryPoint}`),
-      )
-      .map((entryPoint) => join(root, folder, 'src', `${entryPoint}.ts`)),
+  entryPoints: published.flatMap(({ folder, publicEntryPoints }) =>
+    publicEntryPoints.map((entryPoint) => join(root, folder, 'src', `${entryPoint}.ts`)),
   ),
   basePath: join(root, 'packages'),
   tsconfig: join(root, 'tools', 'docs', 'tsconfig.typedoc.json'), // leaves out the tests, which take long to parse

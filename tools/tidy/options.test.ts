@@ -45,8 +45,8 @@ function originOf(statement: ts.Statement, name: string): string | undefined {
   const bindings = ts.isImportDeclaration(statement) ? statement.importClause?.namedBindings : statement.exportClause;
   const hasName = bindings && 'elements' in bindings && bindings.elements.some((each) => each.name.text === name);
   const specifier = hasName ? statement.moduleSpecifier?.getText().slice(1, -1) : undefined;
-  if (specifier === '@aeron/cluster/tool') {
-    return join(ROOT, 'packages', 'cluster', 'src', 'tool.ts');
+  if (specifier === '@aeron/cluster/internal-tool') {
+    return join(ROOT, 'packages', 'cluster', 'src', 'internal-tool.ts');
   }
   return specifier && join(dirname(statement.getSourceFile().fileName), specifier);
 }

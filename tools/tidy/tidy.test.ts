@@ -16,7 +16,7 @@ describe('tidy', () => {
     ['packages/client/src/a.ts', "import { x } from '@aeron/core/internal';", []],
     ['packages/codecs/src/a.ts', "import { x } from '../../../tools/codegen/layout.ts';", ['imports']],
     ['packages/core/src/a.ts', "import type { X } from '../../client/src/aeron.ts';", ['imports']],
-    ['packages/view/src/a.ts', "import { x } from '@aeron/driver/observe';", []],
+    ['packages/view/src/a.ts', "import { x } from '@aeron/driver/internal-observe';", []],
     ['packages/thin-client/src/a.ts', "import { x } from '@aeron/core';", ['imports']],
     ['packages/thin-client/src/a.ts', "import { x } from '@aeron/base/internal';", []],
     ['packages/view/src/a.ts', "import { x } from '@aeron/driver';", ['imports']],

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { nodePlatform } from '@aeron/core/internal';
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { describeUnless, NOT_POSIX } from '../../../tests/support/skips.ts';
 import { StorageStage, type TestRecording } from './testing/storage-stage.ts';
 import { type SentFrame, TEST_TERM_LENGTH, type TestStream } from './testing/test-stream.ts';

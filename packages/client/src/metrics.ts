@@ -7,6 +7,10 @@ export type {
   CountersSource,
   MetricUnit,
   OwnMetric,
-} from '@aeron/codecs/metrics';
-export { type MetricsOptions, type PrometheusRegistry, registerPrometheusMetrics } from '@aeron/codecs/metrics';
+} from '@aeron/codecs/internal-metrics';
+export {
+  type MetricsOptions,
+  type PrometheusRegistry,
+  registerPrometheusMetrics,
+} from '@aeron/codecs/internal-metrics';
 export { type OpenTelemetryMeter, observeOpenTelemetryMetrics } from './metrics/open-telemetry.ts';

@@ -3,7 +3,7 @@
  * The public entry point for SBE messages: what generated code imports, and the router for received messages. It needs
  * nothing of Node.
  */
-export { AtomicBuffer } from '@aeron/core/portable';
+export { AtomicBuffer } from '@aeron/core/internal-portable';
 export * from './sbe/checks.ts';
 export * from './sbe/flyweight.ts';
 export * from './sbe/json.ts';

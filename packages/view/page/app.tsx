@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The frame of the page: tabs, tools, findings, and the chosen tab. */
-import type { Finding } from '@aeron/driver/findings';
+import type { Finding } from '@aeron/driver/internal-findings';
 import { useMemo, useState } from 'preact/hooks';
 import { MINUTES_MS } from '../src/snapshot/snapshot.ts';
 import { Archives } from './archives.tsx';

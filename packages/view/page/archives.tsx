@@ -9,7 +9,7 @@ import {
   driverText,
   durationText,
   memberText,
-} from '@aeron/driver/findings';
+} from '@aeron/driver/internal-findings';
 import { Card, channelText, Empty, Info, rateText, sizeText, Table, useFirst } from './parts.tsx';
 import { Plot } from './plot.tsx';
 import type { Scene } from './scene.ts';

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The tab of clusters: members, their timeline, and sessions. */
-import { clusterText, type DriverState, driverText, type MemberState, memberText } from '@aeron/driver/findings';
+import {
+  clusterText,
+  type DriverState,
+  driverText,
+  type MemberState,
+  memberText,
+} from '@aeron/driver/internal-findings';
 import { useContext } from 'preact/hooks';
 import { PHASES, type Phase, phaseOf, type Span } from '../src/snapshot/snapshot.ts';
 import { Card, clockText, Empty, Info, percent, rateText, Table, useFirst } from './parts.tsx';

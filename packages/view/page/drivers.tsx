@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The tab of drivers: network, loss, memory, duty cycles and errors. */
-import { bytesText, type DriverState, driverText, durationText } from '@aeron/driver/findings';
+import { bytesText, type DriverState, driverText, durationText } from '@aeron/driver/internal-findings';
 import { Card, frequencyText, Info, numberText, rateText, sizeText, Table, useFirst } from './parts.tsx';
 import { Plot } from './plot.tsx';
 import type { Scene } from './scene.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The findings, above everything else. Notices stay folded, so that a healthy system looks healthy. */
-import { countText, driverText, type Finding, unseenEndsText } from '@aeron/driver/findings';
+import { countText, driverText, type Finding, unseenEndsText } from '@aeron/driver/internal-findings';
 import { useState } from 'preact/hooks';
 import { useFirst } from './parts.tsx';
 import type { Scene } from './scene.ts';

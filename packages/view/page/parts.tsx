@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Small components that all tabs use. */
-import { bytesText, channelParameter } from '@aeron/driver/findings';
+import { bytesText, channelParameter } from '@aeron/driver/internal-findings';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What all parts of the page draw from. */
-import { type Cluster, clustersOf, explain, type Finding, type Flow, flowsOf } from '@aeron/driver/findings';
+import { type Cluster, clustersOf, explain, type Finding, type Flow, flowsOf } from '@aeron/driver/internal-findings';
 import { createContext } from 'preact';
 import type { Snapshot } from '../src/snapshot/snapshot.ts';
 

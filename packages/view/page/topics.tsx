@@ -10,7 +10,7 @@ import {
   durationText,
   type MemberState,
   standingOf,
-} from '@aeron/driver/findings';
+} from '@aeron/driver/internal-findings';
 import { useState } from 'preact/hooks';
 import { Card, Empty, frequencyText, numberText, Table, useFirst } from './parts.tsx';
 import { Plot } from './plot.tsx';

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Parses the command lines of the samples. All options are in one table, and each sample uses some of them. */
-import { type CommandLine, type CommandLineDefinition, ProgramExit, parseCommandLine } from '@aeron/core/program';
+import {
+  type CommandLine,
+  type CommandLineDefinition,
+  ProgramExit,
+  parseCommandLine,
+} from '@aeron/core/internal-program';
 import { type SampleSettings, sampleSettings } from './sample-settings.ts';
 
 /** The letters are the same as in the Java samples. */

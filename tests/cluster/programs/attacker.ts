@@ -6,7 +6,7 @@
 import { constants, getPriority, setPriority } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { nodePlatform, type SocketAddress } from '@aeron/core/internal';
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { SecureEnd, testKey } from '@aeron/driver/testing/security-harness';
 import { HostileClient } from '../../sim/hostile/hostile-client.ts';
 import { typedPayloads } from '../../sim/hostile/typed-payloads.ts';

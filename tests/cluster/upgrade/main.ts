@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import type * as topics from '@aeron/topics';
 import { SUPPORTED_LEVELS } from '../../../packages/cluster/src/config/feature-levels.ts';
 import { Child, type Ended } from '../../support/child.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ArchivingMediaDriver } from '@aeron/archive';
 import { ClusterBackup, ClusterTool } from '@aeron/cluster';
-import { testLogger } from '@aeron/core/testing';
+import { testLogger } from '@aeron/core/internal-testing';
 import { clusterTool } from '../../cluster/support/cluster-tool.ts';
 import { freePort } from '../../support/ports.ts';
 import { until } from '../../support/until.ts';

@@ -2,7 +2,7 @@
 // In CI, this feature is tested by interop/cluster/mixed-cluster and consensus-module.
 /** Our services and our client while the leader of three Java consensus modules goes and comes back. */
 import { ClusterClient, ClusteredServiceContainer, type ClusterSessionInfo } from '@aeron/cluster';
-import { testLogger } from '@aeron/core/testing';
+import { testLogger } from '@aeron/core/internal-testing';
 import type { ClusterNodes } from '../../support/cluster-nodes.ts';
 import { JavaPeer } from '../support/java-peer.ts';
 import { eventually } from '../support/wait.ts';

@@ -2,7 +2,7 @@
 // In CI, this feature is tested by interop/cluster/consensus-module.
 /** Our service under a Java consensus module, with clients of both implementations. */
 import { ClusterClient, ClusteredServiceContainer } from '@aeron/cluster';
-import { testLogger } from '@aeron/core/testing';
+import { testLogger } from '@aeron/core/internal-testing';
 import type { ClusterNodes } from '../../support/cluster-nodes.ts';
 import { JavaPeer } from '../support/java-peer.ts';
 import { eventually } from '../support/wait.ts';

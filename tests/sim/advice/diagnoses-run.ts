@@ -5,7 +5,7 @@
  */
 import { createHash } from 'node:crypto';
 import { SimulationFailure, simulate } from '@aeron/cluster/testing';
-import { MemoryPool, SeededRandom } from '@aeron/core/testing';
+import { MemoryPool, SeededRandom } from '@aeron/core/internal-testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
 import type { Cluster } from '../cluster-nodes/operator/machine.ts';
 import { createWriteList } from '../cluster-nodes/operator/writes.ts';

@@ -2,9 +2,9 @@
 /** A topic server with messages, snapshots and a purged log, and a shell for the commands that its errors name. */
 import { dirname } from 'node:path/posix';
 import { memberAt } from '@aeron/cluster/config/cluster-members';
-import { clusterToolProgram } from '@aeron/cluster/tool';
+import { clusterToolProgram } from '@aeron/cluster/internal-tool';
 import { findCommand, resolveSettings } from '@aeron/core/internal';
-import { parseCommandLine } from '@aeron/core/program';
+import { parseCommandLine } from '@aeron/core/internal-program';
 import { BACKUP_COMMANDS } from '@aeron/topics/tool/backup-commands';
 import { COMMANDS, type ToolCall } from '@aeron/topics/tool/commands';
 import { toolSettings } from '@aeron/topics/tool/tool-settings';

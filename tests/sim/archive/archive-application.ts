@@ -6,7 +6,7 @@
 import { ArchiveClient, type ArchiveClientOptions } from '@aeron/archive';
 import { AERON_DIRECTORY } from '@aeron/archive/testing/archive-stage';
 import { delay } from '@aeron/client/internal';
-import type { SeededRandom, SimulatedPlatform } from '@aeron/core/testing';
+import type { SeededRandom, SimulatedPlatform } from '@aeron/core/internal-testing';
 import type { RecordedStream } from './recorded-stream.ts';
 
 const RETRY_DELAY_MS = 50;

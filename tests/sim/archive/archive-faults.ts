@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What goes wrong around an archive: one row each. Most last for a while; `heal` ends them. */
 import { ARCHIVE_DIRECTORY, type ArchiveStage } from '@aeron/archive/testing/archive-stage';
-import type { SeededRandom } from '@aeron/core/testing';
+import type { SeededRandom } from '@aeron/core/internal-testing';
 
 const MIB = 1024 * 1024;
 const CLOCK_JUMPS_MS = [15_000, -15_000, 3_600_000];

@@ -12,7 +12,7 @@
 
 import { ArchiveClient, type RecordingDescriptor } from '@aeron/archive';
 import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
-import { SimulatedWorld, testLogger } from '@aeron/core/testing';
+import { SimulatedWorld, testLogger } from '@aeron/core/internal-testing';
 import type { Properties } from '../../settings/row.ts';
 import { RunLog } from '../run-log.ts';
 import type { SimulatedRun } from '../scenarios.ts';

@@ -12,7 +12,7 @@ import { ok } from 'node:assert/strict';
 import { verifyRecording } from '@aeron/archive/internal';
 import { ARCHIVE_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import { ProtectedStage } from '@aeron/archive/testing/protected-stage';
-import { SimulatedWorld, testLogger } from '@aeron/core/testing';
+import { SimulatedWorld, testLogger } from '@aeron/core/internal-testing';
 import type { Properties } from '../../settings/row.ts';
 import { RunLog } from '../run-log.ts';
 import type { SimulatedRun } from '../scenarios.ts';

@@ -8,7 +8,7 @@ import type { StorageStage } from '@aeron/archive/testing/storage-stage';
 import type { SentFrame, TestStream } from '@aeron/archive/testing/test-stream';
 import { alignFrame } from '@aeron/codecs/internal';
 import type { CounterReference, Files } from '@aeron/core/internal';
-import type { SeededRandom } from '@aeron/core/testing';
+import type { SeededRandom } from '@aeron/core/internal-testing';
 
 const HEADER_LENGTH = 32;
 const FLAGS_OFFSET = 5;

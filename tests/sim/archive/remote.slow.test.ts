@@ -12,7 +12,7 @@ import {
   SimulatedWorld,
   testLogger,
   wokenPlatform,
-} from '@aeron/core/testing';
+} from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { KEY_OPTIONS, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { SEED } from '../../support/seed.ts';

@@ -13,7 +13,7 @@ import { Catalog } from '@aeron/archive/storage/catalog';
 import { recoverRecordings } from '@aeron/archive/storage/recovery';
 import { StorageStage } from '@aeron/archive/testing/storage-stage';
 import { TEST_TERM_LENGTH } from '@aeron/archive/testing/test-stream';
-import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
+import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';
 import { RunLog } from '../run-log.ts';
 import type { SimulatedRun } from '../scenarios.ts';
 import type { RunSummary } from '../simulation.ts';

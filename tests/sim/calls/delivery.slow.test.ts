@@ -6,7 +6,7 @@ import { AERON_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-st
 import { Aeron, type Publication, writable, writableStream } from '@aeron/client';
 import { DRIVER_COUNTERS } from '@aeron/client/low-level';
 import { Receipts } from '@aeron/codecs/internal';
-import { SimulatedWorld, wokenPlatform } from '@aeron/core/testing';
+import { SimulatedWorld, wokenPlatform } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { deliverAtClose } from '../../../packages/driver/src/launch/deliver-at-close.ts';
 import { IPC, openScene } from './call-scene.ts';

@@ -6,7 +6,7 @@ import { type AtomicBuffer, ChannelUri, channelUri } from '@aeron/client';
 import { clientSettings } from '@aeron/client/low-level';
 import { uriParameter } from '@aeron/codecs/internal';
 import { duration, durationInMs, resolveSettings, settingsTable, size } from '@aeron/core/internal';
-import { parseCommandLine } from '@aeron/core/program';
+import { parseCommandLine } from '@aeron/core/internal-program';
 import { defineService } from '@aeron/typed';
 import { ArchiveProxy } from '../../../packages/archive/src/client/control/archive-proxy.ts';
 import { replayFields, replicationFields } from '../../../packages/archive/src/client/control/replay-params.ts';

@@ -3,7 +3,7 @@
 import { Aeron } from '@aeron/client';
 import type { ClusterConnectOptions } from '@aeron/cluster';
 import type { SimulatedCluster } from '@aeron/cluster/testing';
-import { testLogger, wokenPlatform } from '@aeron/core/testing';
+import { testLogger, wokenPlatform } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { KEY_PROPERTIES, type TestKey, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { SIMULATION_PROPERTIES } from '../../../packages/cluster/src/testing/kit/simulation-options.ts';

@@ -2,7 +2,7 @@
 /** The networks that can lie between the clients and the members of a simulated cluster. */
 import type { ClusterConnectOptions } from '@aeron/cluster';
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
-import { SimulatedRouter } from '@aeron/core/testing';
+import { SimulatedRouter } from '@aeron/core/internal-testing';
 import { VAULT } from './backup/backup-stage.ts';
 
 const NETWORKS = {

@@ -4,7 +4,7 @@ import { ArchiveClient } from '@aeron/archive';
 import { readRecordingLog } from '@aeron/cluster/files/recording-log';
 import { simulate } from '@aeron/cluster/testing';
 import { clusterEvents, EVENT_MEMORY_NAME, EventCatalogue, EventMemory, maskOf } from '@aeron/codecs/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { decodeRecord } from '../../../packages/agent/src/decode/decode-record.ts';
 import { count, createCounter as service, TOGGLE } from './counter-service.ts';
 

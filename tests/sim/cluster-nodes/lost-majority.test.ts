@@ -2,7 +2,7 @@
 import { CATALOG_HEADER_LENGTH, ENTRY_HEADER_LENGTH } from '@aeron/archive/storage/catalog-layout';
 import { ClusterTool, type ClusterToolOptions } from '@aeron/cluster';
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
-import { RECORDING_DESCRIPTOR_STOP_POSITION_OFFSET } from '@aeron/codecs/archive';
+import { RECORDING_DESCRIPTOR_STOP_POSITION_OFFSET } from '@aeron/codecs/internal-archive';
 import { defineService, table } from '@aeron/typed';
 import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';

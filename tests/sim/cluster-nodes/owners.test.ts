@@ -8,7 +8,7 @@ import { Aeron } from '@aeron/client';
 import { ALLOW_ALL_AUTHENTICATOR, type SessionProxy } from '@aeron/client/low-level';
 import type { ConsensusModuleControl } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
-import { testLogger, wokenPlatform } from '@aeron/core/testing';
+import { testLogger, wokenPlatform } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { KEY_PROPERTIES, SecureEnd, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { CLUSTER_PROTOCOL_VERSION } from '../../../packages/cluster/src/config/versions.ts';

@@ -2,7 +2,7 @@
 /** Bursts of messages pass the ingress, the log and the egress in runs. Short terms cut those runs at random places. */
 import type { ClusterClient, ClusteredService } from '@aeron/cluster';
 import { simulate } from '@aeron/cluster/testing';
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { variants } from '../../support/variants.ts';
 
 const MESSAGE_COUNT = 1500;

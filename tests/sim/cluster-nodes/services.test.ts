@@ -2,7 +2,7 @@
 /** What clients can do to a service, and what the cluster does for every service. */
 import type { Cluster, ClusterClient, ClusteredService } from '@aeron/cluster';
 import { simulate } from '@aeron/cluster/testing';
-import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 import { CLUSTER_PROTOCOL_VERSION } from '../../../packages/cluster/src/config/versions.ts';
 import { MessageWriter } from '../../../packages/cluster/src/protocol/message-writer.ts';
 

@@ -8,7 +8,7 @@ import type { ClusterClientOptions } from '@aeron/cluster';
 import { MODULE_STATES } from '@aeron/cluster/consensus/states';
 import { AeronCluster, AsyncConnect, type OpenedSession } from '@aeron/cluster/low-level';
 import { type SimulatedCluster, simulate } from '@aeron/cluster/testing';
-import { AdminRequestType, CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { AdminRequestType, CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 import { AtomicBuffer } from '@aeron/core';
 import { CLUSTER_PROTOCOL_VERSION } from '../../../packages/cluster/src/config/versions.ts';
 import { MessageWriter } from '../../../packages/cluster/src/protocol/message-writer.ts';

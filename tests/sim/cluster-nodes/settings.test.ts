@@ -5,7 +5,7 @@ import type { Aeron } from '@aeron/client';
 import { ClusterClient, type ClusteredService, ConsensusModule } from '@aeron/cluster';
 import { healthOf } from '@aeron/cluster/launcher/node-health';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
-import { warningLogger } from '@aeron/core/testing';
+import { warningLogger } from '@aeron/core/internal-testing';
 import { count, hasReported, createCounter as service } from './counter-service.ts';
 
 const MEMBERS = 'aeron.cluster.members';

@@ -7,7 +7,7 @@
 import type { Effect } from '@aeron/cluster/consensus/effects';
 import type { ConsensusSettings } from '@aeron/cluster/consensus/member-setup';
 import { planRejoin } from '@aeron/cluster/consensus/plan-rejoin';
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import type { RunSummary } from '../simulation.ts';
 import { ClusterChecks } from './cluster-checks.ts';
 import type { LogEntry, Operation } from './log-entry.ts';

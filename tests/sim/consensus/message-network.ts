@@ -4,7 +4,7 @@
  * are faults.
  */
 import type { MemberMessage } from '@aeron/cluster/consensus/messages';
-import type { SeededRandom } from '@aeron/core/testing';
+import type { SeededRandom } from '@aeron/core/internal-testing';
 
 interface MessageInFlight {
   readonly from: number;

@@ -3,7 +3,7 @@
  * The service of one member: applies the log up to the commit position, takes snapshots, and ends where it is told to.
  */
 import type { Input } from '@aeron/cluster/consensus/inputs';
-import type { SeededRandom } from '@aeron/core/testing';
+import type { SeededRandom } from '@aeron/core/internal-testing';
 import type { LogEntry } from './log-entry.ts';
 import type { MemberDisk } from './member-disk.ts';
 import { applyToRegister, type RegisterState } from './register-service.ts';

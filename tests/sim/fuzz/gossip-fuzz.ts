@@ -2,7 +2,7 @@
 /** Sends mutated gossip to a name resolver, and compares it with a model. */
 import { AddressType, FRAME_HEADER_BLOCK_LENGTH, FrameType, SystemCounterId } from '@aeron/codecs/internal';
 import type { DatagramHandler } from '@aeron/core/internal';
-import { SeededRandom, SimulatedWorld } from '@aeron/core/testing';
+import { SeededRandom, SimulatedWorld } from '@aeron/core/internal-testing';
 import { BATCH_COUNT, FuzzSocket, MAX_LENGTH, pushMutated } from '@aeron/driver/testing/datagram-fuzz';
 import { GossipNode } from '@aeron/driver/testing/gossip-harness';
 import { expectThat } from '../model/expect.ts';

@@ -4,7 +4,7 @@
  * handshakes get a valid mac1, as from somebody who knows the public keys. A trusted key also sends random payloads.
  */
 
-import type { SeededRandom } from '@aeron/core/testing';
+import type { SeededRandom } from '@aeron/core/internal-testing';
 import { HANDSHAKE_TIMEOUT_MS, SESSIONS_PER_LINK } from '@aeron/driver/security/limits';
 import { type SecureEnd, SecureScene, type SeenDatagram } from '@aeron/driver/testing/security-harness';
 import { expectThat } from '../model/expect.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sends mutated datagrams of each type to a receiver, and counts the errors that it must report. */
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import {
   BATCH_COUNT,
   FuzzSocket,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sends mutated control frames of each type to a sender, which must count each correctly. */
 import { FrameType } from '@aeron/codecs/internal';
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { BATCH_COUNT, FuzzSocket, MAX_LENGTH, pushMutated } from '@aeron/driver/testing/datagram-fuzz';
 import { TERM_LENGTH } from '@aeron/driver/testing/ipc-log';
 import { INITIAL_TERM_ID, SESSION_ID, STREAM_ID } from '@aeron/driver/testing/receiver-peer';

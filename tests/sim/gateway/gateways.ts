@@ -2,7 +2,7 @@
 /** Real relays and thin clients on a simulated cluster. Pipes with a delay stand in for their WebSockets. */
 import type { ClusterConnectOptions } from '@aeron/cluster';
 import type { SimulatedCluster } from '@aeron/cluster/testing';
-import type { SimulatedPlatform } from '@aeron/core/testing';
+import type { SimulatedPlatform } from '@aeron/core/internal-testing';
 import {
   type ClientHost,
   createClient,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A row of the table that gets no valid input would be attacked only at its validation. */
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { BUILT_IN_CALLS, fieldProblemOf } from '@aeron/thin-client/internal';
 import { CALL_NAMES, chooseInput, GUESSES } from './call-inputs.ts';
 

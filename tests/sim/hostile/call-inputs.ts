@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Makes inputs for the built-in calls from their table. Each field gets one of the candidates that it accepts. */
-import type { SeededRandom } from '@aeron/core/testing';
+import type { SeededRandom } from '@aeron/core/internal-testing';
 import {
   BUILT_IN_CALLS,
   type BuiltInName,

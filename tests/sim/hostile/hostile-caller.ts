@@ -6,7 +6,7 @@
 import type { ClusterClient } from '@aeron/cluster';
 import type { SimulatedCluster } from '@aeron/cluster/testing';
 import { MAX_LIST_HEADER_LENGTH } from '@aeron/core/internal';
-import type { SeededRandom } from '@aeron/core/testing';
+import type { SeededRandom } from '@aeron/core/internal-testing';
 import {
   BUILT_IN_CALLS,
   type BuiltInName,

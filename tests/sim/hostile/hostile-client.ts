@@ -4,11 +4,12 @@
  * parameters. It needs only a socket, so it runs in simulations and on real networks. See
  * docs/internals/testing.md#random-runs.
  */
-import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
-import { CLUSTER_SCHEMA, EventCode } from '@aeron/codecs/cluster';
+
 import { FrameType } from '@aeron/codecs/internal';
+import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
+import { CLUSTER_SCHEMA, EventCode } from '@aeron/codecs/internal-cluster';
 import { AtomicBuffer, type DatagramSocket, type SocketAddress } from '@aeron/core/internal';
-import type { SeededRandom } from '@aeron/core/testing';
+import type { SeededRandom } from '@aeron/core/internal-testing';
 import { CLUSTER_PROTOCOL_VERSION } from '../../../packages/cluster/src/config/versions.ts';
 import {
   type ClusterMessageFields,

@@ -3,7 +3,7 @@
 
 import { createHash } from 'node:crypto';
 import { SimulationFailure } from '@aeron/cluster/testing';
-import { MemoryPool, SeededRandom } from '@aeron/core/testing';
+import { MemoryPool, SeededRandom } from '@aeron/core/internal-testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
 import { BUILT_IN_CALLS, type BuiltInName, type TopicRight } from '@aeron/thin-client/internal';
 import { topicService } from '@aeron/topics';

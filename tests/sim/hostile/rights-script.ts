@@ -3,7 +3,7 @@
 
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { isAeronError } from '@aeron/core/internal';
-import type { SeededRandom } from '@aeron/core/testing';
+import type { SeededRandom } from '@aeron/core/internal-testing';
 import { type BuiltInName, EVENTS_TOPIC, type TopicRight } from '@aeron/thin-client/internal';
 import type { topicService } from '@aeron/topics';
 import type { Definition, ServiceClient, Topic } from '@aeron/typed';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Extreme requests in the envelope of typed services. See docs/reference/ENVELOPE.md. */
-import type { SeededRandom } from '@aeron/core/testing';
+import type { SeededRandom } from '@aeron/core/internal-testing';
 import { decode, encode } from '@msgpack/msgpack';
 import type { HostileSession } from './hostile-client.ts';
 

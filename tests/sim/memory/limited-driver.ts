@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A driver with its shipped defaults under a memory limit, and a client whose streams check their messages. */
 import { Aeron, type Publication, type Subscription } from '@aeron/client';
-import { type SimulatedWorld, testLogger, wokenPlatform } from '@aeron/core/testing';
+import { type SimulatedWorld, testLogger, wokenPlatform } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { expectThat } from '../model/expect.ts';
 

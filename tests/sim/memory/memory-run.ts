@@ -3,7 +3,7 @@
  * Streams whose logs are together far longer than a drawn memory limit. None may be refused, the pages in use must stay
  * well below the limit whoever stops reading, and each stream must move again when it is read.
  */
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { expectThat } from '../model/expect.ts';
 import type { RunSummary } from '../simulation.ts';
 import { LimitedDriver, MIB } from './limited-driver.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A driver under a memory limit. `npm run sim -- --scenario memory` runs more seeds. */
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { runSeed } from '../run-seed.ts';
 import { LimitedDriver, MIB } from './limited-driver.ts';
 

@@ -5,7 +5,7 @@
  */
 import { Aeron, type Counter, type Image, type Publication, RegistrationError } from '@aeron/client';
 import { isAeronError } from '@aeron/core';
-import type { SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
+import type { SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';
 import { expectThat, InvariantViolation } from '../model/expect.ts';
 import type { StreamModel } from '../model/stream-model.ts';
 import type { DriverNode } from './driver-node.ts';

@@ -6,7 +6,7 @@
 import { cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import { CountersReader, isAeronError } from '@aeron/core';
 import { ManyToOneRingBuffer, type Platform, threadWatches } from '@aeron/core/internal';
-import { type SimulatedPlatform, type SimulatedWorld, testLogger, wokenPlatform } from '@aeron/core/testing';
+import { type SimulatedPlatform, type SimulatedWorld, testLogger, wokenPlatform } from '@aeron/core/internal-testing';
 import { type DriverOptions, MediaDriver, type MediaDriverOptions } from '@aeron/driver';
 import { launchWithRingQueues, type SteppedDriver } from '@aeron/driver/testing/ring-queue-driver';
 import type { Properties } from '../../settings/row.ts';

@@ -9,7 +9,7 @@ import { basename } from 'node:path/posix';
 import { CheckpointFile } from '@aeron/archive/client/following/checkpoint';
 import { COMMANDS } from '@aeron/archive/tools/archive-tool';
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
-import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 import { FORMAT_HEADER_LENGTH, FORMATS, type Format, formatHeadersOf, REPLICATED_FORMATS } from '@aeron/core/internal';
 import { filesOf } from './recording.ts';
 import { connect, runService, tool } from './stage.ts';

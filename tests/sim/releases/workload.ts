@@ -2,7 +2,7 @@
 /** The service of the recorded directories, and what its clients do. Recorded logs run this service, so keep it. */
 import type { ClusterClient } from '@aeron/cluster';
 import type { SimulatedCluster } from '@aeron/cluster/testing';
-import type { SimulatedPlatform } from '@aeron/core/testing';
+import type { SimulatedPlatform } from '@aeron/core/internal-testing';
 import { Calls, encode, isBuiltInQuery, QUERY, STATUS } from '@aeron/thin-client/internal';
 import { type ClientOf, defineService, table } from '@aeron/typed';
 import { transportOf } from '@aeron/typed/client/open-client';

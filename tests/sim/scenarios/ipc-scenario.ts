@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A driver and several clients on one machine, which communicate over IPC. */
 import { DRIVER_COUNTERS } from '@aeron/codecs';
-import type { SimulatedWorld } from '@aeron/core/testing';
+import type { SimulatedWorld } from '@aeron/core/internal-testing';
 import { counterActions, REFUSAL_WORDS } from '../actions/counter-actions.ts';
 import { connect, driverStarts, lifeActions } from '../actions/life-actions.ts';
 import { addPublication, publicationActions } from '../actions/publication-actions.ts';

@@ -14,7 +14,7 @@ import { ARCHIVE_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-
 import { ProtectedStage } from '@aeron/archive/testing/protected-stage';
 import { publish } from '@aeron/archive/testing/recorded-streams';
 import type { Publication } from '@aeron/client';
-import { type SimulatedHost, type SimulatedPlatform, SimulatedWorld, testLogger } from '@aeron/core/testing';
+import { type SimulatedHost, type SimulatedPlatform, SimulatedWorld, testLogger } from '@aeron/core/internal-testing';
 import type { PowerCuts } from './power-cuts.ts';
 
 export const FRAME_LENGTH = 8192;

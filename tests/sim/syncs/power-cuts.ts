@@ -10,7 +10,7 @@ import {
   type SimulatedHost,
   type SimulatedPlatform,
   SimulatedWorld,
-} from '@aeron/core/testing';
+} from '@aeron/core/internal-testing';
 
 /** Shared memory and the mark files of running servers are long, and hold nothing that must survive. */
 const IGNORED_PATH = /^\/dev\/|^\/(data|backup)\/.*-mark/;

@@ -8,8 +8,8 @@ import { importRecordings } from '@aeron/archive/storage/import-recordings';
 import { ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import { oldCatalog } from '@aeron/archive/testing/old-catalog';
 import { migrate } from '@aeron/archive/tools/migrate';
-import { RecordingState } from '@aeron/codecs/archive';
 import { composeVersion, majorVersion } from '@aeron/codecs/internal';
+import { RecordingState } from '@aeron/codecs/internal-archive';
 import {
   AtomicBuffer,
   type Platform,

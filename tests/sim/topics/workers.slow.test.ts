@@ -3,7 +3,7 @@
  * Workers and consumers whose handlers block, hang, crash and publish. See docs/internals/typed-services.md#workers and
  * docs/internals/typed-services.md#consumers.
  */
-import type { SimulatedPlatform } from '@aeron/core/testing';
+import type { SimulatedPlatform } from '@aeron/core/internal-testing';
 import type { Topic, TopicClient, WorkMessage } from '@aeron/topics';
 import * as v from 'valibot';
 import { variants } from '../../support/variants.ts';

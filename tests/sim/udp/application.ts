@@ -7,7 +7,7 @@
 import { Aeron, ExclusivePublication, type Image, type Subscription } from '@aeron/client';
 import { DRIVER_COUNTERS } from '@aeron/codecs';
 import { isAeronError } from '@aeron/core';
-import type { SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
+import type { SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';
 import { expectThat, InvariantViolation } from '../model/expect.ts';
 import type { StreamInfo, StreamModel } from '../model/stream-model.ts';
 import type { DriverNode } from '../nodes/driver-node.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Settings of a simulated driver on a network: short timeouts, small windows, and random values for the rest. */
-import type { SeededRandom } from '@aeron/core/testing';
+import type { SeededRandom } from '@aeron/core/internal-testing';
 import { KEY_OPTIONS } from '@aeron/driver/testing/security-harness';
 import { ATTACK_REPORTS } from '../attacker.ts';
 import type { DriverNodeOptions } from '../nodes/driver-node.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A driver that listens without keys. */
 
-import { warningLogger } from '@aeron/core/testing';
+import { warningLogger } from '@aeron/core/internal-testing';
 import type { DriverOptions } from '@aeron/driver';
 import { KEY_OPTIONS, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { ExposureGuard } from '../../../packages/driver/src/security/exposure.ts';

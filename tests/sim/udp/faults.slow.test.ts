@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** UDP streams on networks that lose, repeat, delay and separate, and with receivers that are slow, refuse, or end. */
 import { SystemCounterId } from '@aeron/codecs/internal';
-import type { LinkModel } from '@aeron/core/testing';
+import type { LinkModel } from '@aeron/core/internal-testing';
 import { Consumer, Producer } from './traffic.ts';
 import { type UdpNode, UdpWorld } from './udp-world.ts';
 

@@ -4,7 +4,7 @@
  * two ends. The findings of each driver alone, and of both together, must be true, and must name a guilty subscriber.
  */
 import { BACK_PRESSURED } from '@aeron/client';
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { DriverObserver } from '@aeron/driver/observe/driver-observer';
 import { LASTING_MS } from '@aeron/driver/observe/driver-state';
 import { explain } from '@aeron/driver/observe/explain';

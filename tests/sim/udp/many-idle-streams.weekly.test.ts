@@ -3,7 +3,7 @@
 import { Aeron } from '@aeron/client';
 import { SystemCounterId } from '@aeron/codecs/internal';
 import { NS_PER_MS } from '@aeron/core/internal';
-import { SimulatedWorld, testLogger } from '@aeron/core/testing';
+import { SimulatedWorld, testLogger } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 
 const CHANNEL = 'aeron:udp?endpoint=b:9000|term-length=64k';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** All kinds of channels, each as a route between simulated hosts with random parameters. */
-import type { SeededRandom } from '@aeron/core/testing';
+import type { SeededRandom } from '@aeron/core/internal-testing';
 import type { PublicationEnd, SubscriptionEnd } from './ends.ts';
 import type { PublicationWish, Route, SubscriptionWish } from './route.ts';
 

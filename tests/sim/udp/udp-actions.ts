@@ -3,7 +3,7 @@
 
 import { BufferClaim, CLOSED, ExclusivePublication } from '@aeron/client';
 import { AtomicBuffer } from '@aeron/core';
-import type { DatagramInFlight, LinkModel } from '@aeron/core/testing';
+import type { DatagramInFlight, LinkModel } from '@aeron/core/internal-testing';
 import { expectThat } from '../model/expect.ts';
 import { fillPattern } from '../model/message-pattern.ts';
 import { alignedFrameLength } from '../model/stream-model.ts';

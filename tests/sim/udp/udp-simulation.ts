@@ -8,7 +8,7 @@
  *     end        all close; no counter, log file or socket may remain
  */
 
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import type { Properties } from '../../settings/row.ts';
 import { Attacker } from '../attacker.ts';

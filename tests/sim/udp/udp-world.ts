@@ -7,7 +7,7 @@
 import { Aeron, type ExclusivePublication, type Publication, type Subscription } from '@aeron/client';
 import { cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import { CountersReader } from '@aeron/core';
-import { type SimulatedPlatform, SimulatedWorld, testLogger, wokenPlatform } from '@aeron/core/testing';
+import { type SimulatedPlatform, SimulatedWorld, testLogger, wokenPlatform } from '@aeron/core/internal-testing';
 import { MediaDriver, type MediaDriverOptions } from '@aeron/driver';
 
 const MS = 1_000_000;

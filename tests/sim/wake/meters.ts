@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
 import zlib from 'node:zlib';
 import { AtomicBuffer, type JobWork, Schedule } from '@aeron/core/internal';
-import type { SimulatedWorld } from '@aeron/core/testing';
+import type { SimulatedWorld } from '@aeron/core/internal-testing';
 import { countFunctionCalls } from '../../../bench/src/function-calls.ts';
 import { SimulatedFiles } from '../../../packages/core/src/platform/sim/simulated-files.ts';
 import { SimulatedSocket } from '../../../packages/core/src/platform/sim/simulated-socket.ts';

@@ -6,7 +6,7 @@
 import { Archive } from '@aeron/archive';
 import { Aeron } from '@aeron/client';
 import { NS_PER_MS } from '@aeron/core/internal';
-import { type SimulatedPlatform, SimulatedWorld, testLogger } from '@aeron/core/testing';
+import { type SimulatedPlatform, SimulatedWorld, testLogger } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 
 /** Less than the shortest timer. */

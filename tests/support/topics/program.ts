@@ -4,8 +4,8 @@
  */
 import { setMaxListeners } from 'node:events';
 import { crc32 } from 'node:zlib';
-import type { SeededRandom } from '@aeron/core/testing';
-import type { CallError, Message, Position, Topic, TopicClient, WorkMessage, WorkOptions } from '@aeron/topics';
+import type { SeededRandom } from '@aeron/core/internal-testing';
+import type { CallError, Message, Topic, TopicClient, TopicPlace, WorkMessage, WorkOptions } from '@aeron/topics';
 import {
   type Consumer,
   type Handling,
@@ -196,7 +196,7 @@ export class Program {
     }
   }
 
-  #chooseStart(last: Message | undefined): readonly [Loop['from'], Position] {
+  #chooseStart(last: Message | undefined): readonly [Loop['from'], TopicPlace] {
     const random = this.#random;
     if (last === undefined || !this.#scene.isLoaded) {
       const from = this.#scene.isLoaded && random.chance(0.7) ? 'now' : 'start';
@@ -204,7 +204,7 @@ export class Program {
     }
     const offset = Math.max(0, last.offset - random.nextInt(30));
     const timeMs = last.timeMs - random.pick([0, 1, random.nextInt(2000)]);
-    return random.pick<readonly [Loop['from'], Position]>([
+    return random.pick<readonly [Loop['from'], TopicPlace]>([
       [{ after: seenOf(last) }, last.checkpoint],
       [{ after: seenOf(last) }, last.checkpoint],
       [{ offset }, { offset }],

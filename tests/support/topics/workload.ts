@@ -3,7 +3,7 @@
  * Programs that use topics, and come, crash and go. The simulation and the chaos run both drive it. See
  * docs/internals/testing.md#random-runs.
  */
-import type { SeededRandom } from '@aeron/core/testing';
+import type { SeededRandom } from '@aeron/core/internal-testing';
 import type { CallError, StandbyTopicClient, Topic } from '@aeron/topics';
 import { laggardsOf } from './checker.ts';
 import {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A server that logs a record with the code in LAST_CODE, and then fails.
 import { AeronError } from '@aeron/core';
-import { runProgram } from '@aeron/core/program';
+import { runProgram } from '@aeron/core/internal-program';
 
 void runProgram({
   name: 'server',

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A server that logs 20 MB at once, and then a record every 20 ms. It reports on standard error.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { runProgram } from '@aeron/core/program';
+import { runProgram } from '@aeron/core/internal-program';
 
 void runProgram({
   name: 'flood',

@@ -7,7 +7,7 @@
 import { Aeron } from '@aeron/client';
 import { cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import { AtomicBuffer, ManyToOneRingBuffer, nodePlatform } from '@aeron/core/internal';
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 
 const [aeronDirectoryName, seed, count, streamId] = process.argv.slice(2);
 const COMMAND_TYPES = 0x14;

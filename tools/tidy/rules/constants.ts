@@ -12,7 +12,7 @@ const PRIVATE_MAX = 2;
 const EXEMPT = new Map([
   ['NONE', 'says too little for equal values to have the same meaning'],
   ['TWO_POW_32', 'hot functions are faster with a constant of their own file'],
-  ['EXIT_FAILURE', 'packages/agent/src/bin/register.ts is loaded into every process, so it imports little'],
+  ['EXIT_FAILURE', 'packages/agent/src/register.ts is loaded into every process, so it imports little'],
   ['FRAGMENT_LIMIT', 'each reader chooses its own limit'],
   ['RETRY_DELAY_NS', 'each operation chooses its own delay'],
 ]);

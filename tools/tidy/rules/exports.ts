@@ -9,20 +9,10 @@ import ts from 'typescript';
 import { readPackages } from '../../bootstrap/packages.cjs';
 import { type Finding, lineOf, type Rule, type SourceFile } from '../source-files.ts';
 
-/** Entries that only other packages of this project and tests use. */
-const SISTER_ENTRY_POINTS = /\/(internal|testing)$|^cluster\/(launcher|tool)$/;
-
 const PACKAGES = readPackages(fileURLToPath(new URL('../../..', import.meta.url)));
 const PUBLIC_ENTRY_POINTS = new Set(
-  PACKAGES.flatMap(({ name, entryPoints }) =>
-    entryPoints
-      .filter((entryPoint) => !SISTER_ENTRY_POINTS.test(`${name}/${entryPoint}`))
-      .map((entryPoint) => `packages/${name}/src/${entryPoint}.ts`),
-  ),
-)
-  // The test kits are for users.
-  .add('packages/cluster/src/testing.ts')
-  .add('packages/typed/src/testing.ts');
+  PACKAGES.flatMap(({ folder, publicEntryPoints }) => publicEntryPoints.map((name) => `${folder}/src/${name}.ts`)),
+);
 
 /** Exports that may lack users, by path. */
 const EXEMPT: readonly { readonly path: RegExp; readonly reason: string }[] = [
@@ -104,7 +94,7 @@ function unusedExports(module: Module, used: ReadonlySet<string>, usedInTests: R
 }
 
 function isTestCode(path: string): boolean {
-  return /\.test\.ts$|^tests\/|\/testing[./]|\/(conformance|fixtures|platform\/sim)\//.test(path);
+  return /\.test\.ts$|^tests\/|\/(internal-)?testing[./]|\/(conformance|fixtures|platform\/sim)\//.test(path);
 }
 
 function isType(node: ts.Node): boolean {

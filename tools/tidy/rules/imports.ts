@@ -22,7 +22,7 @@ const UPPER_LAYER = new Set(['thin-client', 'typed', 'topics']);
 const LAUNCHER = /^packages\/[a-z-]+\/src\/(bin|launcher|testing)\//;
 
 /** Entry points of the driver that only read files, and so work with any driver. */
-const OBSERVING_ENTRY_POINTS = new Set(['observe', 'findings']);
+const OBSERVING_ENTRY_POINTS = new Set(['internal-observe', 'internal-findings']);
 
 /** Code that only tests use. */
 const TEST_SUPPORT = /\/testing\//;
@@ -34,6 +34,7 @@ const HARMLESS_MODULES = new Set(['node:events']);
 const MAY_TOUCH_SYSTEM = [
   /^packages\/core\/src\/platform\/(node|conformance)\//,
   /^packages\/[a-z-]+\/src\/(bin|launcher)\//,
+  /^packages\/agent\/src\/register\.ts$/,
   /^packages\/client\/src\/api\/node-streams\.ts$/,
   /^packages\/core\/src\/(program|testing)\//,
   // These files serve HTTP, so they need Node's network modules and a validator for what arrives.

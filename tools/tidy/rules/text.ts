@@ -87,7 +87,7 @@ function sizes(path: string, lines: readonly string[]): Finding[] {
     findings.push({ path, line: 1, rule: 'size', message, advice: lines.length <= FILE_LINES_LIMIT });
   }
   const imported = lines.filter((line) => /^import\b|^} from /.test(line)).length;
-  if (imported > IMPORTS_ADVISED && !/\/(index|internal|testing)\.ts$/.test(path)) {
+  if (imported > IMPORTS_ADVISED && !/\/(index|internal[a-z-]*|testing)\.ts$/.test(path)) {
     findings.push({
       path,
       line: 1,

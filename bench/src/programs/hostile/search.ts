@@ -3,7 +3,7 @@
  * Searches for the attacks that cost a member the most time and memory for each byte that is sent. It begins with the
  * known attacks. Then it draws new ones, and varies the most costly ones.
  */
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { ATTACKS, type AttackName } from './attacks.ts';
 import { type RoundPlan, runRound } from './round.ts';
 

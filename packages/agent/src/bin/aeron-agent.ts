@@ -3,7 +3,7 @@
 /** Enables and disables event logging in a running process, identified by the Aeron directory of one of its drivers. */
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
 import { durationInMs, findCommand, nodePlatform, settingsTable, text } from '@aeron/core/internal';
-import { runProgram } from '@aeron/core/program';
+import { runProgram } from '@aeron/core/internal-program';
 import { callControl } from '../control/control-client.ts';
 import { CONTROL_ACTIONS, type ControlAction, type ControlAnswer } from '../control/control-messages.ts';
 

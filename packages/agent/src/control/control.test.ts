@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { EventCatalogue, EventMemory } from '@aeron/codecs/internal';
-import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
+import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';
 import { callControl } from './control-client.ts';
 import { ControlFile, controlFilePath } from './control-file.ts';
 import type { ControlRequest } from './control-messages.ts';

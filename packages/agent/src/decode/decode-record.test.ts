@@ -9,7 +9,7 @@ import {
   parseIpAddress,
 } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { comparable, readValues, sampleValues } from '../testing/event-samples.ts';
 import { decodeRecord } from './decode-record.ts';
 import type { LogEvent } from './log-event.ts';

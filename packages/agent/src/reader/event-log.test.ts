@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { inspect } from 'node:util';
 import { EventMemory } from '@aeron/codecs/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { EventLog } from './event-log.ts';
 
 describe('an event log', () => {

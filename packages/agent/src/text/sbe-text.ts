@@ -5,7 +5,7 @@
  *
  * @source aeron-archive/ArchiveControlBinaryRenderer
  */
-import { ARCHIVE_SCHEMA, ControlResponseCode, RecordingSignal, SourceLocation } from '@aeron/codecs/archive';
+import { ARCHIVE_SCHEMA, ControlResponseCode, RecordingSignal, SourceLocation } from '@aeron/codecs/internal-archive';
 import type { SbeFlyweight } from '@aeron/codecs/sbe';
 import { AtomicBuffer } from '@aeron/core/internal';
 import { bare, CUT } from './plain-text.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { ReplayRequestFlyweight } from '@aeron/codecs/archive';
+
 import {
   archiveEvents,
   CounterMessageFlyweight,
@@ -21,6 +21,7 @@ import {
   TerminateDriverFlyweight,
   writeResolutionEntry,
 } from '@aeron/codecs/internal';
+import { ReplayRequestFlyweight } from '@aeron/codecs/internal-archive';
 import { AtomicBuffer, hexDump } from '@aeron/core/internal';
 import { decodeRecord } from '../decode/decode-record.ts';
 import type { LogEvent } from '../decode/log-event.ts';

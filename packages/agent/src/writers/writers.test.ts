@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import type { LogEvent } from '../decode/log-event.ts';
 import { StreamOutput } from './line-output.ts';
 import { CollectingWriter, CountingWriter } from './memory-writers.ts';

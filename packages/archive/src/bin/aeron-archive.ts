@@ -7,9 +7,9 @@
  * @source aeron-archive/ArchivingMediaDriver, aeron-archive/Archive
  */
 import { ConfigurationError, joinSettings, preferArenas, resolveSettings } from '@aeron/core/internal';
-import { type ProgramCall, runProgram } from '@aeron/core/program';
-import { answerDriverProbes, HEALTH_OPTION, healthSettings } from '@aeron/driver/health';
+import { type ProgramCall, runProgram } from '@aeron/core/internal-program';
 import { driverSettings } from '@aeron/driver/internal';
+import { answerDriverProbes, HEALTH_OPTION, healthSettings } from '@aeron/driver/internal-health';
 import { archiveSettings } from '../config/archive-config.ts';
 import { ArchivingMediaDriver, launcherSettings } from '../launcher/archiving-media-driver.ts';
 import { Archive } from '../server/archive.ts';

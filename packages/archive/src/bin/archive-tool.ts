@@ -16,7 +16,7 @@ import {
   size,
   text,
 } from '@aeron/core/internal';
-import { runProgram } from '@aeron/core/program';
+import { runProgram } from '@aeron/core/internal-program';
 import { COMMANDS } from '../tools/archive-tool.ts';
 import type { ArchiveToolCall } from '../tools/tool-call.ts';
 

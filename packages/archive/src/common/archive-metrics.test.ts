@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { registerPrometheusMetrics } from '@aeron/client/metrics';
-import { SourceLocation } from '@aeron/codecs/archive';
 import { ARCHIVE_COUNTERS } from '@aeron/codecs/internal';
-import { driverSubject, HealthReader } from '@aeron/driver/health';
+import { SourceLocation } from '@aeron/codecs/internal-archive';
+import { driverSubject } from '@aeron/driver/health/driver-health';
+import { HealthReader } from '@aeron/driver/health/health-reader';
 import { Registry } from 'prom-client';
 import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, ArchiveStage } from '../testing/archive-stage.ts';
 import { RawArchiveClient } from '../testing/raw-archive-client.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Damage that an archive has found in a recording. */
-import type { RecordingDamageFlyweight } from '@aeron/codecs/archive';
+import type { RecordingDamageFlyweight } from '@aeron/codecs/internal-archive';
 
 /** Confirmed data that is not intact any more. It is reported until it is truncated or purged. */
 export interface RecordingDamage {

@@ -2,7 +2,7 @@
 /** What the recorder does about the disk: syncs, space, deleted files, errors. */
 import { LogBuffers } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { SeededRandom, type SimulatedHost, type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
+import { SeededRandom, type SimulatedHost, type SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';
 import { type StageOptions, StorageStage, type TestRecording } from '../testing/storage-stage.ts';
 import { type SentFrame, TEST_TERM_LENGTH, type TestStream } from '../testing/test-stream.ts';
 import type { RecorderReply } from './recorder-commands.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { NS_PER_MS } from '@aeron/core/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { readCommitFile } from '../storage/commit-file.ts';
 import { SegmentStore } from '../storage/segment-store.ts';
 import { RecordingSync } from './recording-sync.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AtomicBuffer } from '@aeron/core';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { FreshPages } from './replay-session.ts';
 
 const TERM_LENGTH = 256 * 1024;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ExclusivePublication, Subscription } from '@aeron/client';
-import { RecordingSignal, SourceLocation } from '@aeron/codecs/archive';
+import { RecordingSignal, SourceLocation } from '@aeron/codecs/internal-archive';
 import { ArchiveStage } from '../testing/archive-stage.ts';
 import { RawArchiveClient } from '../testing/raw-archive-client.ts';
 

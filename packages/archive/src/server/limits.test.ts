@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Archives with very many recordings. */
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { Catalog } from '../storage/catalog.ts';
 import type { NewRecording } from '../storage/recording-descriptor.ts';
 import { ARCHIVE_DIRECTORY, ArchiveStage } from '../testing/archive-stage.ts';

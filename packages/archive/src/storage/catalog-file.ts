@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The file of a catalog, with a copy of its content in memory. A change applies to both or to neither. */
 
-import { CatalogHeaderFlyweight } from '@aeron/codecs/archive';
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
+import { CatalogHeaderFlyweight } from '@aeron/codecs/internal-archive';
 import {
   AeronError,
   AtomicBuffer,

@@ -11,6 +11,7 @@
  * ```
  */
 
+import { composeVersion } from '@aeron/codecs/internal';
 import {
   CATALOG_HEADER_ALIGNMENT_OFFSET,
   CATALOG_HEADER_VERSION_OFFSET,
@@ -20,8 +21,7 @@ import {
   type RecordingDescriptorFields,
   RecordingDescriptorFlyweight,
   RecordingState,
-} from '@aeron/codecs/archive';
-import { composeVersion } from '@aeron/codecs/internal';
+} from '@aeron/codecs/internal-archive';
 import { AtomicBuffer, MESSAGE_HEADER_LENGTH } from '@aeron/core/internal';
 import { descriptorProblem, type RecordingDescriptor } from './recording-descriptor.ts';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { RecordingState } from '@aeron/codecs/archive';
+import { RecordingState } from '@aeron/codecs/internal-archive';
 import { AtomicBuffer, type Platform } from '@aeron/core/internal';
-import { SeededRandom, SimulatedWorld } from '@aeron/core/testing';
+import { SeededRandom, SimulatedWorld } from '@aeron/core/internal-testing';
 import { Catalog } from './catalog.ts';
 import { CATALOG_FILE_NAME, CATALOG_HEADER_LENGTH, scanCatalog } from './catalog-layout.ts';
 import type { NewRecording } from './recording-descriptor.ts';

@@ -12,7 +12,7 @@ import {
   RECORDING_DESCRIPTOR_HEADER_CHECKSUM_OFFSET,
   RecordingDescriptorFlyweight,
   RecordingState,
-} from '@aeron/codecs/archive';
+} from '@aeron/codecs/internal-archive';
 import { AtomicBuffer, type Files, type Task, until } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
 import { ArchiveError } from '../common/archive-error.ts';

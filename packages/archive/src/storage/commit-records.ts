@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commit records of all protected recordings, in memory and in their files. The catalog keeps them up to date. */
-import { RecordingState } from '@aeron/codecs/archive';
+import { RecordingState } from '@aeron/codecs/internal-archive';
 import { type FileSync, type Files, replaceFile, startFileSync, syncFile, withOpenFile } from '@aeron/core/internal';
 import {
   COMMIT_RECORDS_OFFSET,

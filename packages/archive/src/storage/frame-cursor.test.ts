@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { StorageStage } from '../testing/storage-stage.ts';
 import { TEST_TERM_LENGTH } from '../testing/test-stream.ts';
 import { FrameCursor } from './frame-cursor.ts';

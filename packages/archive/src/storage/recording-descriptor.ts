@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A recording as the catalog describes it, and the rules that a description must meet before anything trusts it. */
-import type { RecordingDescriptorFields, RecordingState } from '@aeron/codecs/archive';
+
 import { FRAME_ALIGNMENT, isTermLength, MAX_UDP_PAYLOAD_LENGTH } from '@aeron/codecs/internal';
+import type { RecordingDescriptorFields, RecordingState } from '@aeron/codecs/internal-archive';
 
 /** Stop position of a recording that is active. */
 export const NULL_POSITION = -1;

@@ -13,7 +13,7 @@
  * a mismatch, no data of the recording is known to be on the disk. For a protected recording, which has a generation,
  * the check covers the whole entry.
  */
-import { RECORDING_DESCRIPTOR_CONTROL_SESSION_ID_OFFSET } from '@aeron/codecs/archive';
+import { RECORDING_DESCRIPTOR_CONTROL_SESSION_ID_OFFSET } from '@aeron/codecs/internal-archive';
 import { AtomicBuffer } from '@aeron/core/internal';
 import { crc32c } from '../checksum/checksum.ts';
 import { type CatalogEntry, ENTRY_HEADER_LENGTH, entryLength, readEntry } from './catalog-layout.ts';

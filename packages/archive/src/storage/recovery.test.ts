@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Files, Platform } from '@aeron/core/internal';
-import { SeededRandom, SimulatedWorld } from '@aeron/core/testing';
+import { SeededRandom, SimulatedWorld } from '@aeron/core/internal-testing';
 import { StorageStage } from '../testing/storage-stage.ts';
 import { type SentFrame, TEST_TERM_LENGTH } from '../testing/test-stream.ts';
 import { Catalog } from './catalog.ts';

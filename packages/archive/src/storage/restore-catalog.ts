@@ -4,7 +4,7 @@
  * of a protected recording, with a checksum and a generation. The intact copy with the higher generation counts.
  */
 
-import { RecordingState } from '@aeron/codecs/archive';
+import { RecordingState } from '@aeron/codecs/internal-archive';
 import type { ComponentLogger } from '@aeron/core/internal';
 import { type EpochSpan, joinSpans, NO_EPOCH, spanOf } from '../checksum/frame-checksums.ts';
 import { segmentBasePosition } from '../common/segment-files.ts';

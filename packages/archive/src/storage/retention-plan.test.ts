@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { RecordingState } from '@aeron/codecs/archive';
+import { RecordingState } from '@aeron/codecs/internal-archive';
 import { planRetention, type RetainedRecording } from './retention-plan.ts';
 
 const SEGMENT_LENGTH = 1024 * 1024;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Platform } from '@aeron/core/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { segmentFileName } from '../common/segment-files.ts';
 import { SegmentStore } from './segment-store.ts';
 import { positionAtTime, TimeIndexWriter, timeIndexFileName } from './time-index.ts';

@@ -10,7 +10,7 @@ import {
   testLogger,
   type UnsyncedFate,
   wokenPlatform,
-} from '@aeron/core/testing';
+} from '@aeron/core/internal-testing';
 import { MediaDriver, type MediaDriverOptions } from '@aeron/driver';
 import { Archive } from '../server/archive.ts';
 import type { ArchiveOptions } from '../server/archive-options.ts';

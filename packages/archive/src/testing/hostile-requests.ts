@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** For tests: requests of every kind that no honest client would send, made from the message tables. */
-import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
+import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
 import { AtomicBuffer } from '@aeron/core';
-import type { SeededRandom } from '@aeron/core/testing';
+import type { SeededRandom } from '@aeron/core/internal-testing';
 
 type MessageName = keyof (typeof ARCHIVE_SCHEMA)['messages'];
 

@@ -15,7 +15,7 @@ import {
   AuthConnectRequestFlyweight,
   ControlResponseCode,
   type ControlResponseFields,
-} from '@aeron/codecs/archive';
+} from '@aeron/codecs/internal-archive';
 import { type SbeFlyweight, type SbeMessageOf, SbeRouter } from '@aeron/codecs/sbe';
 import { AtomicBuffer } from '@aeron/core';
 import type { ArchiveStage } from './archive-stage.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** For tests: records and replays whole streams through an archive. */
 import type { Aeron, Publication } from '@aeron/client';
-import { RecordingSignal, SourceLocation } from '@aeron/codecs/archive';
+import { RecordingSignal, SourceLocation } from '@aeron/codecs/internal-archive';
 import { FROM_START, REPLAY_ALL_AND_STOP } from '../client/control/replay-params.ts';
 import type { ArchiveStage } from './archive-stage.ts';
 import type { RawArchiveClient } from './raw-archive-client.ts';

@@ -27,7 +27,7 @@ import {
 import { appendMessageExclusive } from '@aeron/codecs/testing/append';
 import { createLog } from '@aeron/codecs/testing/test-log';
 import type { AtomicBuffer, CounterReference, CountersManager, FileMapper } from '@aeron/core/internal';
-import type { SeededRandom } from '@aeron/core/testing';
+import type { SeededRandom } from '@aeron/core/internal-testing';
 
 export const TEST_TERM_LENGTH = 64 * 1024;
 const PAGE_SIZE = 4096;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { MarkFileHeaderFlyweight, RecordingState } from '@aeron/codecs/archive';
+import { MarkFileHeaderFlyweight, RecordingState } from '@aeron/codecs/internal-archive';
 import { AtomicBuffer, findCommand, MarkFileHeader, sizeText } from '@aeron/core/internal';
-import { SeededRandom, type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
+import { SeededRandom, type SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';
 import { MARK_FILE_LAYOUT } from '../server/base/archive-mark-file.ts';
 import { Catalog } from '../storage/catalog.ts';
 import { ArchiveStage } from '../testing/archive-stage.ts';

@@ -4,7 +4,7 @@
  *
  * @source aeron-archive/ArchiveTool
  */
-import { RecordingState } from '@aeron/codecs/archive';
+import { RecordingState } from '@aeron/codecs/internal-archive';
 import { AeronError, bytesOf, type CommandInfo } from '@aeron/core/internal';
 import type { RetentionLimits } from '../storage/retention-plan.ts';
 import { addChecksums } from './add-checksums.ts';

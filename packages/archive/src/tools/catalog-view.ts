@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A read-only view of the catalog for tools. It can also be used while an archive is running. */
-import { CATALOG_HEADER_VERSION_OFFSET, RECORDING_DESCRIPTOR_HEADER_CHECKSUM_OFFSET } from '@aeron/codecs/archive';
+import {
+  CATALOG_HEADER_VERSION_OFFSET,
+  RECORDING_DESCRIPTOR_HEADER_CHECKSUM_OFFSET,
+} from '@aeron/codecs/internal-archive';
 import { AeronError, AtomicBuffer, ComponentLogger, loggerOf, refuseNewerFiles } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
 import { ArchiveError } from '../common/archive-error.ts';

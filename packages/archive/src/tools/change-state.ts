@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `mark-invalid` and `mark-valid`: hides a recording from clients, and shows it again. */
-import { RecordingState } from '@aeron/codecs/archive';
+import { RecordingState } from '@aeron/codecs/internal-archive';
 import { ArchiveError } from '../common/archive-error.ts';
 import { changeCatalog } from './catalog-view.ts';
 import { stateName } from './describe.ts';

@@ -3,7 +3,7 @@
  * The commands `compact` and `delete-orphaned-segments`, which delete files that no recording needs. Both ask the user
  * first.
  */
-import { RecordingState } from '@aeron/codecs/archive';
+import { RecordingState } from '@aeron/codecs/internal-archive';
 import { segmentBasePosition, segmentFileName } from '../common/segment-files.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { descriptorProblem, NULL_POSITION } from '../storage/recording-descriptor.ts';

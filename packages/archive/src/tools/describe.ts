@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Prints what an archive directory holds. Changes nothing, so it also works on a running archive. */
-import { ARCHIVE_MARK_SCHEMA, ARCHIVE_SCHEMA, RecordingState } from '@aeron/codecs/archive';
+
 import { CncFile, cncFilePath } from '@aeron/codecs/internal';
+import { ARCHIVE_MARK_SCHEMA, ARCHIVE_SCHEMA, RecordingState } from '@aeron/codecs/internal-archive';
 import { distinctErrors, formatErrorLog } from '@aeron/core/internal';
 import { NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { findStopPosition } from '../storage/recording-end.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `dump`: prints recordings with their data. */
-import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
+
 import {
   computeTermOffsetFromPosition,
   DATA_HEADER_BEGIN_FLAG,
@@ -8,6 +8,7 @@ import {
   DATA_HEADER_END_FLAG,
   DATA_HEADER_FLAGS_OFFSET,
 } from '@aeron/codecs/internal';
+import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
 import { AeronError, hexDump } from '@aeron/core/internal';
 import { FrameCursor } from '../storage/frame-cursor.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';

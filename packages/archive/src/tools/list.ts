@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `list`: a table of the recordings. It changes nothing, so it also works on a running archive. */
-import { RecordingState } from '@aeron/codecs/archive';
+import { RecordingState } from '@aeron/codecs/internal-archive';
 import { columns, durationText, sizeText } from '@aeron/core/internal';
 import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { findIntactEnd } from '../storage/recording-end.ts';

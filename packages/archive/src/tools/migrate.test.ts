@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { composeVersion } from '@aeron/codecs/internal';
 import { AtomicBuffer, encodeVersionedJson, FORMATS } from '@aeron/core/internal';
-import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
+import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';
 import { MARK_FILE_LAYOUT } from '../server/base/archive-mark-file.ts';
 import { Catalog } from '../storage/catalog.ts';
 import { ArchiveStage } from '../testing/archive-stage.ts';

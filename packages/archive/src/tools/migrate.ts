@@ -7,8 +7,9 @@
  *
  * @source aeron-archive/ArchiveMigrationPlanner, aeron-archive/ArchiveMigration_0_1 to ArchiveMigration_2_3
  */
-import { CATALOG_HEADER_VERSION_OFFSET } from '@aeron/codecs/archive';
+
 import { composeVersion, majorVersion, minorVersion, patchVersion } from '@aeron/codecs/internal';
+import { CATALOG_HEADER_VERSION_OFFSET } from '@aeron/codecs/internal-archive';
 import {
   AeronError,
   AtomicBuffer,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `retain`: deletes old data by age, size and number of recordings, or says what it would delete. */
-import { RecordingState } from '@aeron/codecs/archive';
+import { RecordingState } from '@aeron/codecs/internal-archive';
 import { ArchiveError } from '../common/archive-error.ts';
 import { descriptorProblem, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import {

@@ -4,8 +4,12 @@
  * context, which needs no terminal.
  */
 
-import { ARCHIVE_MARK_SCHEMA, type MarkFileHeaderFields, MarkFileHeaderFlyweight } from '@aeron/codecs/archive';
 import { markHeaderProblem, wrapMarkHeader } from '@aeron/codecs/internal';
+import {
+  ARCHIVE_MARK_SCHEMA,
+  type MarkFileHeaderFields,
+  MarkFileHeaderFlyweight,
+} from '@aeron/codecs/internal-archive';
 import {
   AeronError,
   AtomicBuffer,

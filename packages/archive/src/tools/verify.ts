@@ -3,8 +3,9 @@
  * `verify`: checks recordings against their files. A recording with errors becomes INVALID, and an INVALID recording
  * without errors becomes VALID again. Missing or wrong stop positions are repaired.
  */
-import { RecordingState } from '@aeron/codecs/archive';
+
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
+import { RecordingState } from '@aeron/codecs/internal-archive';
 import { AtomicBuffer, type Progress } from '@aeron/core/internal';
 import { type Checksum, loadChecksum } from '../checksum/checksum.ts';
 import { segmentBasePosition } from '../common/segment-files.ts';

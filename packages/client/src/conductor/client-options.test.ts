@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { type AeronOptions, resolveClientOptions } from './client-options.ts';
 
 function resolve(options: AeronOptions = {}, environment: Record<string, string> = {}) {

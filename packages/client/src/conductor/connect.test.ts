@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { cncFilePath } from '@aeron/codecs/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { Aeron } from '../api/aeron.ts';
 import { FAKE_DIRECTORY, FAKE_METADATA, FakeDriver } from '../testing/fake-driver.ts';
 import type { AeronOptions } from './client-options.ts';

@@ -8,7 +8,7 @@ import {
   SystemCounterId,
   streamCounter,
 } from '@aeron/codecs/internal';
-import { COUNTER_FAMILIES, prometheusName, registerPrometheusMetrics } from '@aeron/codecs/metrics';
+import { COUNTER_FAMILIES, prometheusName, registerPrometheusMetrics } from '@aeron/codecs/internal-metrics';
 import { AtomicCounter } from '@aeron/core/internal';
 import {
   AggregationTemporality,

@@ -4,7 +4,7 @@
  * the counters are read once per collection.
  */
 
-import type { MetricsOptions } from '@aeron/codecs/metrics';
+import type { MetricsOptions } from '@aeron/codecs/internal-metrics';
 import {
   COUNTER_FAMILIES,
   type CounterFamily,
@@ -12,7 +12,7 @@ import {
   type CountersSource,
   ownFamilies,
   readSamples,
-} from '@aeron/codecs/metrics';
+} from '@aeron/codecs/internal-metrics';
 
 interface InstrumentOptions {
   readonly description: string;

@@ -45,7 +45,7 @@ import {
   ManyToOneRingBuffer,
   RING_BUFFER_TRAILER_LENGTH,
 } from '@aeron/core/internal';
-import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
+import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';
 import { UNUSED_LOG_PARAMETERS } from './memory-log.ts';
 
 export const FAKE_DIRECTORY = '/dev/shm/aeron-fake';

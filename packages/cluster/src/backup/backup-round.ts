@@ -9,8 +9,8 @@
 import { losslessChannel, replayFields, settled, stopReplay } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { addSubscription } from '@aeron/client/internal';
-import type { BackupResponseFields } from '@aeron/codecs/cluster';
 import { ChannelUri } from '@aeron/codecs/internal';
+import type { BackupResponseFields } from '@aeron/codecs/internal-cluster';
 import {
   AeronError,
   isAeronError,

@@ -5,14 +5,14 @@ import { type ArchiveSession, AsyncConnect, resolveArchiveClientOptions } from '
 import { type Aeron, FragmentAssembler, type Publication, type Subscription } from '@aeron/client';
 import { addPublication } from '@aeron/client/internal';
 import { type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client/low-level';
+import { ChannelUri } from '@aeron/codecs/internal';
 import {
   type BackupOriginFields,
   type BackupResponseFields,
   type BackupSummaryFields,
   CLUSTER_SCHEMA,
   EventCode,
-} from '@aeron/codecs/cluster';
-import { ChannelUri } from '@aeron/codecs/internal';
+} from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, type Task, toError, until, within } from '@aeron/core/internal';
 import { type ClusterMember, parseClusterMembers } from '../config/cluster-members.ts';

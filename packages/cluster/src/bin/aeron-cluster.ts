@@ -17,8 +17,8 @@ import {
   settingsTable,
   text,
 } from '@aeron/core/internal';
-import { type ProgramCall, runProgram } from '@aeron/core/program';
-import { HEALTH_OPTION, healthSettings } from '@aeron/driver/health';
+import { type ProgramCall, runProgram } from '@aeron/core/internal-program';
+import { HEALTH_OPTION, healthSettings } from '@aeron/driver/internal-health';
 import { formatClusterMembers } from '../config/cluster-members.ts';
 import { launchNode, NODE_PARTS, type NodePart } from '../launcher/cluster-node.ts';
 import { runDoctor } from '../launcher/container-support.ts';

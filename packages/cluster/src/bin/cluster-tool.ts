@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
 /** The program cluster-tool. Its commands are in tools/commands.ts. */
-import { runProgram } from '@aeron/core/program';
+import { runProgram } from '@aeron/core/internal-program';
 import { clusterToolProgram } from '../tools/program.ts';
 
 void runProgram(clusterToolProgram);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Module of the worker thread that answers the probes of a node. */
-import { runHealthThread } from '@aeron/driver/health';
+import { runHealthThread } from '@aeron/driver/internal-health';
 import { memberSubject } from '../launcher/node-health.ts';
 
 void runHealthThread(memberSubject);

@@ -30,7 +30,7 @@ import {
   AdminRequestType,
   SessionCloseRequestFlyweight,
   SessionKeepAliveFlyweight,
-} from '@aeron/codecs/cluster';
+} from '@aeron/codecs/internal-cluster';
 import { AeronError, AtomicBuffer, StateMachine } from '@aeron/core/internal';
 import { checkLength, type MemberRequest, memberRequestFields } from '../protocol/member-request.ts';
 import { MessageWriter } from '../protocol/message-writer.ts';

@@ -14,7 +14,7 @@
 import type { Aeron, Image, Subscription } from '@aeron/client';
 import { addSubscription, RETRY_SOON } from '@aeron/client/internal';
 import { ControlledAction, ControlledFragmentAssembler } from '@aeron/client/low-level';
-import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, NS_PER_MS, type Task, until, widenTexts } from '@aeron/core/internal';
 import { withSecurity } from '../protocol/client-security.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Java's names for the codes that an `EgressListener` receives. Each value is its own name, so logs can show it. */
-import { AdminResponseCode as WireAdminResponseCode, EventCode as WireEventCode } from '@aeron/codecs/cluster';
+import { AdminResponseCode as WireAdminResponseCode, EventCode as WireEventCode } from '@aeron/codecs/internal-cluster';
 import type { ClusterAdminResponse, ClusterSessionEvent } from './egress-stream.ts';
 
 function namesOf<Name extends string>(codes: Readonly<Record<Name, number>>): { readonly [Key in Name]: Key } {

@@ -15,7 +15,7 @@ import {
   type RelayEventFields,
   type SessionEventFlyweight,
   SessionMessageHeaderFlyweight,
-} from '@aeron/codecs/cluster';
+} from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, type AtomicBuffer } from '@aeron/core/internal';
 import { enumNames } from '../protocol/enum-names.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The messages by which a client asks for a session. */
 import type { Publication } from '@aeron/client';
-import { ChallengeResponseFlyweight, SessionConnectRequestFlyweight } from '@aeron/codecs/cluster';
+import { ChallengeResponseFlyweight, SessionConnectRequestFlyweight } from '@aeron/codecs/internal-cluster';
 import { AtomicBuffer, COMMIT, VERSION } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 import { asReader, type SessionName, withIncarnationId, withReplacedSession } from '../state/session-owner.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { compareWithLeader } from './compare-with-leader.ts';
 import { type LogTerm, LogTerms } from './log-terms.ts';
 import type { NewLeadershipTerm } from './messages.ts';

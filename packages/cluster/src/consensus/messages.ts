@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The messages between the members of a cluster, as plain records. Names and meaning of the fields are those of the
- * messages on the wire (`@aeron/codecs/cluster`); the adapter converts between the two.
+ * messages on the wire (`@aeron/codecs/internal-cluster`); the adapter converts between the two.
  */
 
 /** Stands for "no term", "no member" and "no position", as on the wire. */

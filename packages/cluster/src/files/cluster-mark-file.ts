@@ -6,6 +6,7 @@
  * @source aeron-cluster/ClusterMarkFile
  */
 
+import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import {
   CLUSTER_MARK_SCHEMA,
   ClusterComponentType,
@@ -16,8 +17,7 @@ import {
   MARK_FILE_HEADER_VERSION_OFFSET,
   type MarkFileHeaderFields,
   MarkFileHeaderFlyweight,
-} from '@aeron/codecs/cluster';
-import { formatVersion, majorVersion } from '@aeron/codecs/internal';
+} from '@aeron/codecs/internal-cluster';
 import { AeronError, type AtomicBuffer } from '@aeron/core';
 import {
   type Files,

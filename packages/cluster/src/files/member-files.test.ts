@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { type ClusterMember, memberAt } from '../config/cluster-members.ts';
 import { identify } from '../consensus/plan-start.ts';
 import { refusalError } from '../consensus/refusals.ts';

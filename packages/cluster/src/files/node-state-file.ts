@@ -5,14 +5,15 @@
  *
  * @source aeron-cluster/NodeStateFile
  */
+
+import { majorVersion } from '@aeron/codecs/internal';
 import {
   CandidateTermFlyweight,
   NODE_STATE_FRAME_BLOCK_LENGTH,
   NODE_STATE_HEADER_VERSION_OFFSET,
   NODE_STATE_SCHEMA,
   NodeStateFrameFlyweight,
-} from '@aeron/codecs/cluster';
-import { majorVersion } from '@aeron/codecs/internal';
+} from '@aeron/codecs/internal-cluster';
 import { AtomicBuffer } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 

@@ -4,7 +4,7 @@
  *
  * @source aeron-cluster/RecordingLog.Entry
  */
-import { RECORDING_LOG_ENTRY_BLOCK_LENGTH, RecordingLogEntryFlyweight } from '@aeron/codecs/cluster';
+import { RECORDING_LOG_ENTRY_BLOCK_LENGTH, RecordingLogEntryFlyweight } from '@aeron/codecs/internal-cluster';
 import { AtomicBuffer } from '@aeron/core/internal';
 
 const RECORDING_LOG_ENTRY_TYPES = { TERM: 0, SNAPSHOT: 1, STANDBY_SNAPSHOT: 2 } as const;

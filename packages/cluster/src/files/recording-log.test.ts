@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { RECORDING_LOG_NAME, RecordingLog, readAll } from './recording-log.ts';
 import type { RecordingLogEntry } from './recording-log-entry.ts';
 

@@ -11,7 +11,7 @@ import {
   RECORDING_LOG_ENTRY_BLOCK_LENGTH,
   RECORDING_LOG_ENTRY_ENTRY_TYPE_OFFSET,
   RECORDING_LOG_ENTRY_LOG_POSITION_OFFSET,
-} from '@aeron/codecs/cluster';
+} from '@aeron/codecs/internal-cluster';
 import { AeronError, AtomicBuffer, assert, type Files, replaceFile, withOpenFile } from '@aeron/core/internal';
 import type { EntryFile } from './memory-file.ts';
 import {

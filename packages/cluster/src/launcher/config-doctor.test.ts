@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
+import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { KEY_OPTIONS, KEY_PROPERTIES, SecureEnd, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { formatClusterMembers } from '../config/cluster-members.ts';

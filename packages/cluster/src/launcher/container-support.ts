@@ -2,7 +2,7 @@
 /** The command `aeron-cluster config doctor`, with which a container engine can check a node before starting it. */
 
 import { EXIT_FAILURE, nodePlatform } from '@aeron/core/internal';
-import type { ProgramCall } from '@aeron/core/program';
+import type { ProgramCall } from '@aeron/core/internal-program';
 import { examineConfig, formatFinding } from './config-doctor.ts';
 
 type Call = Pick<ProgramCall, 'sources' | 'print'>;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { Aeron } from '@aeron/client';
-import { testLogger } from '@aeron/core/testing';
+import { testLogger } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
-import { HealthReader } from '@aeron/driver/health';
+import { HealthReader } from '@aeron/driver/health/health-reader';
 import { memberAt } from '../config/cluster-members.ts';
 import { serviceCounter } from '../status/cluster-counter-details.ts';
 import { Readiness } from '../status/readiness.ts';

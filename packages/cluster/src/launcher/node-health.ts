@@ -9,7 +9,7 @@ import {
   defaultAeronDirectory,
   isMemberActive,
 } from '@aeron/codecs/internal';
-import { CLUSTER_READY_FAMILY, CLUSTER_UP_FAMILY, type CounterLabels } from '@aeron/codecs/metrics';
+import { CLUSTER_READY_FAMILY, CLUSTER_UP_FAMILY, type CounterLabels } from '@aeron/codecs/internal-metrics';
 import type { AtomicBuffer, CountersReader, Logger } from '@aeron/core';
 import { nodePlatform, readCounters, resolveSettings, threadModule } from '@aeron/core/internal';
 import {
@@ -21,7 +21,7 @@ import {
   stuckAgents,
   unhealthy,
   withProblems,
-} from '@aeron/driver/health';
+} from '@aeron/driver/internal-health';
 import { directorySettings } from '../config/directory-settings.ts';
 import { ELECTION_STATES, MODULE_STATES, ROLES } from '../consensus/states.ts';
 import { enumNames } from '../protocol/enum-names.ts';

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { nodePlatform } from '@aeron/core/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { itUnless, NOT_POSIX } from '../../../../tests/support/skips.ts';
 import { sharedLogMapper } from './shared-log-mapper.ts';
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ComponentLogger } from '@aeron/core/internal';
-import { testLogger } from '@aeron/core/testing';
+import { testLogger } from '@aeron/core/internal-testing';
 import type { Input } from '../consensus/inputs.ts';
 import { EffectActions, type EffectTargets } from './effect-actions.ts';
 import type { LogDependencies } from './log/log-dependencies.ts';

@@ -4,7 +4,7 @@
  * real, on a simulated disk, and the test plays the archive.
  */
 import { AtomicBuffer } from '@aeron/core';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { memberAt } from '../config/cluster-members.ts';
 import { initialMembersOf } from '../consensus/addresses.ts';
 import type { Effect } from '../consensus/effects.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the snapshots and the log of a point. A backup checks each point with the code that a restore uses. */
 import { messagesOf, type StoredMessage, type StoredRecording } from '@aeron/archive/internal';
-import { CLUSTER_SCHEMA, ClusterTimeUnit } from '@aeron/codecs/cluster';
+import { CLUSTER_SCHEMA, ClusterTimeUnit } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, SCHEMA_ID_OFFSET, type Task } from '@aeron/core/internal';
 import { DISK_STEP } from '../files/file-block-reader.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The message in which a member tells its configuration to other members and to backups. */
-import type { MemberConfigurationFields } from '@aeron/codecs/cluster';
+import type { MemberConfigurationFields } from '@aeron/codecs/internal-cluster';
 import { AeronError, toError } from '@aeron/core/internal';
 import { type ClusterMember, memberWith } from '../config/cluster-members.ts';
 import type { MemberConfiguration, StoredMembership } from '../consensus/addresses.ts';

@@ -3,7 +3,7 @@
  * The requests that list or change the members. Clients, tools and members all send the same ones. See
  * docs/internals/consensus.md#membership-changes.
  */
-import type { MemberRequestFields } from '@aeron/codecs/cluster';
+import type { MemberRequestFields } from '@aeron/codecs/internal-cluster';
 import { AeronError } from '@aeron/core';
 import type { MemberRole } from '../consensus/configuration.ts';
 

@@ -2,8 +2,8 @@
 /** Writes messages of the cluster's protocol, and sends them without waiting. */
 
 import { ADMIN_ACTION, type Publication } from '@aeron/client';
-import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { channelsWithAeronUnits } from '@aeron/codecs/internal';
+import { CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 import type { SbeMessageOf } from '@aeron/codecs/sbe';
 import { AtomicBuffer } from '@aeron/core';
 

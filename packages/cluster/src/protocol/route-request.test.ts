@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { MessageWriter } from './message-writer.ts';
 import { routeRequest } from './route-request.ts';

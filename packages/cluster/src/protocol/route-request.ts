@@ -3,8 +3,9 @@
  * Accepts two kinds of request that programs written for Java Aeron send incomplete: the last field is missing, and so
  * is its length. A Java member reads zeros beyond the end of such a message, and so treats the field as empty.
  */
-import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+
 import { refuseNewerMessage } from '@aeron/codecs/internal';
+import { CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 import type { SbeRouter } from '@aeron/codecs/sbe';
 import { AtomicBuffer, isAeronError } from '@aeron/core/internal';
 

@@ -2,8 +2,8 @@
 /** The header in front of every application message: to and from clients, in the log, and from services. */
 import type { MessageBytes, MessageParts, Publication } from '@aeron/client';
 import type { MessageRange } from '@aeron/client/low-level';
-import { CLUSTER_SCHEMA, SessionMessageHeaderFlyweight } from '@aeron/codecs/cluster';
 import { DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
+import { CLUSTER_SCHEMA, SessionMessageHeaderFlyweight } from '@aeron/codecs/internal-cluster';
 import { AtomicBuffer } from '@aeron/core/internal';
 import { copyOf } from './copy-of.ts';
 

@@ -6,8 +6,8 @@ import { settled } from '@aeron/archive/internal';
 import { type ArchiveRequest, type ArchiveSession, RecordingPos } from '@aeron/archive/low-level';
 import type { ExclusivePublication } from '@aeron/client';
 import { NULL_COUNTER_ID, NULL_VALUE } from '@aeron/client/low-level';
-import { SourceLocation } from '@aeron/codecs/archive';
 import { ChannelUri } from '@aeron/codecs/internal';
+import { SourceLocation } from '@aeron/codecs/internal-archive';
 import { AeronError, ignoring, type Task, until } from '@aeron/core/internal';
 
 /** The stream to record. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Task } from '@aeron/core/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import fc from 'fast-check';
 import { SEED } from '../../../../tests/support/seed.ts';
 import { type ByteRange, withRange } from '../files/byte-ranges.ts';

@@ -26,8 +26,13 @@ import {
   type MessageParts,
 } from '@aeron/client';
 import { addPublication } from '@aeron/client/internal';
-import { CLUSTER_SCHEMA, ClusterTimeUnit, SnapshotMark, type SnapshotMarkerFields } from '@aeron/codecs/cluster';
 import { ChannelUri, refuseNewerMessage } from '@aeron/codecs/internal';
+import {
+  CLUSTER_SCHEMA,
+  ClusterTimeUnit,
+  SnapshotMark,
+  type SnapshotMarkerFields,
+} from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, AtomicBuffer, isAeronError, type Task, until } from '@aeron/core/internal';
 import { type FileLists, type ListedFile, parseFileList } from '../files/service-file-list.ts';

@@ -8,7 +8,7 @@
 import { losslessChannel } from '@aeron/archive/internal';
 import { resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import { Aeron, type Counter } from '@aeron/client';
-import { MARK_FILE_HEADER_MEMBER_ID_OFFSET } from '@aeron/codecs/cluster';
+import { MARK_FILE_HEADER_MEMBER_ID_OFFSET } from '@aeron/codecs/internal-cluster';
 import { type Agent, AgentTerminationError } from '@aeron/core';
 import {
   type AtomicBuffer,

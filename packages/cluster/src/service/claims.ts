@@ -4,7 +4,7 @@
  * and so must stay hidden from the service.
  */
 import { BufferClaim, type Publication } from '@aeron/client';
-import type { SessionMessageHeaderFlyweight } from '@aeron/codecs/cluster';
+import type { SessionMessageHeaderFlyweight } from '@aeron/codecs/internal-cluster';
 import { AeronError, AtomicBuffer } from '@aeron/core';
 import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 

@@ -10,8 +10,8 @@ import {
   type Publication,
 } from '@aeron/client';
 import type { PendingResource } from '@aeron/client/internal';
-import { SessionMessageHeaderFlyweight } from '@aeron/codecs/cluster';
 import { keyRoleOf, type PayloadSource } from '@aeron/codecs/internal';
+import { SessionMessageHeaderFlyweight } from '@aeron/codecs/internal-cluster';
 import { AeronError, AtomicBuffer, type ErrorHandler, toError } from '@aeron/core/internal';
 import type { AnswerHold } from '../divergence/answer-hold.ts';
 import { withSecurity } from '../protocol/client-security.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The open sessions, according to the log. */
 
-import { CloseSessionFlyweight } from '@aeron/codecs/cluster';
+import { CloseSessionFlyweight } from '@aeron/codecs/internal-cluster';
 import { AeronError } from '@aeron/core/internal';
 import { NULL_VALUE } from '../consensus/messages.ts';
 import { SessionBatch } from '../protocol/session-batch.ts';

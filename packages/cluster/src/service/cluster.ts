@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The cluster as a service sees it. */
 import type { Aeron, MessageBytes, MessageParts } from '@aeron/client';
-import { CancelTimerFlyweight } from '@aeron/codecs/cluster';
+import { CancelTimerFlyweight } from '@aeron/codecs/internal-cluster';
 import { AeronError, type ComponentLogger, type ErrorHandler } from '@aeron/core/internal';
 import { readCopies } from '../files/member-record.ts';
 import { CLUSTER_TOGGLE } from '../module/base/control-toggle.ts';

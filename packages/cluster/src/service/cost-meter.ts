@@ -3,7 +3,7 @@
  * Measures how much of the service's time each session uses, and reports that to the consensus module. The module's
  * admission waits for these reports. See docs/internals/consensus.md#admission.
  */
-import { CallPriceFlyweight } from '@aeron/codecs/cluster';
+import { CallPriceFlyweight } from '@aeron/codecs/internal-cluster';
 import { kindOf, NS_PER_MS } from '@aeron/core/internal';
 import { ENTRY_OVERHEAD_LENGTH } from '../protocol/session-header.ts';
 import type { LogState } from '../state/service-log-state.ts';

@@ -4,7 +4,7 @@
  * snapshot, writes and syncs them in the background, removes deleted files, and runs the scrub. See
  * docs/internals/recovery.md#service-files.
  */
-import { DeletedFilesFlyweight } from '@aeron/codecs/cluster';
+import { DeletedFilesFlyweight } from '@aeron/codecs/internal-cluster';
 import {
   AeronError,
   directoryOf,

@@ -6,6 +6,7 @@
  */
 import type { Header, Image } from '@aeron/client';
 import { ControlledAction, ImageControlledFragmentAssembler } from '@aeron/client/low-level';
+import { formatVersion, refuseNewerMessage } from '@aeron/codecs/internal';
 import {
   CLUSTER_SCHEMA,
   CloseReason,
@@ -16,8 +17,7 @@ import {
   type SessionCloseEventFlyweight,
   SessionMessageHeaderFlyweight,
   type SessionOpenEventFlyweight,
-} from '@aeron/codecs/cluster';
-import { formatVersion, refuseNewerMessage } from '@aeron/codecs/internal';
+} from '@aeron/codecs/internal-cluster';
 import { exactValue, SbeRouter } from '@aeron/codecs/sbe';
 import {
   AeronError,

@@ -14,7 +14,7 @@ import {
   ServiceCostsFlyweight,
   ServiceDigestFlyweight,
   ServicePositionFlyweight,
-} from '@aeron/codecs/cluster';
+} from '@aeron/codecs/internal-cluster';
 import type { SbeFlyweight } from '@aeron/codecs/sbe';
 import { AeronError, AtomicBuffer } from '@aeron/core/internal';
 import { AnswerHold } from '../divergence/answer-hold.ts';

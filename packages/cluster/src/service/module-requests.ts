@@ -6,7 +6,7 @@
  */
 import type { Subscription } from '@aeron/client';
 import { ControlledAction, ControlledFragmentAssembler } from '@aeron/client/low-level';
-import { CLUSTER_SCHEMA, type JoinLogFlyweight } from '@aeron/codecs/cluster';
+import { CLUSTER_SCHEMA, type JoinLogFlyweight } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import type { Clock } from '@aeron/core/internal';
 import { incarnationText, NO_INCARNATION } from '../consensus/plan-rejoin.ts';

@@ -6,7 +6,7 @@
  *     reported  ─▶ verify the file ─▶ ask the other members ─▶ ask whether the log can write it again ─▶ wait ─┐
  *                        ▲───────────────────────────────────────────────────────────────────────────────────┘
  */
-import { RewriteRequestFlyweight } from '@aeron/codecs/cluster';
+import { RewriteRequestFlyweight } from '@aeron/codecs/internal-cluster';
 import {
   AeronError,
   AgentTerminationError,

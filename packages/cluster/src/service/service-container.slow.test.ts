@@ -2,7 +2,7 @@
 import { ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import { FragmentAssembler, type Header } from '@aeron/client';
 import { AgentTerminationError, type AtomicBuffer } from '@aeron/core';
-import { testLogger } from '@aeron/core/testing';
+import { testLogger } from '@aeron/core/internal-testing';
 import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { findClusterCounter } from '../status/cluster-counter-details.ts';
 import { ScriptedModule } from '../testing/scripted-peers.ts';

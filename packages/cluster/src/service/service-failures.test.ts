@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { testLogger } from '@aeron/core/testing';
+import { testLogger } from '@aeron/core/internal-testing';
 import { ServiceFailures } from './service-failures.ts';
 
 it("an error that quotes a client can't forge the fields of its record", () => {

@@ -7,7 +7,7 @@ import {
   type SessionQueryFlyweight,
   type ValidationRequestFlyweight,
   ValidationResultFlyweight,
-} from '@aeron/codecs/cluster';
+} from '@aeron/codecs/internal-cluster';
 import { AtomicBuffer } from '@aeron/core/internal';
 import type { LogEntriesDependencies } from './log-entries.ts';
 

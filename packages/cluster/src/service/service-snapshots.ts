@@ -9,8 +9,8 @@
 import type { Replay } from '@aeron/archive';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { ExclusivePublication, Message, MessageBytes } from '@aeron/client';
-import { CLUSTER_SCHEMA, ClusterTimeUnit, SnapshotWrittenFlyweight } from '@aeron/codecs/cluster';
 import { formatVersion } from '@aeron/codecs/internal';
+import { CLUSTER_SCHEMA, ClusterTimeUnit, SnapshotWrittenFlyweight } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import {
   AeronError,

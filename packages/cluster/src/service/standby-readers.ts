@@ -6,7 +6,7 @@
  * A query that has to wait is stored here. If it stayed in the stream from the module, it would hold up the module's
  * request to join the next log.
  */
-import type { ReaderQueryFlyweight, SessionOpenEventFlyweight } from '@aeron/codecs/cluster';
+import type { ReaderQueryFlyweight, SessionOpenEventFlyweight } from '@aeron/codecs/internal-cluster';
 import type { Clock } from '@aeron/core/internal';
 import type { ClientSession } from './client-session.ts';
 import { LONGEST_POLL_NS } from './log-entries.ts';

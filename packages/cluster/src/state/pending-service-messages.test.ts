@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { PendingServiceMessages, serviceIdOf } from './pending-service-messages.ts';
 
 const encoder = new TextEncoder();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The position of a service in the log, and the role of its member. */
-import type { CloseReason, ClusterTimeUnit } from '@aeron/codecs/cluster';
+import type { CloseReason, ClusterTimeUnit } from '@aeron/codecs/internal-cluster';
 
 /** The roles that a member can have. */
 export const CLUSTER_ROLES = ['FOLLOWER', 'CANDIDATE', 'LEADER'] as const;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import type { Expiry } from './cluster-timers.ts';
 import { ClusterTimers } from './cluster-timers.ts';
 import { TIMER_POLL_LIMIT, type Timer, TimerHeap } from './timer-heap.ts';

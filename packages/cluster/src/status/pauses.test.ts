@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { NS_PER_MS } from '@aeron/core/internal';
-import { SimulatedWorld, testLogger } from '@aeron/core/testing';
+import { SimulatedWorld, testLogger } from '@aeron/core/internal-testing';
 import { causeOf, Pauses } from './pauses.ts';
 
 interface InfoInMs {

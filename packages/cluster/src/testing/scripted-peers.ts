@@ -17,7 +17,7 @@ import {
   type JoinLogFields,
   type ServiceAckFields,
   type SessionConnectRequestFields,
-} from '@aeron/codecs/cluster';
+} from '@aeron/codecs/internal-cluster';
 import { type SbeMessageOf, SbeRouter } from '@aeron/codecs/sbe';
 import { AtomicBuffer } from '@aeron/core';
 import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands that describe a node: its mark files, its errors, and its latest snapshot. */
 import { localTime, sbeText } from '@aeron/archive/internal';
-import { CLUSTER_MARK_SCHEMA, CLUSTER_SCHEMA, CloseReason, ClusterComponentType } from '@aeron/codecs/cluster';
 import { CncFile, cncFilePath } from '@aeron/codecs/internal';
+import { CLUSTER_MARK_SCHEMA, CLUSTER_SCHEMA, CloseReason, ClusterComponentType } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { distinctErrors, EXIT_SUCCESS, formatErrorLog, type Print } from '@aeron/core/internal';
 import { readRecordingLog } from '../files/recording-log.ts';

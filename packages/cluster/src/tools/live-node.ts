@@ -3,7 +3,6 @@
 import { AeronArchive } from '@aeron/archive/low-level';
 import { Aeron, DriverTimeoutError, FragmentAssembler } from '@aeron/client';
 import { delay } from '@aeron/client/internal';
-import { CLUSTER_SCHEMA, type MarkFileHeaderFields } from '@aeron/codecs/cluster';
 import {
   type ClusterCounterName,
   cncFilePath,
@@ -11,6 +10,7 @@ import {
   isDriverRunning,
   mapCncFile,
 } from '@aeron/codecs/internal';
+import { CLUSTER_SCHEMA, type MarkFileHeaderFields } from '@aeron/codecs/internal-cluster';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import { durationText, type GuardedCounter, isAeronError } from '@aeron/core/internal';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../protocol/message-writer.ts';

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the mark files of a cluster directory, and keeps tools from replacing the files of a running node. */
 
-import { CLUSTER_MARK_SCHEMA, type MarkFileHeaderFields, MarkFileHeaderFlyweight } from '@aeron/codecs/cluster';
 import { markHeaderProblem, wrapMarkHeader } from '@aeron/codecs/internal';
+import {
+  CLUSTER_MARK_SCHEMA,
+  type MarkFileHeaderFields,
+  MarkFileHeaderFlyweight,
+} from '@aeron/codecs/internal-cluster';
 import { AeronError, AtomicBuffer, findMarkDirectory, lockUnusedMarkFile } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 import { type ClusterComponent, clusterMarkFileName, existingLayout } from '../files/cluster-mark-file.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `members`, `list-members` and `is-leader`. */
-import type { OperatorResponseFields } from '@aeron/codecs/cluster';
+import type { OperatorResponseFields } from '@aeron/codecs/internal-cluster';
 import { columns, durationText, EXIT_SUCCESS, NS_PER_MS, readCounters, sizeText } from '@aeron/core/internal';
 import { addressOf, memberWith } from '../config/cluster-members.ts';
 import { ELECTION_STATES, ROLES } from '../consensus/states.ts';

@@ -2,7 +2,7 @@
 /** `transfer-leadership`, `purge`, and the changes of the members. The running member does the work. */
 
 import { localTime } from '@aeron/archive/internal';
-import { ClusterComponentType, type OperatorResponseFields } from '@aeron/codecs/cluster';
+import { ClusterComponentType, type OperatorResponseFields } from '@aeron/codecs/internal-cluster';
 import {
   AeronError,
   ConfigurationError,

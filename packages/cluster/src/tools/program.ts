@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The command line of cluster-tool. Its commands are in commands.ts. */
 import { AeronError, type CommandInfo, findCommand, nodePlatform, type SettingsTable } from '@aeron/core/internal';
-import type { Program, ProgramCall } from '@aeron/core/program';
+import type { Program, ProgramCall } from '@aeron/core/internal-program';
 import { clusterBackupSettings } from '../backup/backup-options.ts';
 import { ClusterTool } from './cluster-tool.ts';
 import { CLUSTER_COMMANDS } from './commands.ts';

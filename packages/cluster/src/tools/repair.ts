@@ -4,7 +4,7 @@
  * docs/internals/recovery.md#service-files.
  */
 
-import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, EXIT_SUCCESS, Progress, type Task } from '@aeron/core/internal';
 import { incarnationText, NO_INCARNATION } from '../consensus/plan-rejoin.ts';

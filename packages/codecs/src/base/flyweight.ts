@@ -4,7 +4,7 @@
  * reads and writes a message in place. It owns no memory, and is wrapped again for each message. It must not trust any
  * length in the message.
  */
-import { AtomicBuffer } from '@aeron/core/portable';
+import { AtomicBuffer } from '@aeron/core/internal-portable';
 
 /** The buffer of a flyweight before it is wrapped: any access throws a RangeError. */
 export const NO_BUFFER: AtomicBuffer = AtomicBuffer.allocate(0);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { defaultAeronDirectory, randomAeronDirectory } from './aeron-directory.ts';
 
 const LINUX = { operatingSystem: 'linux', hasSharedMemoryDirectory: true, temporaryDirectory: '/tmp', userName: 'ann' };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AtomicBuffer, isAeronError, ManyToOneRingBuffer } from '@aeron/core/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import fc from 'fast-check';
 import { CncFile, mapCncFile } from './cnc-file.ts';
 import { CNC_VERSION, type CncMetadata, computeCncFileLength } from './cnc-metadata.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AtomicBuffer, ManyToOneRingBuffer } from '@aeron/core/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { CommandId } from '../command/commands.ts';
 import { TerminateDriverFlyweight } from '../command/generated/terminate-driver.ts';
 import { cncFilePath } from './aeron-directory.ts';

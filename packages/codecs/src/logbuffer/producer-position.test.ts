@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AtomicBuffer } from '@aeron/core/internal';
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { activeTermCount } from './metadata.ts';
 import { indexByTermCount } from './position.ts';
 import { ProducerPosition } from './producer-position.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reading and writing of variable-length data: a length, followed by that many bytes. */
-import type { AtomicBuffer } from '@aeron/core/portable';
+import type { AtomicBuffer } from '@aeron/core/internal-portable';
 import { getUint64Data, putInt64Data, putOctets } from './values.ts';
 
 /** How the length in front of data is encoded; `be` is big-endian. */

@@ -3,7 +3,7 @@
  * Everything that generated SBE messages share. A message object is a view of a range in a buffer, and holds no data of
  * its own. To move it to the next message, wrap it again.
  */
-import type { AtomicBuffer } from '@aeron/core/portable';
+import type { AtomicBuffer } from '@aeron/core/internal-portable';
 import { toHex } from '../base/flyweight.ts';
 
 export { NO_BUFFER, tooShort, tooShortFor } from '../base/flyweight.ts';

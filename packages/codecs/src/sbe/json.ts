@@ -2,7 +2,7 @@
 /**
  * Reads messages as JSON that loses no digit: 64-bit integers and decimals are strings, and enumerations have names.
  */
-import type { AtomicBuffer } from '@aeron/core/portable';
+import type { AtomicBuffer } from '@aeron/core/internal-portable';
 import { toHex } from '../base/flyweight.ts';
 import type {
   SbeDataLayout,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Routes received messages of one schema to a handler per message, after checking them. */
-import { AeronError, type AtomicBuffer } from '@aeron/core/portable';
+import { AeronError, type AtomicBuffer } from '@aeron/core/internal-portable';
 import type { SbeFlyweight } from './flyweight.ts';
 
 /** One message of a schema. */

@@ -3,7 +3,7 @@
  * Reading and writing of fixed fields for which AtomicBuffer has no method: 64-bit numbers of either byte order, text,
  * and arrays.
  */
-import type { AtomicBuffer } from '@aeron/core/portable';
+import type { AtomicBuffer } from '@aeron/core/internal-portable';
 
 const TWO_32 = 2 ** 32;
 

@@ -2,7 +2,7 @@
 /** For tests: a thread that appends to a shared log as fast as the limit allows. */
 
 import { AtomicBuffer } from '@aeron/core/internal';
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { exclusivePosition, openExclusive } from '../logbuffer/exclusive-append.ts';
 import { FRAME_ALIGNMENT } from '../logbuffer/frame-descriptor.ts';
 import { checkedPartsLength } from '../logbuffer/message-parts.ts';

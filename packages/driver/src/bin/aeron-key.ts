@@ -34,7 +34,7 @@ import {
   toError,
   versionOfText,
 } from '@aeron/core/internal';
-import { type ProgramCall, runProgram } from '@aeron/core/program';
+import { type ProgramCall, runProgram } from '@aeron/core/internal-program';
 import { readPrivateKey } from '../security/key-files.ts';
 import { KEY_LENGTH } from '../security/noise.ts';
 import { issueToken } from '../tools/issue-token.ts';

@@ -15,7 +15,7 @@ import {
   VERSION,
   VERSION_PARTS,
 } from '@aeron/core/internal';
-import { runProgram } from '@aeron/core/program';
+import { runProgram } from '@aeron/core/internal-program';
 import { driverSettings } from '../config/driver-config.ts';
 import { answerDriverProbes } from '../health/driver-health.ts';
 import { HEALTH_OPTION, healthSettings } from '../health/health-endpoint.ts';

@@ -11,7 +11,7 @@ import {
   type SettingsTable,
   settingsTable,
 } from '@aeron/core/internal';
-import { type ArgumentRow, type ProgramText, runProgram } from '@aeron/core/program';
+import { type ArgumentRow, type ProgramText, runProgram } from '@aeron/core/internal-program';
 import type { ToolCall } from '../tools/tool-call.ts';
 import { adviceFor, toolSettings } from '../tools/tool-call.ts';
 

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseIpAddress } from '@aeron/codecs/internal';
 import { type AeronError, isAeronError, type SocketAddress } from '@aeron/core/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import fc from 'fast-check';
 import { DefaultNameResolver, NAME_LOOKUP_TIMEOUT_NS } from '../naming/name-resolvers.ts';
 import { isWildcardAddress } from './ip-addresses.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { type CommandName, ErrorCode, LIMITS } from '@aeron/codecs/internal';
 import { NS_PER_MS } from '@aeron/core/internal';
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { variants } from '../../../../tests/support/variants.ts';
 import { ConductorHarness } from '../testing/conductor-harness.ts';
 

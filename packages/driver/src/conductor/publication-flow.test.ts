@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { FRAME, publicationFlowFixture, WINDOW } from '../testing/flow-fixtures.ts';
 import { type IpcLog, TERM_LENGTH } from '../testing/ipc-log.ts';
 

@@ -2,7 +2,7 @@
 
 import { readLogParameters, SETUP_GROUP_FLAG } from '@aeron/codecs/internal';
 import { CachedClock } from '@aeron/core/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { type DriverOptions, resolveDriverConfig } from '../config/driver-config.ts';
 import { ENDPOINT, NetworkScene } from '../testing/network-scene.ts';
 import { udpChannel } from '../testing/sender-harness.ts';

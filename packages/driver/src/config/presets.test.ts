@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseProperties, settableLimits } from '@aeron/core/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { driverSettings, resolveDriverConfig } from './driver-config.ts';
 import { socketBufferProblems, socketBufferWarnings } from './socket-buffer-limits.ts';
 

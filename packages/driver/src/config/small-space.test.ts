@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { resolveDriverConfig, smallSpaceWarnings } from './driver-config.ts';
 
 const MIB = 2 ** 20;

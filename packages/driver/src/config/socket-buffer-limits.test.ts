@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { isAeronError, nodePlatform, settableLimits } from '@aeron/core/internal';
-import { testLogger } from '@aeron/core/testing';
+import { testLogger } from '@aeron/core/internal-testing';
 import { probeSocketBuffers, type SocketBufferConfig } from './socket-buffer-limits.ts';
 
 const CONFIG: SocketBufferConfig = {

@@ -8,7 +8,7 @@ import {
   LIMIT_COUNTER_TYPE_ID,
   mapCncFile,
 } from '@aeron/codecs/internal';
-import { type CounterLabels, type CounterSample, registerPrometheusMetrics } from '@aeron/codecs/metrics';
+import { type CounterLabels, type CounterSample, registerPrometheusMetrics } from '@aeron/codecs/internal-metrics';
 import { CountersReader } from '@aeron/core';
 import { type OpenFile, type Platform, toError } from '@aeron/core/internal';
 

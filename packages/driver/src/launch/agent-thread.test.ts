@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createRingQueueMemory } from '@aeron/core/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { resolveDriverConfig } from '../config/driver-config.ts';
 import { QUEUE_NAMES, type QueueContents } from '../shared/driver-queues.ts';
 import { createStateMemory } from '../shared/state-table.ts';

@@ -19,7 +19,7 @@ import {
   nodePlatform,
   readErrorLog,
 } from '@aeron/core/internal';
-import { type SimulatedPlatform, SimulatedWorld, testLogger, warningLogger } from '@aeron/core/testing';
+import { type SimulatedPlatform, SimulatedWorld, testLogger, warningLogger } from '@aeron/core/internal-testing';
 import { describeUnless, NOT_POSIX } from '../../../../tests/support/skips.ts';
 import { MediaDriver } from './media-driver.ts';
 import type { MediaDriverOptions } from './media-driver-options.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { formatIpAddress } from '@aeron/codecs/internal';
 import { AgentTerminationError, AtomicBuffer } from '@aeron/core/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import fc from 'fast-check';
 import { GOSSIP_PORT, GossipWorld } from '../testing/gossip-harness.ts';
 import { MAX_CACHE_ENTRIES, MAX_NEIGHBORS } from './driver-name-resolver.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AtomicBuffer, CountersManager, type DatagramSocket } from '@aeron/core/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import type { NameResolution } from '../channels/name-resolver.ts';
 import { NO_DRIVER_EVENTS } from '../status/driver-events.ts';
 import { GOSSIP_DEFAULTS, GossipNode } from '../testing/gossip-harness.ts';

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Assembles archives from their counters and catalogs. */
 
+import { ARCHIVE_COUNTERS, RECORDING_KEY, readArchiveId, readRecordingCounterKey } from '@aeron/codecs/internal';
 import {
   RecordingState as EntryState,
   RECORDING_DESCRIPTOR_HEADER_STATE_OFFSET,
   RecordingDescriptorFlyweight,
-} from '@aeron/codecs/archive';
-import { ARCHIVE_COUNTERS, RECORDING_KEY, readArchiveId, readRecordingCounterKey } from '@aeron/codecs/internal';
+} from '@aeron/codecs/internal-archive';
 import type { Files, OpenFile } from '@aeron/core/internal';
 import type { CounterType } from './counter-table.ts';
 import type { ArchiveState, PublicationState, Reading, RecordingState } from './driver-state.ts';

@@ -4,9 +4,9 @@
  * and holds the server's error log.
  */
 
-import { ARCHIVE_MARK_SCHEMA, MarkFileHeaderFlyweight as ArchiveMark } from '@aeron/codecs/archive';
-import { CLUSTER_MARK_SCHEMA, MarkFileHeaderFlyweight as ClusterMark } from '@aeron/codecs/cluster';
 import { wrapMarkHeader } from '@aeron/codecs/internal';
+import { ARCHIVE_MARK_SCHEMA, MarkFileHeaderFlyweight as ArchiveMark } from '@aeron/codecs/internal-archive';
+import { CLUSTER_MARK_SCHEMA, MarkFileHeaderFlyweight as ClusterMark } from '@aeron/codecs/internal-cluster';
 import type { Files } from '@aeron/core/internal';
 import type { LoggedError } from './driver-state.ts';
 import { copyRange, copyUsed, ifReadable, withFile } from './file-copies.ts';

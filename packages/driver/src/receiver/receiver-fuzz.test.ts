@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Datagrams of all kinds from anyone, handed to a receiver by the thousand: it must count, bound and survive them. */
 import { AtomicBuffer } from '@aeron/core/internal';
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { BATCH_COUNT, FuzzSocket, plausibleForReceiver, pushMutated } from '../testing/datagram-fuzz.ts';
 import { dataFrame, MS, payloadOf, ReceiverHarness, TERM_LENGTH } from '../testing/receiver-harness.ts';
 import { MAX_CREATIONS_IN_PROGRESS } from './data-packet-dispatcher.ts';

@@ -4,7 +4,7 @@
  */
 import { computeTermOffsetFromPosition, FrameType, indexByPosition, TermCleaner } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { StaticDelayGenerator } from '../strategies/feedback-delay.ts';
 import { LossDetector } from '../strategies/loss-detector.ts';
 import {

@@ -9,7 +9,7 @@ import {
   Schedule,
   ThreadLocalQueue,
 } from '@aeron/core/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { ControlProtocolError } from '../channels/control-protocol-error.ts';
 import { settledResolution } from '../channels/name-resolver.ts';
 import { resolveDriverConfig } from '../config/driver-config.ts';

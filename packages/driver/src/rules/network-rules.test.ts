@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ChannelUri, ErrorCode } from '@aeron/codecs/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import fc from 'fast-check';
 import { type ErrorAnswer, errorAnswer } from '../channels/control-protocol-error.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';

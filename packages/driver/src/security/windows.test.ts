@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { TIMESTAMPS_KEPT, TimestampWindow } from './keyring.ts';
 import { REPLAY_WINDOW_LENGTH, ReplayWindow } from './link.ts';
 

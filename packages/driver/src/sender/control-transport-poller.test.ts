@@ -6,7 +6,7 @@ import {
   FrameType,
   RttMeasurementFlyweight,
 } from '@aeron/codecs/internal';
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
 import { FixedLossGenerator, type LossGenerator, RandomLossGenerator } from '../strategies/loss-generator.ts';
 import { TERM_LENGTH } from '../testing/ipc-log.ts';

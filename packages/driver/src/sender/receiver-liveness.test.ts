@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { MAX_LIVE_RECEIVERS, ReceiverLiveness } from './receiver-liveness.ts';
 
 const TIMEOUT_NS = 1000;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { STATUS_MESSAGE_SEND_SETUP_FLAG } from '@aeron/codecs/internal';
 import { CachedClock, type DatagramSocket } from '@aeron/core/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { routeIdOf } from '../channels/udp-channel.ts';
 import { ControlFrames } from '../receiver/control-frames.ts';
 import { SecureEnd, type TestKey, testKey } from '../testing/security-harness.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { cncFilePath, mapCncFile, SystemCounterId } from '@aeron/codecs/internal';
 import { CountersReader, formatErrorLog, ManyToOneRingBuffer } from '@aeron/core/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { resolveDriverConfig } from '../config/driver-config.ts';
 import { MediaDriver } from '../launch/media-driver.ts';
 import { cleanUpCrashedDriver } from './prepare-directory.ts';

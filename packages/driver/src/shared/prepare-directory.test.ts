@@ -2,7 +2,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { cncFilePath } from '@aeron/codecs/internal';
 import { DistinctErrorLog, isAeronError, ManyToOneRingBuffer } from '@aeron/core/internal';
-import { type SimulatedPlatform, SimulatedWorld, testLogger } from '@aeron/core/testing';
+import { type SimulatedPlatform, SimulatedWorld, testLogger } from '@aeron/core/internal-testing';
 import { type DriverOptions, resolveDriverConfig } from '../config/driver-config.ts';
 import { createCncFile, signalReady, signalShutdown } from './create-cnc-file.ts';
 import { prepareDirectory } from './prepare-directory.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { LossReportEntryFlyweight } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { resolveDriverConfig } from '../config/driver-config.ts';
 import { createLossReportFile, LossReport } from './loss-report.ts';
 

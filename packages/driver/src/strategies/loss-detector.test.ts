@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AtomicBuffer } from '@aeron/core/internal';
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { NO_DELAY, OptimalMulticastDelayGenerator, StaticDelayGenerator } from './feedback-delay.ts';
 import type { RebuildState } from './image-loss-detector.ts';
 import { LossDetector } from './loss-detector.ts';

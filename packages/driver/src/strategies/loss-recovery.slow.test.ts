@@ -5,7 +5,7 @@
  * side by side.
  */
 import { AtomicBuffer } from '@aeron/core/internal';
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { RetransmitHandler } from '../sender/retransmit-handler.ts';
 import { putFrame } from '../testing/term-frame.ts';
 import { StaticDelayGenerator } from './feedback-delay.ts';

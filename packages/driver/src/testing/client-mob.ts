@@ -3,7 +3,7 @@
  * Misbehaving clients: valid, invalid, mutated and random commands, and random writes to logs and counters. For tests.
  */
 import { COMMANDS, CommandId, type CommandName, type LogBuffers } from '@aeron/codecs/internal';
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { ConductorHarness, onlyEvent } from './conductor-harness.ts';
 
 const STREAMS = [1, 2, 3];

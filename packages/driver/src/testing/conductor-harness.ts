@@ -28,7 +28,7 @@ import {
   RING_BUFFER_TRAILER_LENGTH,
   ThreadLocalQueues,
 } from '@aeron/core/internal';
-import { type SimulatedHost, type SimulatedPlatform, SimulatedWorld, testLogger } from '@aeron/core/testing';
+import { type SimulatedHost, type SimulatedPlatform, SimulatedWorld, testLogger } from '@aeron/core/internal-testing';
 import { DriverConductor } from '../conductor/driver-conductor.ts';
 import { type DriverConfig, type DriverOptions, resolveDriverConfig } from '../config/driver-config.ts';
 import { allocateResolverCounters } from '../naming/resolver-counters.ts';

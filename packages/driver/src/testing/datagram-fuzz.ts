@@ -8,7 +8,7 @@ import {
   StatusMessageFlyweight,
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, type DatagramHandler, type DatagramSocket, UNBOUNDED_BURST } from '@aeron/core/internal';
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { TERM_LENGTH } from './ipc-log.ts';
 import { ipv4 } from './receiver-peer.ts';
 import {

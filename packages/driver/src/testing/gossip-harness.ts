@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Name resolvers of several drivers in a simulated network, with real counters. For tests. */
 import { AtomicBuffer, CountersManager } from '@aeron/core/internal';
-import type { SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
+import type { SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';
 import type { NameResolverAgent } from '../channels/name-resolver.ts';
 import { createNameResolver, type NameResolverConfig } from '../naming/create-name-resolver.ts';
 import { allocateResolverCounters, type ResolverCounterIds } from '../naming/resolver-counters.ts';

@@ -13,7 +13,7 @@ import {
 } from '@aeron/codecs/internal';
 import { createLog } from '@aeron/codecs/testing/test-log';
 import { AtomicBuffer, AtomicCounter, type SocketAddress, ThreadLocalQueue } from '@aeron/core/internal';
-import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
+import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import { ipcLogParameters } from '../conductor/log-parameters.ts';
 import type { ReceiverConfig } from '../config/agent-configs.ts';

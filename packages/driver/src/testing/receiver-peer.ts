@@ -19,7 +19,7 @@ import {
   StatusMessageFlyweight,
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, type DatagramSocket, type SocketAddress } from '@aeron/core/internal';
-import type { SimulatedPlatform } from '@aeron/core/testing';
+import type { SimulatedPlatform } from '@aeron/core/internal-testing';
 import { highWord, lowWord, type ReceiverReport } from '../strategies/flow-control.ts';
 import { TERM_LENGTH } from './ipc-log.ts';
 

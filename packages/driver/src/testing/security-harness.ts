@@ -3,7 +3,7 @@
 import type { KeyRole } from '@aeron/codecs/internal';
 import { encodeKey, formatPeer, formatPrivateKey, type PeerEntry } from '@aeron/codecs/internal';
 import { type Cryptography, NS_PER_MS, type Platform, type SocketAddress } from '@aeron/core/internal';
-import { type SeededRandom, SimulatedWorld, testLogger } from '@aeron/core/testing';
+import { type SeededRandom, SimulatedWorld, testLogger } from '@aeron/core/internal-testing';
 import { eachCounter } from '../resources/driver-security.ts';
 import { putMac } from '../security/handshake-macs.ts';
 import type { Audience, OwnKey } from '../security/keyring.ts';

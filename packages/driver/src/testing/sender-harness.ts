@@ -14,7 +14,7 @@ import {
 import { appendMessageExclusive } from '@aeron/codecs/testing/append';
 import { createLog } from '@aeron/codecs/testing/test-log';
 import { AtomicBuffer, AtomicCounter, type SocketAddress, ThreadLocalQueue } from '@aeron/core/internal';
-import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
+import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import { ipcLogParameters } from '../conductor/log-parameters.ts';
 import type { SenderConfig } from '../config/agent-configs.ts';

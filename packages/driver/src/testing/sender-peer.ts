@@ -15,7 +15,7 @@ import {
   SetupFlyweight,
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, type DatagramSocket, type SocketAddress } from '@aeron/core/internal';
-import type { SimulatedPlatform } from '@aeron/core/testing';
+import type { SimulatedPlatform } from '@aeron/core/internal-testing';
 import { TERM_LENGTH } from './ipc-log.ts';
 import { ipv4 } from './receiver-peer.ts';
 

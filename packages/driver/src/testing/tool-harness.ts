@@ -13,7 +13,7 @@ import {
   streamCounter,
 } from '@aeron/codecs/internal';
 import { CountersManager, DistinctErrorLog, ManyToOneRingBuffer } from '@aeron/core/internal';
-import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
+import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';
 import { type DriverConfig, resolveDriverConfig } from '../config/driver-config.ts';
 import { createCncFile, signalReady } from '../shared/create-cnc-file.ts';
 import { createLossReportFile, LossReport } from '../status/loss-report.ts';

@@ -4,7 +4,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { boolean, choice, EXIT_FAILURE, settingsTable } from '@aeron/core/internal';
-import { type Program, runProgram } from '@aeron/core/program';
+import { type Program, runProgram } from '@aeron/core/internal-program';
 import { GENERATED_MARK, generateSbe } from '../commands/generate.ts';
 import { printProgram } from './print.ts';
 import { advise, readIncludedFile, readSchemaFile } from './schema-files.ts';

@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { addAbortSignal } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { AeronError, boolean, settingsTable, size } from '@aeron/core/internal';
-import type { Program } from '@aeron/core/program';
+import type { Program } from '@aeron/core/internal-program';
 import { decodeMessages } from '../commands/decode.ts';
 import { readSchema } from '../schema/schema.ts';
 import { advise, readIncludedFile, readSchemaFile } from './schema-files.ts';

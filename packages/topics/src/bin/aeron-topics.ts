@@ -7,9 +7,9 @@
 import { once } from 'node:events';
 import { readFileSync, statSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { optimiseEarly } from '@aeron/cluster/launcher';
+import { optimiseEarly } from '@aeron/cluster/internal-launcher';
 import { ConfigurationError, findCommand } from '@aeron/core/internal';
-import { type Program, type ProgramCall, runProgram } from '@aeron/core/program';
+import { type Program, type ProgramCall, runProgram } from '@aeron/core/internal-program';
 import { CallError, type TokenSource, type TopicServerCalls } from '@aeron/typed';
 import { loadTypedToolProgram, servedMemberSettings } from '@aeron/typed/internal';
 import { connect, serve } from '../server/topic-server.ts';
@@ -27,7 +27,7 @@ const CONNECTION_OPTIONS: readonly OptionName[] = ['peers', 'standby', 'security
  * called, so that a member does not hold its code.
  */
 const OTHER_PROGRAMS: readonly { readonly name: string; load(): Promise<Program> }[] = [
-  { name: 'cluster-tool', load: async () => (await import('@aeron/cluster/tool')).clusterToolProgram },
+  { name: 'cluster-tool', load: async () => (await import('@aeron/cluster/internal-tool')).clusterToolProgram },
   { name: 'aeron-typed', load: loadTypedToolProgram },
 ];
 

@@ -5,7 +5,7 @@
  */
 import { resolve } from 'node:path';
 import { socketDefaults } from '@aeron/cluster/internal';
-import type { NodeSources } from '@aeron/cluster/launcher';
+import type { NodeSources } from '@aeron/cluster/internal-launcher';
 import { allowedSpace, randomAeronDirectory } from '@aeron/codecs/internal';
 import type { Logger } from '@aeron/core';
 import { type ErrorHandler, loggerOf, nodePlatform, passRecord } from '@aeron/core/internal';

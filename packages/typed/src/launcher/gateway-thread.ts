@@ -4,7 +4,7 @@
  * unauthenticated traffic can't delay the member. See docs/internals/typed-services.md#the-gateway.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type NodeReporting, type NodeSources, type Part, sessionSettings } from '@aeron/cluster/launcher';
+import { type NodeReporting, type NodeSources, type Part, sessionSettings } from '@aeron/cluster/internal-launcher';
 import { AeronError } from '@aeron/core';
 import { ComponentLogger, nodePlatform, resolveSettings, startServerThread, threadModule } from '@aeron/core/internal';
 import { inspectKeys, securitySettings } from '@aeron/driver/internal';

@@ -6,7 +6,7 @@
 
 import type { ClusterClient } from '@aeron/cluster';
 import type { AeronCluster } from '@aeron/cluster/low-level';
-import type { RelayCode as CodecRelayCode, RelayEventFields } from '@aeron/codecs/cluster';
+import type { RelayCode as CodecRelayCode, RelayEventFields } from '@aeron/codecs/internal-cluster';
 import { AeronError, isAeronError } from '@aeron/core';
 import { type CallErrorCode, messageOf } from '@aeron/thin-client/internal';
 import type { RelayHost, Upstream, UpstreamListener } from '../gateway/relay/relay-dependencies.ts';

@@ -30,7 +30,7 @@ import {
   startRestartable,
   trimWhenIdle,
   withNodeDefaults,
-} from '@aeron/cluster/launcher';
+} from '@aeron/cluster/internal-launcher';
 import { allowedSpace, defaultAeronDirectory } from '@aeron/codecs/internal';
 import { AeronError, ConfigurationError, type ErrorHandler, isAeronError, type Logger } from '@aeron/core';
 import {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The default term lengths of a typed service and its clients. */
-import type { NodeSources } from '@aeron/cluster/launcher';
+import type { NodeSources } from '@aeron/cluster/internal-launcher';
 import { fittingTermLength } from '@aeron/codecs/internal';
 
 /**

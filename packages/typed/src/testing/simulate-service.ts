@@ -11,7 +11,7 @@ import {
   simulate,
 } from '@aeron/cluster/testing';
 import { millisecondsOf } from '@aeron/core/internal';
-import type { SeededRandom } from '@aeron/core/testing';
+import type { SeededRandom } from '@aeron/core/internal-testing';
 import { CallError, type Definition, type ReadonlyTables, type Shape } from '@aeron/thin-client';
 import { openClient, type ServiceClient, type StandbyClient } from '../client/open-client.ts';
 import type { MemberCredentials } from '../service/announcer.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands of aeron-typed: those for typed services, and all those of cluster-tool. */
-import { CLUSTER_COMMANDS, type CommandRow, withMark } from '@aeron/cluster/tool';
+import { CLUSTER_COMMANDS, type CommandRow, withMark } from '@aeron/cluster/internal-tool';
 import { compare } from './compare.ts';
 import { inspect } from './inspect.ts';
 import { holdFeatureLevel, setServiceLimit } from './service-commands.ts';

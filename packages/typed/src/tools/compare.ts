@@ -5,7 +5,7 @@
  */
 
 import type { Cluster } from '@aeron/cluster';
-import { type ClusterToolCall, fail, StoredLog, toPositionOf } from '@aeron/cluster/tool';
+import { type ClusterToolCall, fail, StoredLog, toPositionOf } from '@aeron/cluster/internal-tool';
 import { AeronError, EXIT_SUCCESS } from '@aeron/core/internal';
 import { failureText, type Rules, versionsOf } from '@aeron/thin-client/internal';
 import { Replies } from '../machine/replies.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `inspect`: the tables of a typed service at any retained position, or its past calls. */
 
-import { type ClusterToolCall, type ReplayStart, StoredLog, toPositionOf } from '@aeron/cluster/tool';
+import { type ClusterToolCall, type ReplayStart, StoredLog, toPositionOf } from '@aeron/cluster/internal-tool';
 import { AeronError, ConfigurationError, EXIT_SUCCESS, type Files } from '@aeron/core/internal';
 import { failureText } from '@aeron/thin-client/internal';
 import { readSections } from '../machine/sections.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The command line of aeron-typed. Its commands are in commands.ts. */
-import { clusterToolProgram, readToolArguments, TOOL_OPTIONS } from '@aeron/cluster/tool';
-import type { Program } from '@aeron/core/program';
+import { clusterToolProgram, readToolArguments, TOOL_OPTIONS } from '@aeron/cluster/internal-tool';
+import type { Program } from '@aeron/core/internal-program';
 import { parentOutput, runInChild } from '../launcher/separate-output.ts';
 import { COMMANDS } from './commands.ts';
 import { typedToolSettings } from './tool-call.ts';

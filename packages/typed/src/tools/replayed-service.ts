@@ -22,9 +22,9 @@ import {
   type SessionEgress,
   scratchDirectoryOf,
   serviceModuleOf,
-} from '@aeron/cluster/tool';
-import { CLUSTER_SCHEMA, ClusterTimeUnit, SessionMessageHeaderFlyweight } from '@aeron/codecs/cluster';
+} from '@aeron/cluster/internal-tool';
 import { refuseNewerMessage } from '@aeron/codecs/internal';
+import { CLUSTER_SCHEMA, ClusterTimeUnit, SessionMessageHeaderFlyweight } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, importConfigured, resolveSettings } from '@aeron/core/internal';
 import { currentTracer, type Definition, hasContext, parentOf, type Rules } from '@aeron/thin-client/internal';

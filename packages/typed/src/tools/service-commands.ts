@@ -5,7 +5,7 @@
  */
 
 import { ClusterClient } from '@aeron/cluster/client';
-import { type ClusterToolCall, fail, fieldsText, queryMembers, withNode } from '@aeron/cluster/tool';
+import { type ClusterToolCall, fail, fieldsText, queryMembers, withNode } from '@aeron/cluster/internal-tool';
 import { EXIT_SUCCESS, isAeronError, NS_PER_MS } from '@aeron/core/internal';
 import { CallError, Calls, MAX_LIST_LENGTH, neededHeap, setLimit } from '@aeron/thin-client/internal';
 import { transportOf } from '../client/open-client.ts';

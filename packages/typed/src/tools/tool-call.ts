@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The settings of aeron-typed, and the context of its commands. */
 import { clusterToolSettings } from '@aeron/cluster/internal';
-import type { ClusterToolCall } from '@aeron/cluster/tool';
+import type { ClusterToolCall } from '@aeron/cluster/internal-tool';
 import { integer, type SettingsConfig, settingsTable } from '@aeron/core/internal';
 
 /** Every setting of aeron-typed: those of cluster-tool, and one more. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** aeron-typed as a library. */
 import type { ClusterToolDependencies } from '@aeron/cluster';
-import { createToolCall, runCommand } from '@aeron/cluster/tool';
+import { createToolCall, runCommand } from '@aeron/cluster/internal-tool';
 import type { SettingsOptions } from '@aeron/core/internal';
 import { COMMANDS } from './commands.ts';
 import { type TypedToolCall, typedToolSettings } from './tool-call.ts';

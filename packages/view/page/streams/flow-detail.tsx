@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One stream: all its positions on one scale, its flow control, and its plots. */
-import { backlogOf, bytesText, clientText, durationText, type Flow } from '@aeron/driver/findings';
+import { backlogOf, bytesText, clientText, durationText, type Flow } from '@aeron/driver/internal-findings';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { Card, Info, numberText, percent, rateText, Table } from '../parts.tsx';
 import { Plot } from '../plot.tsx';

@@ -8,7 +8,7 @@ import {
   type Flow,
   type FlowReader,
   LASTING_MS,
-} from '@aeron/driver/findings';
+} from '@aeron/driver/internal-findings';
 import type { Scene } from '../scene.ts';
 import { purposeOf, relevanceOf } from './purpose.ts';
 

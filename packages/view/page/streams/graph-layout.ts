@@ -7,7 +7,7 @@ import {
   type Flow,
   LASTING_MS,
   processText,
-} from '@aeron/driver/findings';
+} from '@aeron/driver/internal-findings';
 import type { Scene } from '../scene.ts';
 import { culpritOf, stateOf } from './flow-info.ts';
 

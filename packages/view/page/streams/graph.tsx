@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Publishers, streams and subscribers. Lines are wider for higher rates, and move while data flows. */
-import type { Flow } from '@aeron/driver/findings';
+import type { Flow } from '@aeron/driver/internal-findings';
 import { channelText, rateText } from '../parts.tsx';
 import type { Scene } from '../scene.ts';
 import { stateOf, titleOf } from './flow-info.ts';

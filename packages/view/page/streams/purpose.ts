@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Tells the streams that clusters and archives need for themselves from those of the user. */
-import { channelParameter, type Flow } from '@aeron/driver/findings';
+import { channelParameter, type Flow } from '@aeron/driver/internal-findings';
 
 /** The default stream ids. A user may choose the same ids, so they count only if such a server is at one end. */
 export const CLUSTER_STREAMS: Readonly<Record<number, string>> = {

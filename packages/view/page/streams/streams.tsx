@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The tab of streams: totals, the graph, and the positions. */
-import { backlogOf, bytesText, type Flow } from '@aeron/driver/findings';
+import { backlogOf, bytesText, type Flow } from '@aeron/driver/internal-findings';
 import { useState } from 'preact/hooks';
 import { Card, channelText, Empty, frequencyText, numberText, percent, rateText, sizeText, Table } from '../parts.tsx';
 import { Plot } from '../plot.tsx';

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The program aeron-view: serves the page until it is stopped. */
 import { once } from 'node:events';
-import { runProgram } from '@aeron/core/program';
+import { runProgram } from '@aeron/core/internal-program';
 import { AeronView } from '../http/aeron-view.ts';
 import { viewSettings } from '../http/view-settings.ts';
 

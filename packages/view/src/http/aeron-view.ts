@@ -7,7 +7,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Logger } from '@aeron/core';
 import { AeronError, ComponentLogger, nodePlatform, quietLogger, resolveSettings, toError } from '@aeron/core/internal';
-import { MachineObserver } from '@aeron/driver/observe';
+import { MachineObserver } from '@aeron/driver/internal-observe';
 import { getRequestListener } from '@hono/node-server';
 import { Hono } from 'hono';
 import { secureHeaders } from 'hono/secure-headers';

@@ -4,8 +4,8 @@
  * triggers them.
  */
 import { NS_PER_MS, type Platform } from '@aeron/core/internal';
-import { clustersOf, type DriverState } from '@aeron/driver/findings';
-import type { MachineObserver } from '@aeron/driver/observe';
+import { clustersOf, type DriverState } from '@aeron/driver/internal-findings';
+import type { MachineObserver } from '@aeron/driver/internal-observe';
 import { flowOfSeries, measure } from '../snapshot/series.ts';
 import {
   HOUR_MS,

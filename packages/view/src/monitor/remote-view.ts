@@ -2,7 +2,7 @@
 /** Fetches the drivers of another machine from its view. That view is not trusted. */
 
 import { AeronError, toError } from '@aeron/core/internal';
-import type { DriverState } from '@aeron/driver/findings';
+import type { DriverState } from '@aeron/driver/internal-findings';
 import { parseDrivers } from '../snapshot/snapshot-schema.ts';
 
 const ANSWER_TIMEOUT_MS = 10_000;

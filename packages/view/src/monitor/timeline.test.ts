@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { DriverState } from '@aeron/driver/findings';
+import type { DriverState } from '@aeron/driver/internal-findings';
 import { Timeline } from './monitor.ts';
 
 function leaderIn(termId: number): DriverState[] {

@@ -4,7 +4,7 @@
  * finds them all. So all such text is replaced. Equal texts get equal replacements, so the relations in the snapshot
  * stay visible.
  */
-import type { ClientState, DriverState, StreamState } from '@aeron/driver/findings';
+import type { ClientState, DriverState, StreamState } from '@aeron/driver/internal-findings';
 import type { Snapshot } from './snapshot.ts';
 
 const REMOVED = '(removed)';

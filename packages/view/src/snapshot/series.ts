@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The values that have plots. A series is named `<kind> <owner> <measure>`. */
-import { backlogOf, clustersOf, type DriverState, flowsOf } from '@aeron/driver/findings';
+import { backlogOf, clustersOf, type DriverState, flowsOf } from '@aeron/driver/internal-findings';
 
 const PLOTTED_RATES = [
   'BYTES_SENT',

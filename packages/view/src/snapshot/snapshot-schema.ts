@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Validates snapshot files and the answers of other views. Unknown properties are dropped. */
-import type { DriverState } from '@aeron/driver/findings';
+import type { DriverState } from '@aeron/driver/internal-findings';
 import * as v from 'valibot';
 import { PHASES, SNAPSHOT_FORMAT, type Snapshot } from './snapshot.ts';
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Everything that the page shows. The server sends it, and a snapshot file holds it. */
-import type { DriverState, MemberState } from '@aeron/driver/findings';
+import type { DriverState, MemberState } from '@aeron/driver/internal-findings';
 
 export const SNAPSHOT_FORMAT = 'aeron-view/1';
 

@@ -8,7 +8,7 @@ import {
   type RecordingDescriptorFields,
   type RecordingSignalEventFields,
   type RecordingSubscriptionDescriptorFields,
-} from '@aeron/codecs/archive';
+} from '@aeron/codecs/internal-archive';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AtomicBuffer } from '@aeron/core';
 import { CONTROL_STREAM_ID, type Int64, type Request } from './steps.ts';

@@ -6,7 +6,7 @@
  */
 import { rmSync } from 'node:fs';
 import { inspect, isDeepStrictEqual } from 'node:util';
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { JAVA_AERON_VERSION, NEWEST_VERSION } from '../../support/java-versions.ts';
 import { type ArchiveKind, startArchive } from '../support/archives.ts';
 import { ObservedArchive } from './observed-archive.ts';

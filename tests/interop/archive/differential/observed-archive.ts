@@ -2,7 +2,7 @@
 /** Takes a step on one archive, waits until all that its answers promise has happened, and describes the result. */
 import { RecordingPos } from '@aeron/archive/low-level';
 import { Aeron, type ExclusivePublication } from '@aeron/client';
-import { ControlResponseCode, RecordingSignal } from '@aeron/codecs/archive';
+import { ControlResponseCode, RecordingSignal } from '@aeron/codecs/internal-archive';
 import type { InteropArchive } from '../support/archives.ts';
 import { awaitAll, ControlLink, correlationIdOf, type Message } from './control-link.ts';
 import { ObservedDirectory } from './observed-directory.ts';

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Aeron } from '@aeron/client';
-import { MarkFileHeaderFlyweight } from '@aeron/codecs/archive';
+import { MarkFileHeaderFlyweight } from '@aeron/codecs/internal-archive';
 import { AtomicBuffer, type MappedFile, readErrorLog } from '@aeron/core/internal';
 
 const FILE_TIME_RESOLUTION_MS = 20;

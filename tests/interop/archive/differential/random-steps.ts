@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Chooses the next step from a seed. Most values are near a limit of a recording; some are invalid. */
-import type { SeededRandom } from '@aeron/core/testing';
+import type { SeededRandom } from '@aeron/core/internal-testing';
 import { isComparable } from './known-differences.ts';
 import {
   CONTROL_STREAM_ID,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The steps that both archives get, and the state from which the next step is chosen. */
-import type { ARCHIVE_SCHEMA, RecordingDescriptorFields } from '@aeron/codecs/archive';
+import type { ARCHIVE_SCHEMA, RecordingDescriptorFields } from '@aeron/codecs/internal-archive';
 
 export const TERM_LENGTH = 65_536;
 export const SEGMENT_LENGTH = 2 * TERM_LENGTH;

@@ -3,7 +3,7 @@
  * The messages of an archive as lines, without what each archive chooses for itself: times, and ids other than of
  * recordings.
  */
-import { ControlResponseCode, RecordingSignal } from '@aeron/codecs/archive';
+import { ControlResponseCode, RecordingSignal } from '@aeron/codecs/internal-archive';
 import { correlationIdOf, type Message } from './control-link.ts';
 import { comparableText } from './known-differences.ts';
 import { type Int64, NONE } from './steps.ts';

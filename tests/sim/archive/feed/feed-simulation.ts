@@ -10,7 +10,7 @@
 import { ArchiveClient } from '@aeron/archive';
 import { ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import { delay } from '@aeron/client/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import type { Properties } from '../../../settings/row.ts';
 import { RunLog } from '../../run-log.ts';
 import type { SimulatedRun } from '../../scenarios.ts';

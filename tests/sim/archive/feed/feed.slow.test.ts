@@ -8,7 +8,7 @@ import {
 } from '@aeron/archive';
 import { ARCHIVE_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import { BACK_PRESSURED, CLOSED, Publication } from '@aeron/client';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { SEED } from '../../../support/seed.ts';
 import { runSeeds } from '../../run-seeds.ts';
 import { Machine, VAULT } from './machine.ts';

@@ -2,7 +2,7 @@
 /** A simulated machine with a media driver, and perhaps an archive. Each is a process that can stop, die and return. */
 import { Archive, type ArchiveClientOptions } from '@aeron/archive';
 import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, type ArchiveStage } from '@aeron/archive/testing/archive-stage';
-import { type SimulatedPlatform, testLogger, wokenPlatform } from '@aeron/core/testing';
+import { type SimulatedPlatform, testLogger, wokenPlatform } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 
 /** The machine of the archive. */

@@ -3,7 +3,7 @@
 import { ArchiveClient, type ArchiveClientOptions, type Checkpoint, FollowError, FROM_START } from '@aeron/archive';
 import { PersistentSubscription } from '@aeron/archive/low-level';
 import { delay } from '@aeron/client/internal';
-import type { SeededRandom, SimulatedPlatform } from '@aeron/core/testing';
+import type { SeededRandom, SimulatedPlatform } from '@aeron/core/internal-testing';
 import { Violation } from '../archive-application.ts';
 import type { Accepted, FeedHistory, Promised } from './feed-history.ts';
 import type { Ending, Machine } from './machine.ts';

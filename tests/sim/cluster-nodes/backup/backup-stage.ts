@@ -9,7 +9,7 @@ import {
   type ClusterToolOptions,
 } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, type SimulationOptions, simulate } from '@aeron/cluster/testing';
-import { testLogger } from '@aeron/core/testing';
+import { testLogger } from '@aeron/core/internal-testing';
 import { createTally } from '../tally-service.ts';
 
 type Tally = ReturnType<typeof createTally>;

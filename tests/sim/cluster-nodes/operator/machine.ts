@@ -6,7 +6,7 @@ import { formatClusterMembers, memberAt } from '@aeron/cluster/config/cluster-me
 import type { MemberConfiguration } from '@aeron/cluster/consensus/addresses';
 import { type MemberRecord, readNewestCopy } from '@aeron/cluster/files/member-record';
 import type { FileCopy, SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
-import type { SimulatedPlatform } from '@aeron/core/testing';
+import type { SimulatedPlatform } from '@aeron/core/internal-testing';
 import type { TypedTool } from '@aeron/typed/tool';
 import { PROPERTIES } from '../backup/backup-stage.ts';
 import type { WriteList } from './writes.ts';

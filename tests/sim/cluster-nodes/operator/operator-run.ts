@@ -6,7 +6,7 @@
 
 import { createHash } from 'node:crypto';
 import { SimulationFailure, simulate } from '@aeron/cluster/testing';
-import { MemoryPool } from '@aeron/core/testing';
+import { MemoryPool } from '@aeron/core/internal-testing';
 import type { Properties } from '../../../settings/row.ts';
 import type { SimulatedRun } from '../../scenarios.ts';
 import type { RunSummary } from '../../simulation.ts';

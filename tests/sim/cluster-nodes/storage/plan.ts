@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a seed of the scenario `storage` does. */
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 
 /** A segment of the log, and the log between two snapshots. All lengths keep the proportions of the defaults. */
 export const UNIT_LENGTH = 256 * 1024;

@@ -2,7 +2,7 @@
 /** A server with topics, events and timers, and the application that uses it. */
 
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
-import type { SimulatedPlatform } from '@aeron/core/testing';
+import type { SimulatedPlatform } from '@aeron/core/internal-testing';
 import type { Topic } from '@aeron/topics';
 import { CallError, type Definition, defineService, type ServiceClient, table } from '@aeron/typed';
 import type { ServiceSimulation } from '@aeron/typed/testing';

@@ -7,7 +7,7 @@
 
 import { createHash } from 'node:crypto';
 import { SimulationFailure } from '@aeron/cluster/testing';
-import { MemoryPool } from '@aeron/core/testing';
+import { MemoryPool } from '@aeron/core/internal-testing';
 import { simulateService } from '@aeron/typed/testing';
 import type { Properties } from '../../../settings/row.ts';
 import { requireCorrect } from '../../../support/topics/checker.ts';

@@ -3,7 +3,7 @@
 import { ClusterTool } from '@aeron/cluster';
 import type { FaultName, SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { ChannelUri } from '@aeron/codecs/internal';
-import type { SeededRandom } from '@aeron/core/testing';
+import type { SeededRandom } from '@aeron/core/internal-testing';
 import type { Vandal } from './vandal.ts';
 
 interface Target {

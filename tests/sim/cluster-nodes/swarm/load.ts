@@ -6,7 +6,7 @@ import { sessionSettings } from '@aeron/cluster/config/session-settings';
 import { UNITS_PER_MS } from '@aeron/cluster/state/cluster-clock';
 import type { SimulatedCluster } from '@aeron/cluster/testing';
 import { resolveSettings } from '@aeron/core/internal';
-import type { SeededRandom } from '@aeron/core/testing';
+import type { SeededRandom } from '@aeron/core/internal-testing';
 import type { Plan } from './plan.ts';
 
 const CALM_PAUSE_MS = 300;

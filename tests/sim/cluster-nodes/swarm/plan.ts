@@ -3,7 +3,7 @@
  * What a seed chooses before its run. Each run has only some kinds of fault, so that these meet each other often
  * (Groce et al., "Swarm Testing", ISSTA 2012). A setting that is not named here has the default that ships.
  */
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { ACCIDENT_KINDS, type AccidentKind } from './accidents.ts';
 import { FAULT_KINDS, type FaultKind } from './faults.ts';
 

@@ -3,7 +3,7 @@
 
 import { createHash } from 'node:crypto';
 import { type SimulatedCluster, SimulationFailure, simulate } from '@aeron/cluster/testing';
-import { MemoryPool } from '@aeron/core/testing';
+import { MemoryPool } from '@aeron/core/internal-testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
 import type { Properties } from '../../../settings/row.ts';
 import { expectNoVerdict, verdictsOn } from '../../advice/judge.ts';

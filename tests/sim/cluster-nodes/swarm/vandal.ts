@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Damages files. It knows nothing about their formats, so it also finds the files that are added later. */
 import type { FileCopy, SimulatedNode } from '@aeron/cluster/testing';
-import type { SeededRandom } from '@aeron/core/testing';
+import type { SeededRandom } from '@aeron/core/internal-testing';
 
 const BLOCK_LENGTHS = [512, 512, 4096];
 

@@ -6,7 +6,7 @@
 
 import { createHash } from 'node:crypto';
 import { SimulationFailure } from '@aeron/cluster/testing';
-import { MemoryPool, SeededRandom, type SimulatedPlatform } from '@aeron/core/testing';
+import { MemoryPool, SeededRandom, type SimulatedPlatform } from '@aeron/core/internal-testing';
 import { type TopicClient, topicService } from '@aeron/topics';
 import { simulateService } from '@aeron/typed/testing';
 import type { Properties } from '../../../settings/row.ts';

@@ -3,8 +3,8 @@
 
 import type { ExclusivePublication, Subscription } from '@aeron/client';
 import { ControlledAction, ControlledFragmentAssembler } from '@aeron/client/low-level';
-import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
 import { channelsWithAeronUnits } from '@aeron/codecs/internal';
+import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
 import { type SbeHandlers, type SbeMessageOf, SbeRouter } from '@aeron/codecs/sbe';
 import { AtomicBuffer } from '@aeron/core/internal';
 

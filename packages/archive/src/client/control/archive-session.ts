@@ -6,13 +6,13 @@
  */
 
 import type { Aeron, Subscription } from '@aeron/client';
+import { ChannelUri } from '@aeron/codecs/internal';
 import {
   ControlResponseCode,
   type ControlResponseFlyweight,
   type PositionReportFlyweight,
   type StorageSpaceEventFlyweight,
-} from '@aeron/codecs/archive';
-import { ChannelUri } from '@aeron/codecs/internal';
+} from '@aeron/codecs/internal-archive';
 import { AeronError } from '@aeron/core/internal';
 import { hasControlSessionCounter } from '../../common/archive-counters.ts';
 import {

@@ -10,8 +10,12 @@
 import type { Aeron, ExclusivePublication, Subscription } from '@aeron/client';
 import { addPublication, addSubscription, type PendingResource, RETRY_SOON } from '@aeron/client/internal';
 import { ControlledAction, NULL_VALUE } from '@aeron/client/low-level';
-import { type ChallengeFlyweight, ControlResponseCode, type ControlResponseFlyweight } from '@aeron/codecs/archive';
 import { ChannelUri, connectionAdvice } from '@aeron/codecs/internal';
+import {
+  type ChallengeFlyweight,
+  ControlResponseCode,
+  type ControlResponseFlyweight,
+} from '@aeron/codecs/internal-archive';
 import { AeronError, COMMIT, NS_PER_MS, VERSION, widenTexts } from '@aeron/core/internal';
 import { ArchiveError, archiveErrorCode } from '../../common/archive-error.ts';
 import { PROTOCOL_VERSION } from '../../common/protocol-version.ts';

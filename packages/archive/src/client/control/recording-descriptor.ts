@@ -10,7 +10,7 @@ import {
   type RecordingSignalEventFlyweight,
   type RecordingSubscriptionDescriptorFields,
   type RecordingSubscriptionDescriptorFlyweight,
-} from '@aeron/codecs/archive';
+} from '@aeron/codecs/internal-archive';
 
 /** The fields of a response that only serve to match it to its request. */
 type RequestFields = 'controlSessionId' | 'correlationId';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Options and results of `applyRetention`. */
 import { NULL_VALUE } from '@aeron/client/low-level';
-import type { RetentionResultFlyweight } from '@aeron/codecs/archive';
+import type { RetentionResultFlyweight } from '@aeron/codecs/internal-archive';
 import { AeronError, bytesOf, type Duration, millisecondsOf, type Size } from '@aeron/core/internal';
 import type { ArchiveRequestFields } from './archive-proxy.ts';
 

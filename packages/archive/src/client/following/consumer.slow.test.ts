@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { variants } from '../../../../../tests/support/variants.ts';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
 import { ArchiveClient } from '../archive-client.ts';

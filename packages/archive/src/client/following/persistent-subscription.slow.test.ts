@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What applications of Java's PersistentSubscription rely on. */
 import { ARCHIVE_COUNTERS, DRIVER_COUNTERS } from '@aeron/codecs/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import type { MediaDriverOptions } from '@aeron/driver';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
 import { ArchiveClient } from '../archive-client.ts';

@@ -4,7 +4,11 @@
  * are only hints: ask for the position of a recording to be sure that something is stored.
  */
 import type { Subscription } from '@aeron/client';
-import type { RecordingProgressFields, RecordingStartedFields, RecordingStoppedFields } from '@aeron/codecs/archive';
+import type {
+  RecordingProgressFields,
+  RecordingStartedFields,
+  RecordingStoppedFields,
+} from '@aeron/codecs/internal-archive';
 import { ControlStream } from '../control/archive-proxy.ts';
 
 /**

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Starts recordings and waits until they have begun, so that nothing that is published afterwards is missing. */
 
-import { SourceLocation } from '@aeron/codecs/archive';
 import { ChannelUri } from '@aeron/codecs/internal';
+import { SourceLocation } from '@aeron/codecs/internal-archive';
 import { AeronError, millisecondsOf, NS_PER_MS } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';

@@ -6,6 +6,7 @@
  * @source aeron-archive/ArchiveMarkFile
  */
 
+import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import {
   ARCHIVE_MARK_SCHEMA,
   MARK_FILE_HEADER_ACTIVITY_TIMESTAMP_OFFSET,
@@ -13,8 +14,7 @@ import {
   MARK_FILE_HEADER_START_TIMESTAMP_OFFSET,
   MARK_FILE_HEADER_VERSION_OFFSET,
   MarkFileHeaderFlyweight,
-} from '@aeron/codecs/archive';
-import { formatVersion, majorVersion } from '@aeron/codecs/internal';
+} from '@aeron/codecs/internal-archive';
 import type { AtomicBuffer } from '@aeron/core';
 import type { MarkFile, MarkFileLayout, MarkFileOptions } from '@aeron/core/internal';
 import { SCHEMA_ID_OFFSET } from '@aeron/core/internal';

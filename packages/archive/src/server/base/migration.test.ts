@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { archiveEvents, findEvents } from '@aeron/codecs/internal';
-import { SimulatedWorld, testLogger } from '@aeron/core/testing';
+import { SimulatedWorld, testLogger } from '@aeron/core/internal-testing';
 import { segmentFileName } from '../../common/segment-files.ts';
 import { resolveArchiveConfig } from '../../config/archive-config.ts';
 import type { NewRecording } from '../../storage/recording-descriptor.ts';

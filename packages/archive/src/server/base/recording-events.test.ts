@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { SourceLocation } from '@aeron/codecs/archive';
+import { SourceLocation } from '@aeron/codecs/internal-archive';
 import { RecordingEventsAdapter } from '../../client/recording/recording-events-adapter.ts';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';

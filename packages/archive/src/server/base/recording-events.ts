@@ -10,7 +10,7 @@ import {
   RecordingProgressFlyweight,
   RecordingStartedFlyweight,
   RecordingStoppedFlyweight,
-} from '@aeron/codecs/archive';
+} from '@aeron/codecs/internal-archive';
 import { AtomicBuffer } from '@aeron/core';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import type { Session } from './sessions.ts';

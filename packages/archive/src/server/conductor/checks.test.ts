@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { testLogger } from '@aeron/core/testing';
+import { testLogger } from '@aeron/core/internal-testing';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
 
 const messagesOf = (stage: ArchiveStage): string[] => stage.errors.map(({ message }) => message);

@@ -6,7 +6,7 @@ import {
   type SessionProxy,
   SimpleAuthenticator,
 } from '@aeron/client/low-level';
-import { ARCHIVE_SCHEMA, ControlResponseCode } from '@aeron/codecs/archive';
+import { ARCHIVE_SCHEMA, ControlResponseCode } from '@aeron/codecs/internal-archive';
 import { AtomicBuffer } from '@aeron/core';
 import { archiveErrorCode } from '../../common/archive-error.ts';
 import { ArchiveStage } from '../../testing/archive-stage.ts';

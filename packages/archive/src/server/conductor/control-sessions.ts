@@ -9,13 +9,6 @@ import type { Image, Subscription } from '@aeron/client';
 import { PeerReader } from '@aeron/client/internal';
 import { ALLOW_ALL, ControlledAction } from '@aeron/client/low-level';
 import {
-  ARCHIVE_SCHEMA,
-  type AuthConnectRequestFlyweight,
-  type ChallengeResponseFlyweight,
-  type CloseSessionRequestFlyweight,
-  type ConnectRequestFlyweight,
-} from '@aeron/codecs/archive';
-import {
   type archiveEvents,
   ChannelUri,
   hasTransportSecurity,
@@ -24,6 +17,13 @@ import {
   PeerQuotas,
   uriParameter,
 } from '@aeron/codecs/internal';
+import {
+  ARCHIVE_SCHEMA,
+  type AuthConnectRequestFlyweight,
+  type ChallengeResponseFlyweight,
+  type CloseSessionRequestFlyweight,
+  type ConnectRequestFlyweight,
+} from '@aeron/codecs/internal-archive';
 import { type SbeFlyweight, type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, type AtomicBuffer } from '@aeron/core';
 import { type Job, toError } from '@aeron/core/internal';

@@ -4,7 +4,7 @@
  * it. A new request does not compile until it has a row here. See docs/internals/archive.md#rights.
  */
 import type { AuthorisationSubject } from '@aeron/client/low-level';
-import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
+import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
 import type { Catalog } from '../../storage/catalog.ts';
 import { knownRecording } from '../rules/recording-rules.ts';
 import { ownedOf, type Rights, subjectOf } from '../rules/rights.ts';

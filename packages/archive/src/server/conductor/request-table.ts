@@ -5,6 +5,7 @@
  * Errors are sent to the client.
  */
 
+import { ChannelUri } from '@aeron/codecs/internal';
 import {
   type ARCHIVE_SCHEMA,
   type BoundedReplayRequestFlyweight,
@@ -16,8 +17,7 @@ import {
   type StartRecordingRequestFlyweight,
   type TaggedReplicateRequestFlyweight,
   type UpdateChannelRequestFlyweight,
-} from '@aeron/codecs/archive';
-import { ChannelUri } from '@aeron/codecs/internal';
+} from '@aeron/codecs/internal-archive';
 import type { SbeMessageOf } from '@aeron/codecs/sbe';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { clusterRetentionProblem } from '../../config/recording-settings.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
-import { testLogger } from '@aeron/core/testing';
+import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
+import { testLogger } from '@aeron/core/internal-testing';
 import { ArchiveClient } from '../../client/archive-client.ts';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';

@@ -6,7 +6,7 @@
  */
 
 import { NULL_VALUE } from '@aeron/client/low-level';
-import { type RetentionRequestFlyweight, RetentionResultFlyweight } from '@aeron/codecs/archive';
+import { type RetentionRequestFlyweight, RetentionResultFlyweight } from '@aeron/codecs/internal-archive';
 import { type ComponentLogger, type LogCode, NS_PER_MS, toError } from '@aeron/core/internal';
 import { segmentBasePosition } from '../../common/segment-files.ts';
 import type { ArchiveConfig } from '../../config/archive-config.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ChannelUri } from '@aeron/codecs';
-import { RecordingSignal } from '@aeron/codecs/archive';
+import { RecordingSignal } from '@aeron/codecs/internal-archive';
 import { ARCHIVE_ERROR_CODES } from '../../common/archive-error.ts';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';

@@ -3,8 +3,9 @@
  * Serves the requests that remove segments from recordings, or add segments to them. The positions in the catalog
  * change first, then the files.
  */
-import { RecordingState } from '@aeron/codecs/archive';
+
 import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
+import { RecordingState } from '@aeron/codecs/internal-archive';
 import {
   AtomicBuffer,
   type Clock,

@@ -4,7 +4,7 @@
  * archive which directory holds those files. Whoever reads a file verifies the bytes against its own snapshot. See
  * docs/internals/recovery.md#service-files.
  */
-import type { ReadFileRequestFields } from '@aeron/codecs/archive';
+import type { ReadFileRequestFields } from '@aeron/codecs/internal-archive';
 import { NS_PER_MS, type Platform, toError, withOpenFile } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { readAroundBadSectors } from '../../storage/bad-sectors.ts';

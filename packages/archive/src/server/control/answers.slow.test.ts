@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Every request gets one answer, and the answer tells the truth when it arrives. */
-import { ControlResponseCode, RecordingSignal } from '@aeron/codecs/archive';
-import { SeededRandom } from '@aeron/core/testing';
+import { ControlResponseCode, RecordingSignal } from '@aeron/codecs/internal-archive';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { ARCHIVE_DIRECTORY, ArchiveStage } from '../../testing/archive-stage.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
 import { RECORDED_CHANNEL, recordStream } from '../../testing/recorded-streams.ts';

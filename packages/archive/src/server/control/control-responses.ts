@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Encodes and sends all messages to the client of one control session. */
 import { CLOSED, type ExclusivePublication, MAX_POSITION_EXCEEDED, NOT_CONNECTED } from '@aeron/client';
+import { TERM_MIN_LENGTH } from '@aeron/codecs/internal';
 import {
   ChallengeFlyweight,
   ControlResponseCode,
@@ -11,8 +12,7 @@ import {
   RecordingSignal,
   RecordingSignalEventFlyweight,
   StorageSpaceEventFlyweight,
-} from '@aeron/codecs/archive';
-import { TERM_MIN_LENGTH } from '@aeron/codecs/internal';
+} from '@aeron/codecs/internal-archive';
 import { AtomicBuffer } from '@aeron/core';
 import { toError } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';

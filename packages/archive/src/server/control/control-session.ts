@@ -17,7 +17,7 @@
 import type { Counter, ExclusivePublication, Image } from '@aeron/client';
 import { Authentication, addCounter, addPublication, type PendingResource } from '@aeron/client/internal';
 import { type AuthorisationSubject, type SessionProxy, setCounterReferenceId } from '@aeron/client/low-level';
-import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
+import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
 import { AeronError, assert, type Clock, NS_PER_MS, StateMachine, type Transitions } from '@aeron/core/internal';
 import { controlSessionCounter } from '../../common/archive-counters.ts';
 import { ARCHIVE_ERROR_CODES, ArchiveError } from '../../common/archive-error.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { isAeronError } from '@aeron/core/internal';
-import { SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/internal-testing';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
 import { damagedRequest, senselessRequest } from '../../testing/hostile-requests.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { Aeron } from '@aeron/client';
-import { ControlResponseCode, SourceLocation } from '@aeron/codecs/archive';
 import { type LimitName, limitLabel } from '@aeron/codecs/internal';
-import { wokenPlatform } from '@aeron/core/testing';
+import { ControlResponseCode, SourceLocation } from '@aeron/codecs/internal-archive';
+import { wokenPlatform } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { AERON_DIRECTORY, ArchiveStage } from '../../testing/archive-stage.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';

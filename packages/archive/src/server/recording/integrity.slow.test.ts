@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** An archive with default settings, whose client asks for protection as a cluster member does. */
 
-import { warningLogger } from '@aeron/core/testing';
+import { warningLogger } from '@aeron/core/internal-testing';
 import { variants } from '../../../../../tests/support/variants.ts';
 import { listDamage, verifyRecording } from '../../client/recording/integrity.ts';
 import { ArchiveStage } from '../../testing/archive-stage.ts';

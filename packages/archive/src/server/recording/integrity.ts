@@ -4,8 +4,8 @@
  * for that.
  */
 
-import { RecordingDamageFlyweight } from '@aeron/codecs/archive';
 import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
+import { RecordingDamageFlyweight } from '@aeron/codecs/internal-archive';
 import { AtomicBuffer, toError } from '@aeron/core/internal';
 import type { EpochSpan } from '../../checksum/frame-checksums.ts';
 import { ArchiveError } from '../../common/archive-error.ts';

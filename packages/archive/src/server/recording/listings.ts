@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Lists recordings and recording subscriptions for clients. A client gets one list at a time. */
-import { RecordingDescriptorFlyweight, RecordingSubscriptionDescriptorFlyweight } from '@aeron/codecs/archive';
+import { RecordingDescriptorFlyweight, RecordingSubscriptionDescriptorFlyweight } from '@aeron/codecs/internal-archive';
 import type { AtomicBuffer } from '@aeron/core';
 import type { CatalogFilter } from '../../storage/catalog-file.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';

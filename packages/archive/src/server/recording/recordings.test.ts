@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { RecordingSignal, SourceLocation } from '@aeron/codecs/archive';
+import { RecordingSignal, SourceLocation } from '@aeron/codecs/internal-archive';
 import { archiveErrorCode } from '../../common/archive-error.ts';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';

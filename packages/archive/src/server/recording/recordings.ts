@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The active recordings, and the subscriptions that they come from. Starts, extends and stops them for clients. */
 
-import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
 import { ChannelUri, type Identity, PeerQuotas, quotaBoundsOf } from '@aeron/codecs/internal';
+import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
 import { OpenProblems } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { losslessChannel } from '../../common/lossless-channel.ts';

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The active replays. Starts and stops them for clients. */
 
-import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
 import {
   ChannelUri,
   computeTermIdFromPosition,
@@ -11,6 +10,7 @@ import {
   quotaBoundsOf,
   uriParameter,
 } from '@aeron/codecs/internal';
+import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
 import { type CounterReference, counterReference, readCounter, toError } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ReplayerReply } from '../../replayer/replayer-commands.ts';

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { SimpleAuthenticator } from '@aeron/client/low-level';
+import { NULL_VALUE } from '@aeron/codecs/internal';
 import {
   ControlResponseCode,
   type ControlResponseFields,
   RecordingSignal,
   SourceLocation,
-} from '@aeron/codecs/archive';
-import { NULL_VALUE } from '@aeron/codecs/internal';
+} from '@aeron/codecs/internal-archive';
 import { archiveErrorCode } from '../../common/archive-error.ts';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';

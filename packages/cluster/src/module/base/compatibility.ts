@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Checks that a log, a snapshot or another member uses the same format as this member. */
-import { ClusterTimeUnit } from '@aeron/codecs/cluster';
+
 import { formatVersion } from '@aeron/codecs/internal';
+import { ClusterTimeUnit } from '@aeron/codecs/internal-cluster';
 import { AgentTerminationError } from '@aeron/core';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { acceptsAppVersion } from '../../config/versions.ts';

@@ -4,7 +4,7 @@
 import type { AeronArchive } from '@aeron/archive/low-level';
 import type { Aeron, Header } from '@aeron/client';
 import type { AuthorisationService } from '@aeron/client/low-level';
-import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 import type { AtomicBuffer } from '@aeron/core';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { ClusterRole, SessionCloseReason } from '../../state/service-log-state.ts';

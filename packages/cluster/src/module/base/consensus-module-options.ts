@@ -7,8 +7,8 @@ import {
   type AuthorisationService,
   DENY_ALL,
 } from '@aeron/client/low-level';
-import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { clusterEvents, missingAgentNotices } from '@aeron/codecs/internal';
+import { CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 import { ConfigurationError, type ErrorHandler, type ServerDependencies } from '@aeron/core';
 import {
   ComponentLogger,

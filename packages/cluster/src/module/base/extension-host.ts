@@ -11,7 +11,7 @@ import { AeronArchive, type ArchiveSession } from '@aeron/archive/low-level';
 import type { Aeron, FragmentHandler, Header, Image, Subscription } from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
 import { ControlledAction, ImageFragmentAssembler } from '@aeron/client/low-level';
-import { CLUSTER_SCHEMA, CloseReason, ClusterAction } from '@aeron/codecs/cluster';
+import { CLUSTER_SCHEMA, CloseReason, ClusterAction } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import {
   AgentTerminationError,

@@ -15,7 +15,7 @@ import {
   NewLeadershipTermEventFlyweight,
   SessionMessageHeaderFlyweight,
   TimerEventFlyweight,
-} from '@aeron/codecs/cluster';
+} from '@aeron/codecs/internal-cluster';
 import { AeronError, AtomicBuffer } from '@aeron/core';
 import type { ClusterActionName } from '../../consensus/inputs.ts';
 import { type ClusterMessageFields, MessageWriter } from '../../protocol/message-writer.ts';

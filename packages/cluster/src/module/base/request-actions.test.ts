@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { AdminRequestType, CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { AdminRequestType, CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 import { mayRequest } from './request-actions.ts';
 
 const { AdminRequest, BackupQuery } = CLUSTER_SCHEMA.messages;

@@ -4,7 +4,7 @@
  * compile until the request has a row here.
  */
 import type { AuthorisationService } from '@aeron/client/low-level';
-import { AdminRequestType, CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { AdminRequestType, CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 
 /** The type of the admin request that changes the members. Java Aeron defines only the type 0. */
 export const CHANGE_MEMBERS = 1000;

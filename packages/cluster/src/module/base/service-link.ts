@@ -15,7 +15,7 @@ import {
   type ServiceCostsFields,
   type SessionQueryFields,
   type ValidationRequestFields,
-} from '@aeron/codecs/cluster';
+} from '@aeron/codecs/internal-cluster';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import type { AtomicBuffer, Job } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Header, Image } from '@aeron/client';
 import type { ControlledFragmentHandler } from '@aeron/client/low-level';
-import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { DATA_HEADER_END_FLAG, UNFRAGMENTED } from '@aeron/codecs/internal';
+import { CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 import { AtomicBuffer } from '@aeron/core';
 import { PendingServiceMessages } from '../../state/pending-service-messages.ts';
 import { ModuleLogReader } from './module-log-reader.ts';

@@ -10,8 +10,8 @@ import {
   type ControlledFragmentHandler,
   ImageControlledFragmentAssembler,
 } from '@aeron/client/low-level';
-import { CLUSTER_SCHEMA, ClusterAction } from '@aeron/codecs/cluster';
 import { DATA_HEADER_BEGIN_FLAG, DATA_HEADER_END_FLAG, newerMessage } from '@aeron/codecs/internal';
+import { CLUSTER_SCHEMA, ClusterAction } from '@aeron/codecs/internal-cluster';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import { AgentTerminationError } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';

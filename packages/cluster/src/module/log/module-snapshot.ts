@@ -7,8 +7,8 @@
  * @source aeron-cluster/ConsensusModuleSnapshotTaker, aeron-cluster/ConsensusModuleSnapshotAdapter
  */
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import { CLUSTER_SCHEMA, CloseReason } from '@aeron/codecs/cluster';
 import { DRIVER_COUNTERS, readStreamCounterKey } from '@aeron/codecs/internal';
+import { CLUSTER_SCHEMA, CloseReason } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { readCounters, type Task } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';

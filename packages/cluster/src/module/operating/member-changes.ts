@@ -11,8 +11,8 @@
  */
 
 import { ALLOW_ALL_AUTHENTICATOR } from '@aeron/client/low-level';
-import type { MemberJoinRequestFields } from '@aeron/codecs/cluster';
 import type { Identity } from '@aeron/codecs/internal';
+import type { MemberJoinRequestFields } from '@aeron/codecs/internal-cluster';
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
 import { addressOf, type ClusterMember, memberWith } from '../../config/cluster-members.ts';
 import { SUPPORTED_LEVELS } from '../../config/feature-levels.ts';

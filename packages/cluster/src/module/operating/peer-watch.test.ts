@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { warningLogger } from '@aeron/core/testing';
+import { warningLogger } from '@aeron/core/internal-testing';
 import type { Contact } from '../peers/member-inbox.ts';
 import { PeerWatch } from './peer-watch.ts';
 

@@ -5,8 +5,8 @@
  */
 import { type Aeron, FragmentAssembler, type Subscription } from '@aeron/client';
 import { pollUntil } from '@aeron/client/internal';
-import { CLUSTER_SCHEMA, ClusterTimeUnit } from '@aeron/codecs/cluster';
 import { ChannelUri } from '@aeron/codecs/internal';
+import { CLUSTER_SCHEMA, ClusterTimeUnit } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, type ErrorHandler, type MarkFile, toError } from '@aeron/core/internal';
 import { addressOf, formatEndpoints } from '../../config/cluster-members.ts';

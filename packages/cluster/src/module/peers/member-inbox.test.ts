@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { PeerQuotas } from '@aeron/codecs/internal';
+import { CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 import type { AtomicBuffer } from '@aeron/core';
 import type { ClusterMember } from '../../config/cluster-members.ts';
 import { initialMembersOf } from '../../consensus/addresses.ts';

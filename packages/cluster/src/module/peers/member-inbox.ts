@@ -8,16 +8,6 @@ import type { Aeron, Header, Image, Subscription } from '@aeron/client';
 import { PeerReader } from '@aeron/client/internal';
 import { ControlledAction, type ControlledFragmentHandler } from '@aeron/client/low-level';
 import {
-  CLUSTER_SCHEMA,
-  type DiskReportFields,
-  type DiskReportFlyweight,
-  type MemberBuildFields,
-  type MemberConfigurationFields,
-  type MemberRequestFields,
-  type MemberResponseFields,
-  type NewLeadershipTermFlyweight,
-} from '@aeron/codecs/cluster';
-import {
   ChannelUri,
   computeMaxMessageLength,
   FRAME_ALIGNMENT,
@@ -26,6 +16,16 @@ import {
   MAX_UDP_PAYLOAD_LENGTH,
   type PeerQuotas,
 } from '@aeron/codecs/internal';
+import {
+  CLUSTER_SCHEMA,
+  type DiskReportFields,
+  type DiskReportFlyweight,
+  type MemberBuildFields,
+  type MemberConfigurationFields,
+  type MemberRequestFields,
+  type MemberResponseFields,
+  type NewLeadershipTermFlyweight,
+} from '@aeron/codecs/internal-cluster';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, isAeronError, type Job } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';

@@ -5,8 +5,8 @@
  */
 
 import type { Header, Image } from '@aeron/client';
-import { CLUSTER_SCHEMA, ClusterTimeUnit } from '@aeron/codecs/cluster';
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
+import { CLUSTER_SCHEMA, ClusterTimeUnit } from '@aeron/codecs/internal-cluster';
 import { AeronError, AtomicBuffer, type ErrorHandler } from '@aeron/core';
 import { FNV_OFFSET_BASIS, fnv1a } from '@aeron/core/internal';
 import { memberWith } from '../../config/cluster-members.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Image } from '@aeron/client';
-import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 import { ReplicaGate } from './replica-gate.ts';
 
 const [VOTER, LEARNER, STANDBY] = [1, 2, 3];

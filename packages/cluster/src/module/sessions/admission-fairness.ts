@@ -4,7 +4,7 @@
  * inputs: the accounts of callers and sessions, the costs that the services report, and the delay until a message
  * reaches the services. See docs/internals/consensus.md#admission.
  */
-import type { ServiceCostsFields } from '@aeron/codecs/cluster';
+import type { ServiceCostsFields } from '@aeron/codecs/internal-cluster';
 import type { ServiceLink } from '../base/service-link.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
 import { Caller, Session } from './admission-accounts.ts';

@@ -12,7 +12,7 @@
  */
 
 import type { Header } from '@aeron/client';
-import type { ServiceCostsFields } from '@aeron/codecs/cluster';
+import type { ServiceCostsFields } from '@aeron/codecs/internal-cluster';
 import type { Job } from '@aeron/core/internal';
 import { newSessionRun } from '../../protocol/session-batch.ts';
 import { SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';

@@ -5,8 +5,9 @@
  *
  * @source aeron-cluster/SessionManager
  */
-import { type BackupSummaryFields, CLUSTER_SCHEMA, EventCode } from '@aeron/codecs/cluster';
+
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
+import { type BackupSummaryFields, CLUSTER_SCHEMA, EventCode } from '@aeron/codecs/internal-cluster';
 import { NS_PER_MS, toError } from '@aeron/core/internal';
 import { formatClusterMembers } from '../../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/versions.ts';

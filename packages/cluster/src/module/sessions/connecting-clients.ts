@@ -8,7 +8,6 @@
 
 import { Authentication, type AuthenticationDependencies } from '@aeron/client/internal';
 import type { SessionProxy } from '@aeron/client/low-level';
-import { EventCode } from '@aeron/codecs/cluster';
 import {
   ChannelUri,
   formatVersion,
@@ -20,6 +19,7 @@ import {
   streamWeight,
   uriParameter,
 } from '@aeron/codecs/internal';
+import { EventCode } from '@aeron/codecs/internal-cluster';
 import { AeronError, NS_PER_MS, toError } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/versions.ts';
 import { EGRESS_ADDS_AT_ONCE } from '../../protocol/concurrent-publication.ts';

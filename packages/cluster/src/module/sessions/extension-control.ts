@@ -2,7 +2,7 @@
 
 import { defaultPrincipal } from '@aeron/client/internal';
 import { ALLOW_ALL_AUTHENTICATOR } from '@aeron/client/low-level';
-import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 import { AeronError } from '@aeron/core';
 import { SCHEMA_ID_OFFSET } from '@aeron/core/internal';
 import { sessionOwner } from '../../state/session-owner.ts';

@@ -9,6 +9,7 @@ import { losslessChannel } from '@aeron/archive/internal';
 import type { Header, Image, Subscription } from '@aeron/client';
 import { addSubscription, defaultPrincipal, PeerReader, type PendingResource } from '@aeron/client/internal';
 import { ALLOW_ALL, ALLOW_ALL_AUTHENTICATOR, ControlledAction } from '@aeron/client/low-level';
+import { ChannelUri, keyRoleOf, PeerQuotas } from '@aeron/codecs/internal';
 import {
   type AdminRequestFlyweight,
   AdminRequestType,
@@ -16,8 +17,7 @@ import {
   CLUSTER_SCHEMA,
   type MemberRequestFields,
   SessionMessageHeaderFlyweight,
-} from '@aeron/codecs/cluster';
-import { ChannelUri, keyRoleOf, PeerQuotas } from '@aeron/codecs/internal';
+} from '@aeron/codecs/internal-cluster';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import type { AtomicBuffer } from '@aeron/core';
 import { AeronError, type Job, NS_PER_MS, toError } from '@aeron/core/internal';

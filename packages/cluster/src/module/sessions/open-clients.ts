@@ -7,9 +7,9 @@
  */
 
 import type { Aeron, Image } from '@aeron/client';
-import { type AdminResponseFields, CloseReason, EventCode } from '@aeron/codecs/cluster';
 import type { Identity } from '@aeron/codecs/internal';
 import { CLUSTER_COUNTERS, NULL_VALUE } from '@aeron/codecs/internal';
+import { type AdminResponseFields, CloseReason, EventCode } from '@aeron/codecs/internal-cluster';
 import { AtomicBuffer } from '@aeron/core';
 import { NS_PER_MS } from '@aeron/core/internal';
 import { EGRESS_ADDS_AT_ONCE } from '../../protocol/concurrent-publication.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Serves queries without appending them to the log. The rules in consensus/read-barrier.ts say when that is safe. */
-import { SessionQueryFlyweight } from '@aeron/codecs/cluster';
+import { SessionQueryFlyweight } from '@aeron/codecs/internal-cluster';
 import { AtomicBuffer, NS_PER_MS } from '@aeron/core/internal';
 import type { ConsensusSettings } from '../../consensus/member-setup.ts';
 import type { ReadMessage, ReadPositionRequest } from '../../consensus/messages.ts';

@@ -10,8 +10,8 @@
 
 import type { Image } from '@aeron/client';
 import { ALLOW_ALL_AUTHENTICATOR } from '@aeron/client/low-level';
-import { RelayCode, type RelayEventFields, type RelayRequestFields } from '@aeron/codecs/cluster';
 import { type Identity, keyRoleOf } from '@aeron/codecs/internal';
+import { RelayCode, type RelayEventFields, type RelayRequestFields } from '@aeron/codecs/internal-cluster';
 import { AtomicBuffer, isName, NS_PER_MS } from '@aeron/core/internal';
 import { NULL_VALUE } from '../../consensus/messages.ts';
 import { isSecure } from '../../protocol/client-security.ts';

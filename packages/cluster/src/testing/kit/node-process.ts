@@ -17,7 +17,7 @@ import {
   NS_PER_MS,
   toError,
 } from '@aeron/core/internal';
-import { type SimulatedPlatform, testLogger, wokenPlatform } from '@aeron/core/testing';
+import { type SimulatedPlatform, testLogger, wokenPlatform } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { refuseNewerNode, withNodeDefaults } from '../../launcher/node-defaults.ts';
 import {

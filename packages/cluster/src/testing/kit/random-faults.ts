@@ -4,7 +4,7 @@
 import type { MessageBytes } from '@aeron/client';
 import { ConfigurationError } from '@aeron/core';
 import { type Duration, millisecondsOf } from '@aeron/core/internal';
-import type { SeededRandom } from '@aeron/core/testing';
+import type { SeededRandom } from '@aeron/core/internal-testing';
 import type { ClusterClient } from '../../client/cluster-client.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 

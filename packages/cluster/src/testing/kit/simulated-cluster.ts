@@ -8,7 +8,7 @@ import {
   type SimulatedWorld,
   testLogger,
   wokenPlatform,
-} from '@aeron/core/testing';
+} from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { ClusterClient } from '../../client/cluster-client.ts';
 import type { ClusterConnectOptions } from '../../client/cluster-client-options.ts';

@@ -3,7 +3,7 @@
 import type { Aeron } from '@aeron/client';
 import type { ClusterCounterName } from '@aeron/codecs/internal';
 import { AeronError, type AtomicCounter, isAeronError } from '@aeron/core/internal';
-import { changesDisk, type SimulatedHost } from '@aeron/core/testing';
+import { changesDisk, type SimulatedHost } from '@aeron/core/internal-testing';
 import { addressOf, type ClusterMember, parseClusterMembers } from '../../config/cluster-members.ts';
 import { ELECTION_STATES, ROLES } from '../../consensus/states.ts';
 import { healthOf } from '../../launcher/node-health.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Drives virtual time: runs the duty cycles of all agents, advances the clocks, and resumes scripts that wait. */
 import { isAeronError, NS_PER_MS } from '@aeron/core/internal';
-import { type MemoryPool, SimulatedWorld } from '@aeron/core/testing';
+import { type MemoryPool, SimulatedWorld } from '@aeron/core/internal-testing';
 import type { PolledAgent } from './polled-agent.ts';
 
 /** While nobody has work, steps grow up to this length. */

@@ -2,5 +2,4 @@
 /** Entry for command-line programs. Separate from the others, because it loads the command-line library. */
 export * from './program/command-line.ts';
 export type { ProgramText } from './program/program-process.ts';
-export type { ProgramSettings } from './program/program-settings.ts';
 export { type Program, type ProgramCall, runProgram } from './program/run-program.ts';

@@ -6,12 +6,8 @@
 export * from './observe/clusters.ts';
 export type * from './observe/driver-state.ts';
 export {
-  type Diagnosis,
   type Finding,
   LASTING_MS,
-  RECENT_MS,
-  SEVERITIES,
-  type Severity,
 } from './observe/driver-state.ts';
 export { explain } from './observe/explain.ts';
 export * from './observe/flows.ts';

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The health endpoint, which driver, archive and cluster share. Not for applications. */
-export { answerDriverProbes, driverSubject } from './health/driver-health.ts';
+export { answerDriverProbes } from './health/driver-health.ts';
 export {
   answerProbes,
   HEALTH_OPTION,
-  type HealthEndpoint,
   healthSettings,
   runHealthThread,
 } from './health/health-endpoint.ts';
@@ -12,7 +11,6 @@ export {
   familyLines,
   gaugeLines,
   type Health,
-  HealthReader,
   type HealthSubject,
   unhealthy,
   withProblems,
