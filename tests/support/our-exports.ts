@@ -52,7 +52,7 @@ export class OurExports {
   }
 }
 
-function isPublic(declaration: ts.Declaration): boolean {
+export function isPublic(declaration: ts.Declaration): boolean {
   return (
     (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.NonPublicAccessibilityModifier) === 0 &&
     !ts.getJSDocTags(declaration).some(({ tagName }) => tagName.text === 'internal')

@@ -73,7 +73,11 @@ export class EventLog {
     return new EventSource(table, this.memory, this.#platform.clock);
   }
 
-  /** Starts a new collection of events. The setting `eventLogReader` must be `collecting`. */
+  /**
+   * Starts a new collection of events. The setting `eventLogReader` must be `collecting`.
+   *
+   * @throws AeronError AERON if the event reader is of another kind; TIMEOUT.
+   */
   async startCollecting(title: string): Promise<void> {
     await this.#ask({ kind: 'start-collecting', title });
   }
@@ -81,22 +85,28 @@ export class EventLog {
   /**
    * Resumes or pauses the collecting of events. The events that were already collected are kept. The setting
    * `eventLogReader` must be `collecting`.
+   *
+   * @throws as `startCollecting`.
    */
   async setCollecting(isCollecting: boolean): Promise<void> {
     await this.#ask({ kind: 'set-collecting', isCollecting });
   }
 
-  /** Deletes everything collected or counted. Needs the reader `collecting` or `counting`. */
+  /**
+   * Deletes everything collected or counted. Needs the reader `collecting` or `counting`.
+   *
+   * @throws as `startCollecting`.
+   */
   async reset(): Promise<void> {
     await this.#ask({ kind: 'reset' });
   }
 
-  /** The title, followed by the collected events, one per line. */
+  /** The title, followed by the collected events, one per line. @throws as `startCollecting`. */
   async collectedLines(): Promise<readonly string[]> {
     return (await this.#ask({ kind: 'lines' })) as readonly string[];
   }
 
-  /** Writes `collectedLines` to a file. */
+  /** Writes `collectedLines` to a file. @throws as `startCollecting`, also if the file can't be written. */
   async writeToFile(path: string): Promise<void> {
     await this.#ask({ kind: 'write-to-file', path });
   }
@@ -104,6 +114,8 @@ export class EventLog {
   /**
    * Returns the number of events by component and name, such as `DRIVER NAK_SENT`. The setting `eventLogReader` must be
    * `counting`.
+   *
+   * @throws as `startCollecting`.
    */
   async counts(): Promise<Readonly<Record<string, number>>> {
     return (await this.#ask({ kind: 'counts' })) as Readonly<Record<string, number>>;

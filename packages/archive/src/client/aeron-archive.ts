@@ -173,6 +173,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
    * @param sourceLocation LOCAL if the publisher uses the archive's media driver, else REMOTE.
    * @returns the id of the archive's subscription, for `stopRecording`. The recording itself begins when there is a
    * publisher.
+   * @throws ArchiveError ACTIVE_SUBSCRIPTION, MAX_RECORDINGS, STORAGE_SPACE; otherwise as `request`.
    */
   async startRecording(
     channel: string,
@@ -189,6 +190,8 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
    * Like `startRecording`, and appends to a recording that has stopped. The publication must continue it: same stream
    * id, term length, MTU and initial term id, and the stop position of the recording as initial position. If it does
    * not, `requestError` is emitted.
+   *
+   * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING; otherwise as `startRecording`.
    */
   async extendRecording(
     recordingId: number,
@@ -220,7 +223,11 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     return this.#recorded(publication, options);
   }
 
-  /** Adds a publication with its own session and makes the archive record it. */
+  /**
+   * Adds a publication with its own session and makes the archive record it.
+   *
+   * @throws as `startRecording` and `Aeron.addPublication`.
+   */
   async addRecordedExclusivePublication(
     channel: string,
     streamId: number,
@@ -233,6 +240,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
    * Makes the archive replay a recording to a channel and stream.
    *
    * @returns the replay session id, for `stopReplay`. Its low 32 bits are the session id of the images.
+   * @throws ArchiveError UNKNOWN_RECORDING, MAX_REPLAYS; otherwise as `request`.
    */
   startReplay(
     recordingId: number,
@@ -258,7 +266,11 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     return (await this.request(replayRequestName(fields), fields, options)).relevantIdExact;
   }
 
-  /** Like `startReplay`, but the replay never goes beyond the position in a counter of the archive's media driver. */
+  /**
+   * Like `startReplay`, but the replay never goes beyond the position in a counter of the archive's media driver.
+   *
+   * @throws as `startReplay`.
+   */
   startBoundedReplay(
     recordingId: number,
     position: number,
@@ -277,6 +289,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
    * @param replayChannel the channel on which this client receives the replay: `aeron:ipc`,
    * `aeron:udp?endpoint=<own address>:0` (which picks a free port), or a channel with `control-mode=response`.
    * @returns the replay, as soon as its image is available.
+   * @throws as `startReplay` and `Aeron.addSubscription`.
    */
   replay(
     recordingId: number,
@@ -300,7 +313,10 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     return await this.#run(openReplay(this.#session, target), signal);
   }
 
-  /** Ends the session. Also closes the Aeron client, unless the application has supplied it. Idempotent. */
+  /**
+   * Ends the session. Also closes the Aeron client, unless the application has supplied it. Idempotent. It never
+   * rejects.
+   */
   async close(): Promise<void> {
     this.#runner.stop();
     this.#session.close();

@@ -179,6 +179,9 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   /**
    * Makes a request as soon as there is a connection. If the connection is lost before the response arrives, a query is
    * sent again, and any other request fails.
+   *
+   * @throws ArchiveError if the archive refuses; AeronError TIMEOUT or ARCHIVE_DISCONNECTED, after which it is unknown
+   * whether the archive has carried out the request; CLOSED; the signal's reason.
    */
   override async request<Name extends ArchiveRequestName>(
     name: Name,
@@ -229,6 +232,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    *
    * @param channel the channel to publish to. If the archive uses another media driver, this is a UDP channel with an
    * endpoint on the archive's machine.
+   * @throws ArchiveError MAX_RECORDINGS or STORAGE_SPACE; otherwise as `request` and `Aeron.addPublication`.
    */
   addRecordedPublication(
     channel: string,
@@ -293,6 +297,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * The recordings of the archive, oldest first.
    *
    *     for await (const { recordingId, streamId } of archive.recordings({ channel: 'orders' })) …
+   *
+   * @throws as `request`.
    */
   recordings(filter: RecordingFilter = {}): AsyncGenerator<RecordingDescriptor, undefined> {
     return listRecordings(this, filter);
@@ -326,7 +332,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    *
    * Before closing, it waits until the archive has written all messages of this client's recorded publications, for at
    * most `closeTimeoutNs` of the Aeron client. The error handler gets NOT_DELIVERED for each publication that is not
-   * completely written by then, or NOT_RECORDED for a `ResumingPublication`.
+   * completely written by then, or NOT_RECORDED for a `ResumingPublication`. It never rejects.
    */
   async close(): Promise<void> {
     const watched = this.#link.aeron.deliveries.closeTimeoutNs > 0 ? this.#publications.watched : [];

@@ -83,7 +83,11 @@ export class ArchivingMediaDriver implements AsyncDisposable {
     return this.driver.isClosed;
   }
 
-  /** Stops all recordings and replays, and ends the archive and then the driver. Idempotent. */
+  /**
+   * Stops all recordings and replays, and ends the archive and then the driver. Idempotent.
+   *
+   * @throws the error with which the archive or the driver has failed.
+   */
   async close(): Promise<void> {
     try {
       await this.driver.deliver(); // lets the archive, as a subscriber, receive the last messages first

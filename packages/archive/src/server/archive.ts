@@ -112,7 +112,11 @@ export class Archive implements AsyncDisposable {
     return this;
   }
 
-  /** Stops all recordings and replays, and closes the archive. Idempotent. */
+  /**
+   * Stops all recordings and replays, and closes the archive. Idempotent.
+   *
+   * @throws the error with which the archive has failed, as `closed` does.
+   */
   close(): Promise<void> {
     return this.#running.server.close();
   }

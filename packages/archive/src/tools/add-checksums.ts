@@ -18,7 +18,11 @@ export interface AddChecksumsOptions {
   readonly isComplete?: boolean;
 }
 
-/** Computes the checksums of frames and descriptions, and stores them. The archive must be stopped. */
+/**
+ * Computes the checksums of frames and descriptions, and stores them. The archive must be stopped.
+ *
+ * @throws as `verify`.
+ */
 export function addChecksums(call: ArchiveToolCall, options: AddChecksumsOptions): Promise<void> {
   return whileStopped(call, async () => {
     const checksum = await loadChecksum('checksum', options.checksum);

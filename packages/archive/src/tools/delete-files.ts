@@ -11,7 +11,7 @@ import { timeIndexFileName } from '../storage/time-index.ts';
 import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
 import { type ArchiveToolCall, segmentsOf, whileStopped } from './tool-call.ts';
 
-/** Removes recordings that are not VALID from the catalog, with their segment files. */
+/** Removes recordings that are not VALID from the catalog, with their segment files. @throws as `verify`. */
 export async function compact(call: ArchiveToolCall): Promise<void> {
   const hidden = readCatalog(call).recordings.filter(({ state }) => state === RecordingState.INVALID);
   const details = `hiddenRecordingIds=${hidden.map(({ recordingId }) => recordingId).join() || 'none'}`;
@@ -40,7 +40,7 @@ export async function compact(call: ArchiveToolCall): Promise<void> {
   });
 }
 
-/** Deletes segment files before the start or after the end of their recording. */
+/** Deletes segment files before the start or after the end of their recording. @throws as `verify`. */
 export async function deleteOrphanedSegments(call: ArchiveToolCall, recordingId?: number): Promise<void> {
   if (recordingId !== undefined) {
     findRecording(readCatalog(call).recordings, recordingId);

@@ -23,6 +23,7 @@ export interface RetainOptions extends RetentionLimits {
  * Deletes the data beyond the limits, after a confirmation. The archive must be stopped, except for a dry run.
  *
  * @returns the planned cuts, also if nothing was deleted.
+ * @throws ArchiveError if the catalog has changed during the confirmation; otherwise as `verify`.
  */
 export async function retain(call: ArchiveToolCall, options: RetainOptions): Promise<readonly RetentionCut[]> {
   const { recordings } = readCatalog(call);

@@ -30,7 +30,11 @@ export interface VerifyOptions {
   readonly checksum?: string | Checksum | undefined;
 }
 
-/** @returns whether there were no errors. */
+/**
+ * @returns whether there were no errors.
+ * @throws AeronError ACTIVE_MARK_FILE if an archive runs in the directory, FILE_ACCESS, FORMAT_TOO_NEW; ArchiveError
+ * for an unknown recording or an unreadable catalog.
+ */
 export function verify(call: ArchiveToolCall, options: VerifyOptions = {}): Promise<boolean> {
   return whileStopped(call, async () => {
     const { recordings } = readCatalog(call);

@@ -443,6 +443,8 @@ export class Aeron extends EventEmitter<AeronEvents> {
   /**
    * Finds a session id that no publication of the stream uses. A driver older than 1.48 can't supply one, so then a
    * random id is returned.
+   *
+   * @throws as `addPublication`.
    */
   nextSessionId(streamId: number, options?: WaitOptions): Promise<number> {
     return this.#call(async () => {
@@ -539,7 +541,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
    *
    * It waits up to `closeTimeoutNs` until the offered messages have reached the connected receivers. The error handler
    * gets NOT_DELIVERED for each publication whose messages have not. The client counts as closed at once, unless it
-   * must first publish the messages of pending `offerAsync` calls.
+   * must first publish the messages of pending `offerAsync` calls. It never rejects.
    *
    * @returns a promise that resolves when everything is closed and unmapped.
    */

@@ -44,14 +44,14 @@ export class AgentRunner {
     return this.#runner.isClosed;
   }
 
-  /** Starts the agent, once. Resolves when the agent has closed, and rejects if the error handler throws. */
+  /** Starts the agent, once. Resolves when the agent has closed. @throws what the error handler throws. */
   run(): Promise<void> {
     const { scheduler, clock } = nodePlatform();
     this.#runner.startOnEventLoop({ scheduler, clock });
     return this.#runner.closed;
   }
 
-  /** Closes the agent. If the agent calls this itself, its duty cycle ends first. Idempotent. */
+  /** Closes the agent. If the agent calls this itself, its duty cycle ends first. Idempotent. @throws as `run`. */
   close(): Promise<void> {
     return this.#runner.close();
   }

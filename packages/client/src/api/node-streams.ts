@@ -116,9 +116,17 @@ export interface WritablePublication {
   readonly maxMessageLength: number;
   /** Publishes a message without waiting. @returns the position after the message, or a negative result. */
   offer(message: Uint8Array, offset: number, length: number): number;
-  /** Waits until flow control allows the message to be published, and then publishes it. */
+  /**
+   * Waits until flow control allows the message to be published, and then publishes it.
+   *
+   * @throws any error, which then ends the stream.
+   */
   offerAsync(message: Uint8Array, options?: { signal?: AbortSignal; timeoutMs?: number }): Promise<number>;
-  /** Waits until the receivers have what was published. The stream only finishes after that. */
+  /**
+   * Waits until the receivers have what was published. The stream only finishes after that.
+   *
+   * @throws as `offerAsync`.
+   */
   flush?(options?: { signal?: AbortSignal; timeoutMs?: number }): Promise<void>;
   /** @internal */
   readonly turns?: Turns;

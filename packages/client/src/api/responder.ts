@@ -129,7 +129,7 @@ export class Responder {
   /**
    * Stops taking requests, answers those that are being handled, and closes. It waits up to `closeTimeoutNs` for the
    * handlers, and as long again for the delivery of the responses. The error handler gets NOT_DELIVERED if responses
-   * remain undelivered.
+   * remain undelivered. It never rejects.
    */
   async drain(): Promise<void> {
     const { deliveries, callbacks } = this.#conductor;

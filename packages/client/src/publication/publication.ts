@@ -544,6 +544,7 @@ export abstract class Publication {
    * Adds a destination. The channel of the publication needs `control-mode=manual`.
    *
    * @returns the id of the destination.
+   * @throws RegistrationError when the driver refuses; DriverTimeoutError; AeronError CLOSED; the signal's reason.
    */
   addDestination(channel: string, options?: WaitOptions): Promise<number> {
     return this.turns.pass(this.#changeDestination(['ADD_DESTINATION', this.originalRegistrationId, channel], options));
@@ -552,6 +553,8 @@ export abstract class Publication {
   /**
    * Removes a destination by its channel, or by the id that `addDestination` returned. If the driver is `aeronmd`, no
    * message that is offered afterwards reaches that destination.
+   *
+   * @throws as `addDestination`.
    */
   async removeDestination(destination: string | number | bigint, options?: WaitOptions): Promise<void> {
     await this.turns.pass(

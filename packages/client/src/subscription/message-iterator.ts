@@ -97,8 +97,8 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   /**
    * Waits for the next message. Several calls may be pending; they are answered in order.
    *
-   * @returns the message, or `done` at the end of the iteration. Rejects with the signal's reason, or with the error of
-   * a failed read.
+   * @returns the message, or `done` at the end of the iteration.
+   * @throws the signal's reason, or the error of a failed read.
    */
   next(): Promise<IteratorResult<Message, undefined>> {
     if (!this.#hasStarted || this.#isDone) {
@@ -111,14 +111,14 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     return this.#request();
   }
 
-  /** Ends the iteration. The last yielded message counts as read; the following ones stay unread. */
+  /** Ends the iteration. The last yielded message counts as read; the following ones stay unread. It never rejects. */
   async return(): Promise<IteratorResult<Message, undefined>> {
     this.#failure = undefined;
     this.#end();
     return DONE;
   }
 
-  /** Ends the iteration as `return` does, and rejects with `error`. */
+  /** Ends the iteration as `return` does. @throws the given error. */
   async throw(error: unknown): Promise<IteratorResult<Message, undefined>> {
     this.#end();
     throw error;

@@ -217,6 +217,7 @@ export class Subscription {
    * As `messages`, but yields an array of the available messages each time, with at most `maxMessages`. For streams
    * with many short messages this takes less than half the time. The messages are copies.
    *
+   * @throws the signal's reason, or the error with which the client has failed, such as DriverTimeoutError.
    * @example
    * for await (const batch of subscription.batches()) {
    *   for (const message of batch) {
@@ -347,6 +348,7 @@ export class Subscription {
    * Adds a destination. The channel of the subscription needs `control-mode=manual`.
    *
    * @returns the registration id of the destination.
+   * @throws RegistrationError when the driver refuses; DriverTimeoutError; AeronError CLOSED; the signal's reason.
    * @cold
    */
   async addDestination(channel: string, options?: WaitOptions): Promise<number> {
@@ -358,6 +360,7 @@ export class Subscription {
   /**
    * Removes a destination by its channel.
    *
+   * @throws as `addDestination`.
    * @cold
    */
   async removeDestination(channel: string, options?: WaitOptions): Promise<void> {

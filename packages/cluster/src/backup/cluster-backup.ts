@@ -97,7 +97,7 @@ export class ClusterBackup extends EventEmitter<ClusterBackupEvents> implements 
     return this.#running.closed;
   }
 
-  /** Stops copying. Idempotent. */
+  /** Stops copying. Idempotent. @throws the error with which the backup has failed, as `closed` does. */
   close(): Promise<void> {
     return this.#running.close();
   }

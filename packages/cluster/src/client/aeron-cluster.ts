@@ -426,7 +426,7 @@ export class AeronCluster {
 
   /**
    * Ends the session and tells the cluster. Also ends the Aeron client if the application has not supplied it.
-   * Idempotent.
+   * Idempotent. It never rejects.
    */
   async close(): Promise<void> {
     if (this.state === 'CONNECTED') {

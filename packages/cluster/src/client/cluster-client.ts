@@ -228,8 +228,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * 8,192 messages or 16 MiB are read ahead. Messages that arrive while there is neither a loop nor a listener for
    * `message` are dropped.
    *
-   * @param options may have a signal. When the signal fires, the loop rejects with the signal's reason. Otherwise the
-   * loop ends when the client is closed, and rejects with CLUSTER_SESSION_LOST when the media driver has gone.
+   * @param options may have a signal. Without one, the loop ends when the client is closed.
+   * @throws AeronError CLUSTER_SESSION_LOST when the media driver has gone; the signal's reason.
    */
   messages({ signal }: Pick<ClusterWaitOptions, 'signal'> = {}): AsyncIterableIterator<ClusterMessage, undefined> {
     return this.#poller.messages(signal);
@@ -316,7 +316,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * fail. Idempotent.
    *
    * The call first waits until all unanswered messages have reached the leader's machine. If that takes longer than
-   * `closeTimeoutNs` of the Aeron client, the error handler gets NOT_DELIVERED.
+   * `closeTimeoutNs` of the Aeron client, the error handler gets NOT_DELIVERED. It never rejects.
    */
   close(): Promise<void> {
     this.#closing ??= this.#poller.close();

@@ -117,7 +117,11 @@ export class ConsensusModule implements AsyncDisposable {
     return invoker;
   }
 
-  /** Ends the module and its services. The other members go on. Idempotent. */
+  /**
+   * Ends the module and its services. The other members go on. Idempotent.
+   *
+   * @throws the error with which the module has failed, as `closed` does.
+   */
   close(): Promise<void> {
     return this.#running.close();
   }

@@ -71,7 +71,11 @@ export class ClusteredServiceContainer implements AsyncDisposable {
     return invoker;
   }
 
-  /** Ends the service, and with it the member. Idempotent. */
+  /**
+   * Ends the service, and with it the member. Idempotent.
+   *
+   * @throws the error with which the container has failed, as `closed` does.
+   */
   close(): Promise<void> {
     return this.#running.close();
   }

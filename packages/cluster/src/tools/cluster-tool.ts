@@ -76,7 +76,11 @@ export class ClusterTool {
     return membership;
   }
 
-  /** Whether the running member leads, and its election is over. */
+  /**
+   * Whether the running member leads, and its election is over.
+   *
+   * @throws DriverTimeoutError if the member does not run.
+   */
   isLeader(): Promise<boolean> {
     return withNode(this.#call, isLeader);
   }

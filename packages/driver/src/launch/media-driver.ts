@@ -176,6 +176,8 @@ export class MediaDriver implements AsyncDisposable {
    *
    * First it waits up to `closeTimeoutNs` until everything published has reached the receivers, and has been read by
    * the driver's own subscribers. The error handler gets NOT_DELIVERED for each stream that is still undelivered then.
+   *
+   * @throws the error with which the driver has failed, as `closed` does.
    */
   close(): Promise<void> {
     const { server, invoker } = this.#running;

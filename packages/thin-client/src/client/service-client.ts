@@ -61,18 +61,23 @@ export interface ClientBase<S extends Shape> extends TopicCalls, AsyncDisposable
    * later versions declare another. The call needs the permission `admin`.
    *
    * @param limitBytes a number, or a text such as `'2g'`. Null restores the declared value or the default.
+   * @throws CallError FORBIDDEN, INVALID_INPUT, or a code that any call can have, such as TIMEOUT or CLOSED.
    */
   setLimit(
     name: keyof MemoryLimits | keyof DiskLimits,
     limitBytes: Size | null,
     options?: CallOptions,
   ): Promise<ServiceStatus>;
-  /** The current version, the progress of an upgrade, and the use of memory. */
+  /**
+   * The current version, the progress of an upgrade, and the use of memory.
+   *
+   * @throws CallError with a code that any call can have, such as TIMEOUT or CLOSED.
+   */
   status(options?: CallOptions): Promise<ServiceStatus>;
   /**
    * Ends the session, and stops the media driver if the client has started it. First the running worker handlers and
    * the bodies of `consume` loops may finish. Then the client waits up to 5 s for the cluster to confirm their results
-   * and the published messages. All other pending calls fail with CLOSED.
+   * and the published messages. All other pending calls fail with CLOSED. It never rejects.
    */
   close(options?: CloseOptions): Promise<void>;
 }
@@ -96,7 +101,11 @@ export type StandbyCalls<S extends Shape> = Pick<ClientBase<S>, 'close' | typeof
      * standby has.
      */
     readonly events: ReadableTopic<ServiceEvent<S['events']>>;
-    /** The status, as far as the standby has applied the log. */
+    /**
+     * The status, as far as the standby has applied the log.
+     *
+     * @throws CallError TOO_OLD, NOT_STANDBY, or a code that any call can have, such as TIMEOUT or CLOSED.
+     */
     status(options?: StandbyOptions): Promise<Aged<ServiceStatus>>;
   } & CallFunctions<
     {

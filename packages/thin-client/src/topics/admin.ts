@@ -47,6 +47,7 @@ export interface AdminCalls {
    *
    * @param caller the name of a key or a principal, or `*` for all of them.
    * @param topics a topic name, a name prefix followed by `*`, or `*` alone. The topics need not exist.
+   * @throws CallError FORBIDDEN, INVALID_INPUT, or a code that any call can have, such as TIMEOUT or CLOSED.
    */
   grant(caller: string, rights: readonly TopicRight[], topics: string, options?: CallOptions): Promise<void>;
   /**
@@ -55,9 +56,17 @@ export interface AdminCalls {
    * @throws CallError INVALID_INPUT if that grant has none of the rights.
    */
   revoke(caller: string, rights: readonly TopicRight[], topics: string, options?: CallOptions): Promise<void>;
-  /** All grants, in the order of their callers. */
+  /**
+   * All grants, in the order of their callers.
+   *
+   * @throws CallError FORBIDDEN, or a code that any call can have, such as TIMEOUT or CLOSED.
+   */
   grants(options?: CallOptions): Promise<Grant[]>;
-  /** Lists the topics, consumers and storage of each named caller, sorted by name. */
+  /**
+   * Lists the topics, consumers and storage of each named caller, sorted by name.
+   *
+   * @throws CallError FORBIDDEN, or a code that any call can have, such as TIMEOUT or CLOSED.
+   */
   callers(options?: CallOptions): Promise<CallerInfo[]>;
   /**
    * Deletes everything that belongs to a caller: its topics with their messages, its consumers and dead letters, its
@@ -72,6 +81,7 @@ export interface AdminCalls {
    * applies to each step of a few MiB.
    *
    * @returns the parts that are still damaged.
+   * @throws CallError UNKNOWN_TOPIC, FORBIDDEN, or a code that any call can have, such as TIMEOUT or CLOSED.
    */
   verify(topic: string, options?: CallOptions): Promise<DamagedPart[]>;
   /**
@@ -85,6 +95,9 @@ export interface AdminCalls {
   /**
    * Shows the instances of a consumer and its oldest messages. The right `manage` on the topic is enough for this call,
    * and also for `retryNow`, `skip` and `evict`.
+   *
+   * @throws CallError UNKNOWN_TOPIC, UNKNOWN_CONSUMER, FORBIDDEN, or a code that any call can have, such as TIMEOUT or
+   * CLOSED.
    */
   inspect(topic: string, consumer: string, options?: CallOptions): Promise<Inspection>;
   /**
@@ -92,6 +105,7 @@ export interface AdminCalls {
    * messages that wait for a retry become due.
    *
    * @returns the number of messages that became due.
+   * @throws as `inspect`.
    */
   retryNow(
     topic: string,
@@ -114,6 +128,7 @@ export interface AdminCalls {
    * Gives the messages of one instance of a consumer to other instances. The evicted instance's loop fails with FENCED.
    *
    * @param instance the instance's id, as `inspect` shows it.
+   * @throws as `inspect`.
    */
   evict(topic: string, consumer: string, instance: number, options?: CallOptions): Promise<void>;
   /**
@@ -121,6 +136,7 @@ export interface AdminCalls {
    * `false`, the level rises as soon as all voters can run a higher one.
    *
    * @returns the present level.
+   * @throws CallError FORBIDDEN, or a code that any call can have, such as TIMEOUT or CLOSED.
    */
   holdFeatureLevel(isHeld: boolean, options?: CallOptions): Promise<number>;
 }

@@ -154,19 +154,35 @@ export type WorkHandler<Body> = (message: MessageInfo & Body & Delivered) => unk
  */
 export interface ReadableTopic<Body> {
   readonly name: string;
-  /** The messages in their order, without a gap. The cluster stores nothing about this loop. */
+  /**
+   * The messages in their order, without a gap. The cluster stores nothing about this loop.
+   *
+   * @throws CallError UNKNOWN_TOPIC, FORBIDDEN, MESSAGES_GONE, MESSAGES_DAMAGED, INVALID_VALUE, INCARNATION_CHANGED.
+   */
   read<Name extends NameOf<Body> = NameOf<Body>>(
     options?: ReadOptions<Name>,
   ): AsyncGenerator<Stored<Only<Body, Name>>, void>;
-  /** Like `read`, but each step has all messages that have arrived together, and at least one. */
+  /** Like `read`, but each step has all messages that have arrived together, and at least one. @throws as `read`. */
   readBatches<Name extends NameOf<Body> = NameOf<Body>>(
     options?: ReadOptions<Name>,
   ): AsyncGenerator<Stored<Only<Body, Name>>[], void>;
-  /** The newest message; undefined if there is none. */
+  /**
+   * The newest message; undefined if there is none.
+   *
+   * @throws CallError UNKNOWN_TOPIC, FORBIDDEN, or a code that any call can have, such as TIMEOUT or CLOSED.
+   */
   last(options?: CallOptions): Promise<Stored<Body> | undefined>;
-  /** Its settings, its offsets and its size. */
+  /**
+   * Its settings, its offsets and its size.
+   *
+   * @throws CallError UNKNOWN_TOPIC, FORBIDDEN, or a code that any call can have, such as TIMEOUT or CLOSED.
+   */
   info(options?: CallOptions): Promise<TopicInfo>;
-  /** Its named consumers, with their lag. */
+  /**
+   * Its named consumers, with their lag.
+   *
+   * @throws CallError UNKNOWN_TOPIC, FORBIDDEN, or a code that any call can have, such as TIMEOUT or CLOSED.
+   */
   consumers(options?: CallOptions): Promise<ConsumerInfo[]>;
 }
 
@@ -176,6 +192,8 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
    * Yields the messages in their order, to the one instance that holds the consumer's name. Other instances wait, and
    * one of them takes over when the active instance ends. A message is done when the loop asks for the next one. After
    * a crash, the last messages can be delivered again.
+   *
+   * @throws CallError FENCED, UNKNOWN_CONSUMER; otherwise as `read`.
    */
   consume<Name extends NameOf<Body> = NameOf<Body>>(
     consumer: string,
@@ -183,6 +201,8 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
   ): AsyncGenerator<Stored<Only<Body, Name>>, void>;
   /**
    * Like `consume`, but yields arrays. Each array holds the messages that have arrived together, and is never empty.
+   *
+   * @throws as `consume`.
    */
   consumeBatches<Name extends NameOf<Body> = NameOf<Body>>(
     consumer: string,
@@ -191,9 +211,16 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
   /**
    * Shares the messages among all instances that use this consumer name. Messages with the same key are handled in
    * their order, and one at a time. The promise resolves when the signal has fired or the client is closed.
+   *
+   * @throws CallError UNKNOWN_TOPIC, UNKNOWN_CONSUMER, FORBIDDEN, FENCED. An error of the handler fails only its
+   * message.
    */
   work(consumer: string, handle: WorkHandler<Body>): Promise<void>;
-  /** Like `work(consumer, handle)`, but takes options for concurrency, deadlines and retries. */
+  /**
+   * Like `work(consumer, handle)`, but takes options for concurrency, deadlines and retries.
+   *
+   * @throws as without options.
+   */
   work(consumer: string, options: WorkOptions, handle: WorkHandler<Body>): Promise<void>;
   /**
    * Moves a consumer to another place in the topic. Its running instances continue from there.
@@ -206,7 +233,12 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
     to: TopicPlace,
     options?: CallOptions & { readonly force?: boolean | undefined },
   ): Promise<ConsumerPlace>;
-  /** Forgets a consumer, but keeps its dead letters. Its loops fail. @returns whether there was one. */
+  /**
+   * Forgets a consumer, but keeps its dead letters. Its loops fail.
+   *
+   * @returns whether there was one.
+   * @throws CallError UNKNOWN_TOPIC, FORBIDDEN, or a code that any call can have, such as TIMEOUT or CLOSED.
+   */
   dropConsumer(consumer: string, options?: CallOptions): Promise<boolean>;
   /**
    * The topic with the dead letters of a shared consumer. Each has the headers `aeron-offset`, `aeron-time-ms`,
@@ -217,15 +249,26 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
    * Sends the dead letters of a shared consumer back to that consumer. No other consumer gets them.
    *
    * @returns the number of dead letters sent back.
+   * @throws CallError UNKNOWN_TOPIC, UNKNOWN_CONSUMER, FORBIDDEN, or a code that any call can have, such as TIMEOUT or
+   * CLOSED.
    */
   redeliver(consumer: string, options?: CallOptions): Promise<number>;
 }
 
 /** The calls that need the right to manage a topic. */
 export interface ManagedTopic {
-  /** Changes the settings that are given. A lower limit deletes messages at once. */
+  /**
+   * Changes the settings that are given. A lower limit deletes messages at once.
+   *
+   * @throws CallError UNKNOWN_TOPIC, FORBIDDEN, INVALID_INPUT, or a code that any call can have, such as TIMEOUT or
+   * CLOSED.
+   */
   configure(settings: TopicSettingsOptions, options?: CallOptions): Promise<TopicInfo>;
-  /** Deletes the topic with its messages, its consumers and its dead letters. */
+  /**
+   * Deletes the topic with its messages, its consumers and its dead letters.
+   *
+   * @throws CallError UNKNOWN_TOPIC, FORBIDDEN, or a code that any call can have, such as TIMEOUT or CLOSED.
+   */
   delete(options?: CallOptions): Promise<Deletion>;
 }
 
@@ -280,7 +323,11 @@ export interface TopicCalls {
     name: string,
     options?: TopicOptions<S>,
   ): Promise<S extends Schema ? Topic<OutputOf<S>, InputOf<S>> : Topic>;
-  /** The topics that this client may use, in the order of their names. */
+  /**
+   * The topics that this client may use, in the order of their names.
+   *
+   * @throws CallError with a code that any call can have, such as TIMEOUT or CLOSED.
+   */
   topics(options?: CallOptions): Promise<TopicInfo[]>;
 }
 

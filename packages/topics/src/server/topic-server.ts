@@ -23,7 +23,7 @@ import {
 /** Where `serve` keeps its data, unless it is told otherwise. */
 export const DEFAULT_DIRECTORY = 'aeron-topics-data';
 
-/** The definition of the topic server. Pass it to `simulateService` of `@aeron/cluster/testing` to test with topics. */
+/** The definition of the topic server. Pass it to `simulateService` of `@aeron/typed/testing` to test with topics. */
 export const topicService = defineService({ version: 1, topics: true });
 
 /** This export lets `aeron-cluster` and `cluster-tool verify-backup` load this package as a service module. */
@@ -40,7 +40,7 @@ export type StandbyTopicClient = StandbyTopicCalls & Connection;
 
 /** A member of a topic server that this process runs. */
 export interface TopicServer extends Omit<ServedMember<Shape>, 'connect'> {
-  /** Connects a client through the media driver of this member. */
+  /** Connects a client through the media driver of this member. @throws as the function `connect`. */
   connect(options?: ConnectOptions): Promise<TopicClient>;
 }
 

@@ -148,9 +148,12 @@ export interface ServedMember<S extends Shape> extends AsyncDisposable {
    * failed. That rejection ends the process unless you handle it.
    */
   readonly closed: Promise<void>;
-  /** Connects a client through the media driver of this member. */
+  /** Connects a client through the media driver of this member. @throws as the function `connect`. */
   connect(options?: ConnectOptions): Promise<ServiceClient<S>>;
-  /** Ends the member and its clients. A leader first transfers leadership. Idempotent. */
+  /**
+   * Ends the member and its clients. A leader first transfers leadership. Idempotent.
+   * It never rejects, because `closed` reports a failure of the member.
+   */
   close(): Promise<void>;
 }
 

@@ -47,9 +47,17 @@ export interface ServiceSimulationOptions<S extends Shape>
 export interface ServiceSimulation<S extends Shape> {
   /** Nodes, network and time. */
   readonly cluster: SimulatedCluster;
-  /** Connects a client, by default with the credentials of the members. It need not be closed. */
+  /**
+   * Connects a client, by default with the credentials of the members. It need not be closed.
+   *
+   * @throws as the function `connect`.
+   */
   connect(options?: ClusterConnectOptions): Promise<ServiceClient<S>>;
-  /** Like `connect`, for a client that reads at a standby. See `cluster.addNode`. */
+  /**
+   * Like `connect`, for a client that reads at a standby. See `cluster.addNode`.
+   *
+   * @throws as the function `connectStandby`.
+   */
   connectStandby(node: SimulatedNode, options?: ClusterConnectOptions): Promise<StandbyClient<S>>;
   /** Kills a member, and starts it with this release. */
   deploy(node: SimulatedNode, release: Definition): void;

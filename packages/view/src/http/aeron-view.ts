@@ -84,7 +84,7 @@ export class AeronView implements AsyncDisposable {
     return this.#monitor.isWatched;
   }
 
-  /** Stops sampling, and closes all connections. Idempotent. */
+  /** Stops sampling, and closes all connections. Idempotent. It never rejects. */
   async close(): Promise<void> {
     this.#monitor.close();
     const closed = new Promise((resolve) => this.#server.close(resolve));

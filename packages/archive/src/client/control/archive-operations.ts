@@ -2,9 +2,6 @@
 /**
  * The operations of an archive that need nothing but a session. Every client of this package has them.
  *
- * Each operation can reject with ArchiveError if the archive refuses, with AeronError TIMEOUT, ARCHIVE_DISCONNECTED or
- * CLOSED, or with the abort reason of the signal.
- *
  * @source aeron-archive/AeronArchive
  */
 
@@ -34,6 +31,8 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    * Makes a request of the control protocol and waits for its result.
    *
    * @param fields the fields of the request message, without the ids that the client sets.
+   * @throws ArchiveError if the archive refuses; AeronError TIMEOUT or ARCHIVE_DISCONNECTED, after which it is unknown
+   * whether the archive has carried out the request; CLOSED; the signal's reason.
    */
   abstract request<Name extends ArchiveRequestName>(
     name: Name,
@@ -41,20 +40,26 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     options?: ArchiveWaitOptions & RequestFollower,
   ): Promise<ArchiveRequest<DescriptorOf<Name>>>;
 
-  /** Stops the recording with this subscription id. */
+  /**
+   * Stops the recording with this subscription id.
+   *
+   * @throws ArchiveError UNKNOWN_SUBSCRIPTION; otherwise as `request`.
+   */
   stopRecording(subscriptionId: number, options?: ArchiveWaitOptions): Promise<void>;
-  /** Stops recording a publication. */
+  /** Stops recording a publication. @throws as with a subscription id. */
   stopRecording(publication: Publication, options?: ArchiveWaitOptions): Promise<void>;
   /**
    * Stops recording a channel and stream. The channel must have the same endpoint, interface, control, session id and
    * tags as when the recording was started.
+   *
+   * @throws as with a subscription id.
    */
   stopRecording(channel: string, streamId: number, options?: ArchiveWaitOptions): Promise<void>;
   async stopRecording(...given: StopRecordingArguments): Promise<void> {
     await this.#stopRecording(given);
   }
 
-  /** Like `stopRecording`. @returns false if there was nothing to stop. */
+  /** Like `stopRecording`. @returns false if there was nothing to stop. @throws as `request`. */
   tryStopRecording(subscriptionId: number, options?: ArchiveWaitOptions): Promise<boolean>;
   tryStopRecording(channel: string, streamId: number, options?: ArchiveWaitOptions): Promise<boolean>;
   async tryStopRecording(...given: StopRecordingArguments): Promise<boolean> {
@@ -66,17 +71,17 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return (await this.request('StopRecordingByIdentityRequest', { recordingId }, options)).relevantId !== 0;
   }
 
-  /** Stops a replay. No error if it has ended. */
+  /** Stops a replay. No error if it has ended. @throws as `request`. */
   async stopReplay(replaySessionId: bigint, options?: ArchiveWaitOptions): Promise<void> {
     await this.request('StopReplayRequest', { replaySessionId }, options);
   }
 
-  /** Stops all replays of a recording. @param recordingId -1 for all replays of the archive. */
+  /** Stops all replays of a recording. @param recordingId -1 for all replays of the archive. @throws as `request`. */
   async stopAllReplays(recordingId: number, options?: ArchiveWaitOptions): Promise<void> {
     await this.request('StopAllReplaysRequest', { recordingId }, options);
   }
 
-  /** Up to `recordCount` recordings in the order of their ids, which may have gaps. */
+  /** Up to `recordCount` recordings in the order of their ids, which may have gaps. @throws as `request`. */
   async listRecordings(
     fromRecordingId: number,
     recordCount: number,
@@ -85,7 +90,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return (await this.request('ListRecordingsRequest', { fromRecordingId, recordCount }, options)).descriptors;
   }
 
-  /** Like `listRecordings`, but only for one stream, and for channels that contain a text. */
+  /** Like `listRecordings`, but only for one stream, and for channels that contain a text. @throws as `request`. */
   async listRecordingsForUri(
     fromRecordingId: number,
     recordCount: number,
@@ -97,7 +102,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return (await this.request('ListRecordingsForUriRequest', fields, options)).descriptors;
   }
 
-  /** One recording, or undefined if there is none with this id. */
+  /** One recording, or undefined if there is none with this id. @throws as `request`. */
   async listRecording(recordingId: number, options?: ArchiveWaitOptions): Promise<RecordingDescriptor | undefined> {
     return (await this.request('ListRecordingRequest', { recordingId }, options)).descriptors[0];
   }
@@ -107,6 +112,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    *
    * @param pseudoIndex the number of subscriptions to skip, whether they match or not.
    * @param streamId undefined for all streams.
+   * @throws as `request`.
    */
   async listRecordingSubscriptions(
     pseudoIndex: number,
@@ -129,6 +135,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    * Finds the newest recording that has this stream id and session id, and whose channel contains `channelFragment`.
    *
    * @returns the recording id, or -1 if there is no such recording.
+   * @throws as `request`.
    */
   async findLastMatchingRecording(
     minRecordingId: number,
@@ -141,22 +148,34 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return (await this.request('FindLastMatchingRecordingRequest', fields, options)).relevantId;
   }
 
-  /** First position that a recording holds. */
+  /** First position that a recording holds. @throws ArchiveError UNKNOWN_RECORDING; otherwise as `request`. */
   async getStartPosition(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('StartPositionRequest', { recordingId }, options)).relevantId;
   }
 
-  /** The stop position of a recording; -1 while it is active. */
+  /**
+   * The stop position of a recording; -1 while it is active.
+   *
+   * @throws ArchiveError UNKNOWN_RECORDING; otherwise as `request`.
+   */
   async getStopPosition(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('StopPositionRequest', { recordingId }, options)).relevantId;
   }
 
-  /** The position of an active recording; -1 if it is not active. */
+  /**
+   * The position of an active recording; -1 if it is not active.
+   *
+   * @throws ArchiveError UNKNOWN_RECORDING; otherwise as `request`.
+   */
   async getRecordingPosition(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('RecordingPositionRequest', { recordingId }, options)).relevantId;
   }
 
-  /** The recorded position, whether the recording is active or not. */
+  /**
+   * The recorded position, whether the recording is active or not.
+   *
+   * @throws ArchiveError UNKNOWN_RECORDING; otherwise as `request`.
+   */
   async getMaxRecordedPosition(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('MaxRecordedPositionRequest', { recordingId }, options)).relevantId;
   }
@@ -180,12 +199,22 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return this.#extension('PositionAtTimeRequest', { recordingId, timestamp: time.getTime() }, options);
   }
 
-  /** Truncates a stopped recording. @returns the number of segment files that the archive deletes. */
+  /**
+   * Truncates a stopped recording.
+   *
+   * @returns the number of segment files that the archive deletes.
+   * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING; otherwise as `request`.
+   */
   async truncateRecording(recordingId: number, position: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('TruncateRecordingRequest', { recordingId, position }, options)).relevantId;
   }
 
-  /** Deletes a stopped recording. @returns the number of segment files that the archive deletes. */
+  /**
+   * Deletes a stopped recording.
+   *
+   * @returns the number of segment files that the archive deletes.
+   * @throws as `truncateRecording`.
+   */
   async purgeRecording(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('PurgeRecordingRequest', { recordingId }, options)).relevantId;
   }
@@ -209,12 +238,13 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    * Detaches segments from the start of a recording. Their files stay.
    *
    * @param newStartPosition the start of a segment.
+   * @throws ArchiveError UNKNOWN_RECORDING; otherwise as `request`.
    */
   async detachSegments(recordingId: number, newStartPosition: number, options?: ArchiveWaitOptions): Promise<void> {
     await this.request('DetachSegmentsRequest', { recordingId, newStartPosition }, options);
   }
 
-  /** Deletes the files of detached segments. @returns the number of files. */
+  /** Deletes the files of detached segments. @returns the number of files. @throws as `request`. */
   async deleteDetachedSegments(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('DeleteDetachedSegmentsRequest', { recordingId }, options)).relevantId;
   }
@@ -224,12 +254,18 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    *
    * @param newStartPosition the position at which the recording is to begin. It must be the start of a segment.
    * @returns the number of deleted segments.
+   * @throws ArchiveError UNKNOWN_RECORDING; otherwise as `request`.
    */
   async purgeSegments(recordingId: number, newStartPosition: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('PurgeSegmentsRequest', { recordingId, newStartPosition }, options)).relevantId;
   }
 
-  /** Adds detached segments to the recording again. @returns the number of attached segments. */
+  /**
+   * Adds detached segments to the recording again.
+   *
+   * @returns the number of attached segments.
+   * @throws ArchiveError UNKNOWN_RECORDING; otherwise as `request`.
+   */
   async attachSegments(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('AttachSegmentsRequest', { recordingId }, options)).relevantId;
   }
@@ -239,12 +275,17 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    * recordings must continue the other.
    *
    * @returns the number of moved segments.
+   * @throws ArchiveError UNKNOWN_RECORDING; otherwise as `request`.
    */
   async migrateSegments(srcRecordingId: number, dstRecordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('MigrateSegmentsRequest', { srcRecordingId, dstRecordingId }, options)).relevantId;
   }
 
-  /** Changes the channel in the descriptor of a recording. */
+  /**
+   * Changes the channel in the descriptor of a recording.
+   *
+   * @throws ArchiveError UNKNOWN_RECORDING; otherwise as `request`.
+   */
   async updateChannel(recordingId: number, channel: string, options?: ArchiveWaitOptions): Promise<void> {
     await this.request('UpdateChannelRequest', { recordingId, channel }, options);
   }
@@ -254,6 +295,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    *
    * @param srcControlChannel the channel on which the source archive accepts clients.
    * @returns the replication id, for `stopReplication` and recording signals.
+   * @throws AeronError INVALID_ARGUMENT for parameters that exclude each other; otherwise as `request`.
    */
   async replicate(
     srcRecordingId: number,
@@ -269,12 +311,12 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return (await this.request('ReplicateRequest2', fields, options)).relevantId;
   }
 
-  /** Stops a replication. What was copied stays. */
+  /** Stops a replication. What was copied stays. @throws ArchiveError UNKNOWN_REPLICATION; otherwise as `request`. */
   async stopReplication(replicationId: number, options?: ArchiveWaitOptions): Promise<void> {
     await this.request('StopReplicationRequest', { replicationId }, options);
   }
 
-  /** Like `stopReplication`. @returns false if the replication had already ended. */
+  /** Like `stopReplication`. @returns false if the replication had already ended. @throws as `request`. */
   async tryStopReplication(replicationId: number, options?: ArchiveWaitOptions): Promise<boolean> {
     return await succeedsUnless('UNKNOWN_REPLICATION', this.stopReplication(replicationId, options));
   }

@@ -162,7 +162,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
       .sort((a, b) => b.leadershipTermId - a.leadershipTermId)[0];
   }
 
-  /** Waits until a member leads. */
+  /** Waits until a member leads. @throws AeronError TIMEOUT after a minute of virtual time. */
   async awaitLeader(): Promise<SimulatedNode<Service>> {
     await this.#wait('a leader', () => this.leader !== undefined);
     return this.leader as SimulatedNode<Service>;
@@ -170,6 +170,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
 
   /**
    * Lets at least this much virtual time pass, for example while a fault lasts. To wait for an outcome, use `until`.
+   * It never rejects, because a fault that the simulation finds meanwhile ends the whole run.
    */
   advance(durationMs: Duration): Promise<void> {
     const endMs = this.nowMs + millisecondsOf('durationMs', durationMs);
@@ -178,7 +179,9 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
 
   /**
    * Lets this much virtual time pass, and calls `check` after each step. Use it to show that something does not happen
-   * for a while. It rejects with the error that `check` throws.
+   * for a while.
+   *
+   * @throws what `check` throws.
    */
   throughout(durationMs: Duration, check: () => void): Promise<void> {
     const endMs = this.nowMs + millisecondsOf('durationMs', durationMs);
@@ -206,7 +209,11 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     }
   }
 
-  /** Waits until all running members are in one term, and have applied all that any member has applied so far. */
+  /**
+   * Waits until all running members are in one term, and have applied all that any member has applied so far.
+   *
+   * @throws AeronError TIMEOUT after a minute of virtual time.
+   */
   settle(): Promise<void> {
     const goals = this.#setup.services.map(({ appliedEntries }) => ({
       appliedEntries,
@@ -224,7 +231,11 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     });
   }
 
-  /** Connects a real client. All clients share one more machine, and need not be closed. */
+  /**
+   * Connects a real client. All clients share one more machine, and need not be closed.
+   *
+   * @throws as `ClusterClient.connect`.
+   */
   async connect(options: ClusterConnectOptions = {}): Promise<ClusterClient> {
     const common = {
       platform: this.world.platform(CLIENT_HOST, { minTimerMs: () => this.#timeline.tickMs }),
@@ -264,7 +275,11 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     return isRequested;
   }
 
-  /** Takes a snapshot, and waits until all running members have stored one. */
+  /**
+   * Takes a snapshot, and waits until all running members have stored one.
+   *
+   * @throws AeronError CLUSTER if a service has no `onTakeSnapshot`; TIMEOUT.
+   */
   async snapshot(): Promise<void> {
     const countOf = (node: SimulatedNode): number => node.counter('SNAPSHOT_COUNT')?.get() ?? 0;
     await this.settle();
@@ -342,7 +357,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     this.world.network.setDefaultLink({ lossRate: 0, duplicateRate: 0, reorderRate: 0 });
   }
 
-  /** Ends all faults, starts the members that are down, and waits as `settle` does. */
+  /** Ends all faults, starts the members that are down, and waits as `settle` does. @throws as `settle`. */
   recover(): Promise<void> {
     this.heal();
     for (const node of this.nodes) {
@@ -355,12 +370,20 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     return this.settle();
   }
 
-  /** Injects random faults while clients send messages. Then it recovers, and compares the snapshots of all members. */
+  /**
+   * Injects random faults while clients send messages. Then it recovers, and compares the snapshots of all members.
+   *
+   * @throws ConfigurationError for an unknown fault; AeronError TIMEOUT if the cluster does not recover.
+   */
   runFaults(options: FaultOptions = {}): Promise<void> {
     return runFaults(this, options);
   }
 
-  /** Begins one of the faults of `runFaults`. `recover` ends it. */
+  /**
+   * Begins one of the faults of `runFaults`. `recover` ends it.
+   *
+   * @throws as `until`, because some faults wait.
+   */
   async inject(fault: FaultName, victim: SimulatedNode): Promise<void> {
     await FAULTS[fault](this, victim);
   }

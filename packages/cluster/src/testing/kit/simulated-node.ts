@@ -148,7 +148,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     });
   }
 
-  /** Closes all parts of the node cleanly. */
+  /** Closes all parts of the node cleanly. It never rejects. */
   async stop(): Promise<void> {
     this.#note('is stopped');
     await this.#process?.stop();
