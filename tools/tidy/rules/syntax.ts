@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Rules on single expressions and classes: needless spreads, lists of packages, field initializers that break in the
- * build, and classes with too many fields.
+ * build, calls of `stat`, and classes with too many fields.
  */
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
@@ -47,6 +47,12 @@ const CHECKS: readonly Check[] = [
     isViolated: readsPublicField,
   },
   {
+    rule: 'stat',
+    message: 'pass { bigint: true }: after another stat of a pipe, the imports of Node 20 do not follow symbolic links',
+    alsoInTests: false,
+    isViolated: isStatWithoutBigint,
+  },
+  {
     rule: 'fields',
     message: `the class has more than ${FIELDS_MAX} fields; give one of its responsibilities to a class that owns that state and its rules`,
     alsoInTests: true,
@@ -74,6 +80,16 @@ function fieldCount({ members }: ts.ClassLikeDeclaration): number {
   const parameters = members.filter(ts.isConstructorDeclaration).flatMap((member) => [...member.parameters]);
   const parameterFields = parameters.filter((each) => ts.isParameterPropertyDeclaration(each, each.parent));
   return members.filter(ts.isPropertyDeclaration).length + parameterFields.length;
+}
+
+/** Only packages run in the process of a user. */
+function isStatWithoutBigint(node: ts.Node): boolean {
+  return (
+    ts.isCallExpression(node) &&
+    /^(fs\.)?[fl]?stat(Sync)?$/.test(node.expression.getText()) &&
+    node.getSourceFile().fileName.startsWith('packages/') &&
+    !/\bbigint:/.test(node.arguments[1]?.getText() ?? '')
+  );
 }
 
 function listsPackages(node: ts.Node): boolean {

@@ -196,7 +196,7 @@ function createToken([path = '']: readonly string[], { lifetimeMs }: Options): R
   const expiresMs = issuedMs + lifetimeMs;
   const token = issueToken(decodeKey(privateKey), { cluster, issuedMs, expiresMs, id });
   // A shell creates the file of `> shop.token` with the umask, which usually lets all users read it.
-  if (process.platform !== 'win32' && fs.fstatSync(process.stdout.fd).isFile()) {
+  if (process.platform !== 'win32' && fs.fstatSync(process.stdout.fd, { bigint: true }).isFile()) {
     fs.fchmodSync(process.stdout.fd, 0o600);
   }
   return [[token, { token, id, expiresMs }]];

@@ -167,8 +167,8 @@ function tokenOf({ tokenFile }: ToolSettings): TokenSource | undefined {
   }
   const read = (): string => readFileSync(tokenFile, 'utf8');
   try {
-    const info = statSync(tokenFile);
-    if (process.platform !== 'win32' && info.isFile() && (info.mode & 0o007) !== 0) {
+    const info = statSync(tokenFile, { bigint: true });
+    if (process.platform !== 'win32' && info.isFile() && (info.mode & 0o007n) !== 0n) {
       throw new Error('all users have access to the file. Run chmod 600 on it');
     }
     if (read().trim() === '') {

@@ -55,20 +55,20 @@ export class NodeFiles implements Files {
   }
 
   length(name: string): number {
-    return fs.statSync(name).size;
+    return Number(fs.statSync(name, { bigint: true }).size);
   }
 
   modifiedMs(name: string): number {
-    return Math.floor(fs.statSync(name).mtimeMs);
+    return Number(fs.statSync(name, { bigint: true }).mtimeMs);
   }
 
   permissions(name: string): number | undefined {
-    const { mode } = fs.statSync(name);
-    return process.platform === 'win32' ? undefined : mode & 0o777;
+    const { mode } = fs.statSync(name, { bigint: true });
+    return process.platform === 'win32' ? undefined : Number(mode) & 0o777;
   }
 
   isOfOtherUser(name: string): boolean {
-    return isOfOtherUser(fs.statSync(name));
+    return isOfOtherUser(fs.statSync(name, { bigint: true }));
   }
 
   // Does not use mkdir's `recursive` option: on file systems that reject new names with ENOENT, such as /proc, it never
@@ -103,6 +103,8 @@ export class NodeFiles implements Files {
       if (!isBelowFile(error)) {
         throw error;
       }
+    } finally {
+      forgetLastStat();
     }
   }
 
@@ -130,6 +132,7 @@ export class NodeFiles implements Files {
 
   read(name: string): Uint8Array {
     const content = fs.readFileSync(name);
+    forgetLastStat();
     return new Uint8Array(content.buffer, content.byteOffset, content.byteLength);
   }
 
@@ -193,9 +196,22 @@ function openDirectory(name: string): number {
   return fs.openSync(name, 'r+'); // Windows flushes only what is open for writing
 }
 
-function statsOf(name: string): fs.Stats | undefined {
+/**
+ * Node 20 keeps the result of the last `stat` without `bigint`. While that describes a pipe or a socket, imports do not
+ * follow symbolic links, which breaks a project of pnpm. So our own calls all have `bigint`. This function follows
+ * those of Node's functions that call `stat` themselves, and replaces their result with that of a directory.
+ */
+function forgetLastStat(): void {
   try {
-    return fs.statSync(name, { throwIfNoEntry: false });
+    fs.statSync(path.sep, { bigint: false });
+  } catch {
+    // The caller's own work has succeeded, or has its own error.
+  }
+}
+
+function statsOf(name: string): fs.BigIntStats | undefined {
+  try {
+    return fs.statSync(name, { bigint: true, throwIfNoEntry: false });
   } catch (error) {
     if (isBelowFile(error)) {
       return undefined;
@@ -218,7 +234,7 @@ function createDirectory(directory: string, access: FileAccess | undefined): voi
     fs.mkdirSync(directory, modes.directory);
   } catch (error) {
     refuseForeignLinks(directory); // another user may have just put a link at this path
-    const isThere = fs.statSync(directory, { throwIfNoEntry: false })?.isDirectory() ?? false;
+    const isThere = fs.statSync(directory, { bigint: true, throwIfNoEntry: false })?.isDirectory() ?? false;
     if (!isThere) {
       throw error;
     }

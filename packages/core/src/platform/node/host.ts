@@ -39,7 +39,7 @@ export class NodeHost implements Host {
   readonly operatingSystem = process.platform;
   readonly hasSharedMemoryDirectory =
     process.platform === 'linux' &&
-    (fs.statSync(SHARED_MEMORY_DIRECTORY, { throwIfNoEntry: false })?.isDirectory() ?? false);
+    (fs.statSync(SHARED_MEMORY_DIRECTORY, { bigint: true, throwIfNoEntry: false })?.isDirectory() ?? false);
   readonly environment: Readonly<Record<string, string | undefined>> = Object.freeze({ ...process.env });
   readonly pageSize = pageSize();
   readonly threadId = threadId();

@@ -121,7 +121,6 @@ const outputs = new Map<number | string, LineOutput>();
 export function standardOutput(descriptor: 1 | 2): LineOutput {
   let output = outputs.get(descriptor);
   if (output === undefined) {
-    // Without `bigint`, the result for a pipe would stay in an array that Node 20 reads when it resolves a module.
     const info = fstatSync(descriptor, { bigint: true });
     const file = info.ino === 0n ? descriptor : `${info.dev}:${info.ino}`;
     output = outputs.get(file) ?? open(descriptor, info.isFile(), info.isFIFO() || info.isSocket());

@@ -55,7 +55,7 @@ class NodeWakePipes implements WakePipes {
       return false;
     }
     // Read permission goes only to users who may also write, because a reader can take a wake-up away from the sleeper.
-    const writers = (ignoresUmask ? file : statSync(path).mode) & WRITE_BITS;
+    const writers = (ignoresUmask ? file : Number(statSync(path, { bigint: true }).mode)) & WRITE_BITS;
     chmodSync(path, writers | (writers << 1));
     return true;
   }
@@ -128,7 +128,7 @@ class Fifo implements WakePipe, WakePipeWriter {
     } catch {
       return undefined; // whatever the reason, the caller continues without this wake pipe
     }
-    if (fstatSync(descriptor).isFIFO()) {
+    if (fstatSync(descriptor, { bigint: true }).isFIFO()) {
       return new Fifo(descriptor, native);
     }
     closeSync(descriptor);

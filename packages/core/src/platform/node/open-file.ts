@@ -23,11 +23,11 @@ export class NodeOpenFile implements OpenFile {
   }
 
   length(): number {
-    return fs.fstatSync(this.#descriptor).size;
+    return Number(fs.fstatSync(this.#descriptor, { bigint: true }).size);
   }
 
   linkCount(): number {
-    return fs.fstatSync(this.#descriptor).nlink;
+    return Number(fs.fstatSync(this.#descriptor, { bigint: true }).nlink);
   }
 
   nextHole(position: number): number | undefined {
@@ -195,10 +195,11 @@ function seekInFile(descriptor: number, position: number, what: 'data' | 'hole')
   if (whence === undefined || seek instanceof Error) {
     return undefined;
   }
-  const { size, blocks } = fs.fstatSync(descriptor);
+  const stats = fs.fstatSync(descriptor, { bigint: true });
+  const size = Number(stats.size);
   // A file system without support for holes reports the whole file as data. That case shows when no hole is reported,
   // although the allocated blocks cover less than the file's length.
-  if (blocks * BLOCK_LENGTH < size && Number(seek(descriptor, 0, whence.hole)) >= size) {
+  if (Number(stats.blocks) * BLOCK_LENGTH < size && Number(seek(descriptor, 0, whence.hole)) >= size) {
     return undefined;
   }
   const found = position >= size ? -1 : Number(seek(descriptor, position, whence[what]));

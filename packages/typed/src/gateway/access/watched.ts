@@ -66,11 +66,11 @@ export class Watched<Value> {
 }
 
 function readText(path: string): string {
-  const info = statSync(path);
+  const info = statSync(path, { bigint: true });
   if (!info.isFile() || info.size > MAX_FILE_LENGTH) {
     throw new Error(`expected a file of at most ${MAX_FILE_LENGTH} bytes`);
   }
-  if (info.mode & 0o002 && process.platform !== 'win32') {
+  if (info.mode & 0o002n && process.platform !== 'win32') {
     throw new Error('all users can change it. Run chmod o-w on it');
   }
   return readFileSync(path, 'utf8');

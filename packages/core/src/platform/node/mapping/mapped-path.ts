@@ -22,11 +22,11 @@ export function withExistingFile<T>(path: string, options: MapOptions, use: (ran
   let descriptor = -1;
   try {
     descriptor = options.access === 'read-write' ? openForWriting(path, O_RDWR) : fs.openSync(path, 'r');
-    const stats = fs.fstatSync(descriptor);
+    const stats = fs.fstatSync(descriptor, { bigint: true });
     if (!stats.isFile()) {
       throw new AeronError('FILE_ACCESS', `not a regular file: path=${path}`);
     }
-    return use({ descriptor, ...checkedMapRange(path, options, stats.size, pageSize()) });
+    return use({ descriptor, ...checkedMapRange(path, options, Number(stats.size), pageSize()) });
   } catch (error) {
     throw asFileError(error, 'map', path);
   } finally {
@@ -85,8 +85,8 @@ export function requestedLength(path: string, options: MapOptions): number | und
   if (options.length !== undefined) {
     return options.length;
   }
-  const stats = fs.statSync(path, { throwIfNoEntry: false });
-  return stats === undefined ? undefined : stats.size - (options.offset ?? 0);
+  const stats = fs.statSync(path, { bigint: true, throwIfNoEntry: false });
+  return stats === undefined ? undefined : Number(stats.size) - (options.offset ?? 0);
 }
 
 function close(descriptor: number): void {

@@ -14,7 +14,7 @@ const ZEROS_LENGTH = 1024 * 1024;
  */
 export function reserveSpace(path: string, descriptor: number, length: number, start = 0): void {
   const native = nativeMemory();
-  const presentLength = fs.fstatSync(descriptor).size;
+  const presentLength = Number(fs.fstatSync(descriptor, { bigint: true }).size);
   try {
     const code = native instanceof Error ? 'unsupported' : native.reserve(descriptor, start, length - start);
     if (code === 'unsupported') {

@@ -39,7 +39,7 @@ export function modesFor(name: string, access: FileAccess | undefined): Modes {
   if (access !== undefined) {
     return MODES[access];
   }
-  const mode = fs.statSync(path.dirname(name), { throwIfNoEntry: false })?.mode ?? 0;
+  const mode = Number(fs.statSync(path.dirname(name), { bigint: true, throwIfNoEntry: false })?.mode ?? 0);
   return (mode & SHARED_DIRECTORY_BITS) === SHARED_DIRECTORY_BITS ? MODES.group : MODES.owner;
 }
 
@@ -70,8 +70,8 @@ export function openForWriting(name: string, flags: number, access?: FileAccess)
       throw error;
     }
   }
-  const directory = fs.statSync(path.dirname(name));
-  if (isOfOtherUser(directory) || (directory.mode & (GROUP_WRITES | ALL_WRITE)) !== 0) {
+  const directory = fs.statSync(path.dirname(name), { bigint: true });
+  if (isOfOtherUser(directory) || (Number(directory.mode) & (GROUP_WRITES | ALL_WRITE)) !== 0) {
     const text = `refusing to write through a symbolic link in a directory that other users can change: path=${name}`;
     throw new AeronError('FILE_ACCESS', `${text}. Remove the link, or use the path of its target`);
   }
@@ -119,18 +119,18 @@ export function refuseForeignLinks(absolute: string, linkCount = 0): void {
       refuseForeignLinks(path.resolve(directory, fs.readlinkSync(current), ...parts.slice(index + 1)), linkCount + 1);
       return;
     }
-    isPublic ||= (stats.mode & ALL_WRITE) !== 0;
+    isPublic ||= (Number(stats.mode) & ALL_WRITE) !== 0;
   }
 }
 
 /** Whether a file belongs to neither this user nor root. */
-export function isOfOtherUser({ uid }: fs.Stats): boolean {
-  return uid !== 0 && uid !== (process.geteuid?.() ?? uid);
+export function isOfOtherUser({ uid }: fs.BigIntStats): boolean {
+  return uid !== 0n && uid !== BigInt(process.geteuid?.() ?? uid);
 }
 
-function visibleStats(name: string): fs.Stats | undefined {
+function visibleStats(name: string): fs.BigIntStats | undefined {
   try {
-    return fs.lstatSync(name, { throwIfNoEntry: false });
+    return fs.lstatSync(name, { bigint: true, throwIfNoEntry: false });
   } catch {
     return undefined; // The path can't be followed further. The later call that uses the path reports why.
   }
