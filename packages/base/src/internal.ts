@@ -10,6 +10,7 @@ export * from './values/names.ts';
 export * from './values/node-module.ts';
 export * from './values/quantities.ts';
 export * from './values/replicated-hashes.ts';
+export * from './values/second-copy.ts';
 export * from './values/warning-codes.ts';
 export * from './values/widen-texts.ts';
 export * from './waiting/deadline-timer.ts';

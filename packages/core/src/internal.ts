@@ -37,6 +37,7 @@ export {
   putBatchHeader,
   type RequestKey,
   type RequestLimits,
+  refuseSecondCopy,
   skipPackedValues,
   TURN_BUDGET_NS,
   Turns,

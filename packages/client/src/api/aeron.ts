@@ -15,6 +15,7 @@ import {
   consoleLogger,
   describeSettings,
   type Platform,
+  refuseSecondCopy,
 } from '@aeron/core/internal';
 import type { AeronEvents } from '../conductor/callbacks.ts';
 import { ClientConductor, checkKeepAlive } from '../conductor/client-conductor.ts';
@@ -577,6 +578,11 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return `Aeron{clientId=${this.clientId} clientName=${clientName} aeronDirectory=${this.aeronDirectory} isClosed=${this.isClosed}}`;
   }
 
+  /** See `refuseSecondCopy`. @internal */
+  get [Symbol.for('aeron.class')](): string {
+    return 'Aeron';
+  }
+
   [Symbol.for('nodejs.util.inspect.custom')](): string {
     return this.toString();
   }
@@ -607,6 +613,7 @@ function subscriptionFields(channel: string, streamId: number): CommandFields<'A
 
 function counterFields(typeId: number, details: CounterDetails): CommandFields<'ADD_COUNTER'> {
   const { label, key = NO_KEY } = typeof details === 'string' ? { label: details } : details;
+  refuseSecondCopy(key, AtomicBuffer);
   const fields = { typeId, key: key instanceof AtomicBuffer ? key.bytes : key, label };
   checkCounter(typeId, fields.key, label);
   return fields;

@@ -28,6 +28,11 @@ export class DirectBufferVector {
     this.length = length ?? (buffer instanceof Uint8Array ? buffer.length : buffer.capacity) - offset;
   }
 
+  /** @cold See `refuseSecondCopy`. @internal */
+  get [Symbol.for('aeron.class')](): string {
+    return 'DirectBufferVector';
+  }
+
   /** Points the part to another range, in bytes. The range is checked when the message is offered. */
   reset(buffer: AtomicBuffer | Uint8Array, offset: number, length: number): this {
     this.buffer = buffer;

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Converts the parts of a message, and the messages of a batch, into the form that the append functions take. */
+
 import { checkMessageRange, isInside } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer } from '@aeron/core';
+import { refuseSecondCopy } from '@aeron/core/internal';
 import { DirectBufferVector } from './direct-buffer-vector.ts';
 import { MAX_UTF8_BYTES_PER_UNIT } from './message-text.ts';
 
@@ -41,12 +43,14 @@ export function vectorOf(part: DirectBufferVector | MessageBytes): DirectBufferV
   if (typeof part === 'string') {
     return new DirectBufferVector(Buffer.from(part));
   }
+  refuseSecondCopy(part, AtomicBuffer, DirectBufferVector);
   throw new AeronError('INVALID_ARGUMENT', `unsupported message part: part=${String(part)}`);
 }
 
 /** @throws AeronError INVALID_ARGUMENT unless `buffer` holds `count` messages from `offset` on. */
 export function checkPacked(buffer: AtomicBuffer, offset: number, messageLength: number, count: number): void {
   if (!(buffer instanceof AtomicBuffer)) {
+    refuseSecondCopy(buffer, AtomicBuffer);
     throw new AeronError('INVALID_ARGUMENT', 'packed messages must be in an AtomicBuffer: use new AtomicBuffer(bytes)');
   }
   if ((messageLength | 0) !== messageLength || (count | 0) !== count || (messageLength | count) < 0) {

@@ -9,12 +9,13 @@ import {
   type ErrorHandler,
   nodePlatform,
   type Platform,
+  refuseSecondCopy,
   resolveSettings,
   type SettingsConfig,
   type SettingsOptions,
   type SettingsTable,
 } from '@aeron/core/internal';
-import type { Aeron } from '../api/aeron.ts';
+import { Aeron } from '../api/aeron.ts';
 import { type CredentialsSupplier, NULL_CREDENTIALS } from './authenticator.ts';
 
 /** The options of a client of an archive or a cluster that are objects, not data. */
@@ -59,7 +60,8 @@ export interface ConnectConfig<Settings> {
  * Resolves and checks the options.
  *
  * @param server names the kind of client in its log records.
- * @throws ConfigurationError with everything that is wrong.
+ * @throws ConfigurationError with everything that is wrong; AeronError INVALID_ARGUMENT for an Aeron client from a second
+ * copy of this package.
  */
 export function resolveConnectOptions<Table extends SettingsTable>(
   server: 'archive' | 'cluster',
@@ -75,6 +77,7 @@ export function resolveConnectOptions<Table extends SettingsTable>(
     properties = {},
     ...rest
   } = options as ConnectDependencies;
+  refuseSecondCopy(aeron, Aeron);
   const { platform = aeron?.platform ?? nodePlatform(), ...data } = rest;
   const { host } = platform;
   const sources = { options: data as SettingsOptions<Table>, environment: host.environment, host, properties };

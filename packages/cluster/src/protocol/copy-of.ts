@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { MessageBytes, MessageParts } from '@aeron/client';
 import { DirectBufferVector } from '@aeron/client/low-level';
-import { AeronError, AtomicBuffer } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, refuseSecondCopy } from '@aeron/core/internal';
 
 /** Copies a message that has to wait, because its owner may change the bytes meanwhile. */
 export function copyOf(message: MessageBytes | MessageParts, offset = 0, length?: number): Uint8Array {
@@ -38,6 +38,7 @@ function bytesOf(message: MessageBytes): Uint8Array {
     return message.bytes;
   }
   if (!ArrayBuffer.isView(message)) {
+    refuseSecondCopy(message, AtomicBuffer, DirectBufferVector);
     throw new AeronError('INVALID_ARGUMENT', `a message must be a string or bytes: type=${typeof message}`);
   }
   return new Uint8Array(message.buffer, message.byteOffset, message.byteLength);

@@ -25,6 +25,7 @@ import {
   type AtomicBuffer,
   type Clock,
   type ErrorHandler,
+  isAeronError,
   toError,
 } from '@aeron/core/internal';
 import { type AppVersionRule, acceptsAppVersion, hasOtherRules } from '../config/versions.ts';
@@ -281,9 +282,7 @@ export class LogReader {
     this.durationNs = this.#meter.startNs - startNs;
     if (this.#failure !== undefined) {
       const { error: cause } = this.#failure;
-      throw cause instanceof AgentTerminationError
-        ? cause
-        : new AgentTerminationError(toError(cause).message, { cause });
+      throw isAeronError(cause, 'TERMINATED') ? cause : new AgentTerminationError(toError(cause).message, { cause });
     }
     return fragments;
   }

@@ -3,7 +3,7 @@
  * Tracks which callback of the service is running. Only a callback for a log entry may change the replicated state,
  * because only those run alike on all members.
  */
-import { AeronError, AgentTerminationError } from '@aeron/core/internal';
+import { AeronError, AgentTerminationError, isAeronError } from '@aeron/core/internal';
 import type { LogState } from '../state/service-log-state.ts';
 import type { EntryProgress, ServiceFailures } from './service-failures.ts';
 import { type CallbackName, HANDLES_ENTRY } from './service-observer.ts';
@@ -73,7 +73,7 @@ export class ServiceCallbacks {
       }
       return result;
     } catch (error) {
-      if (error instanceof AgentTerminationError) {
+      if (isAeronError(error, 'TERMINATED')) {
         throw error;
       }
       this.reportFailure(error);

@@ -21,7 +21,15 @@ import { ChannelUriStringBuilder } from '@aeron/client/low-level';
 import { computeMaxMessageLength } from '@aeron/codecs/internal';
 import { AcceptAdmissionFlyweight, AcceptQueriesFlyweight } from '@aeron/codecs/internal-cluster';
 import { AgentTerminationError } from '@aeron/core';
-import { AeronError, type GuardedCounter, settledPromise, type Task, toError, until } from '@aeron/core/internal';
+import {
+  AeronError,
+  type GuardedCounter,
+  isAeronError,
+  settledPromise,
+  type Task,
+  toError,
+  until,
+} from '@aeron/core/internal';
 import { restartOnDamage, withArchive } from '../recordings/archive-calls.ts';
 import { CLUSTER_ROLES, type ClusterRole } from '../state/service-log-state.ts';
 import type { RecoveryInfo } from '../status/cluster-counter-details.ts';
@@ -194,7 +202,7 @@ export class ServiceLife {
       }
       return log;
     } catch (error) {
-      if (error instanceof AgentTerminationError) {
+      if (isAeronError(error, 'TERMINATED')) {
         throw error;
       }
       const details = `logChannel=${channel} logStreamId=${request.logStreamId} logSessionId=${request.logSessionId}`;

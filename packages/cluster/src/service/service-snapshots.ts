@@ -17,6 +17,7 @@ import {
   AtomicBuffer,
   bytesOf,
   type Clock,
+  refuseSecondCopy,
   settledPromise,
   type Task,
   toError,
@@ -298,6 +299,7 @@ function sequenceOf(contents: SnapshotContents | undefined): SnapshotSequence {
   if (!(contents instanceof Map) && (Symbol.iterator in Object(contents) || Symbol.asyncIterator in Object(contents))) {
     return contents as SnapshotSequence;
   }
+  refuseSecondCopy(contents, AtomicBuffer);
   throw new AeronError(
     'INVALID_ARGUMENT',
     'onTakeSnapshot must return a string or bytes, or an array, generator or async generator of those: ' +

@@ -8,7 +8,7 @@
  *
  * @hot
  */
-import { AeronError, AtomicBuffer } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, refuseSecondCopy } from '@aeron/core/internal';
 
 /** The types that can hold a message. */
 export type PayloadSource = AtomicBuffer | Uint8Array;
@@ -29,7 +29,7 @@ export function isInside(source: PayloadSource, offset: number, length: number):
 /** @throws AeronError INVALID_ARGUMENT unless `length` bytes at `offset` are inside of `source`. */
 export function checkMessageRange(source: PayloadSource, offset: number, length: number): void {
   if (!isInside(source, offset, length)) {
-    throwRange(offset, length, source instanceof AtomicBuffer ? source.capacity : source.length);
+    throwRange(source, offset, length);
   }
 }
 
@@ -65,7 +65,9 @@ function gatherWords(target: DataView, targetOffset: number, source: Uint8Array,
   }
 }
 
-function throwRange(offset: number, length: number, available: number): never {
+function throwRange(source: PayloadSource, offset: number, length: number): never {
+  refuseSecondCopy(source, AtomicBuffer);
+  const available = source instanceof AtomicBuffer ? source.capacity : source.length;
   throw new AeronError(
     'INVALID_ARGUMENT',
     `message outside of its buffer: offset=${offset} length=${length} available=${available}`,

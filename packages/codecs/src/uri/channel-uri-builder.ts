@@ -3,7 +3,7 @@
  * Creates channel URIs from typed values, either with `channelUri({...})` or with a builder like Java Aeron's. Both
  * take their parameters from the table `URI_PARAMETERS`.
  */
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, refuseSecondCopy } from '@aeron/core/internal';
 import { FRAME_ALIGNMENT } from '../logbuffer/frame-descriptor.ts';
 import { checkTermLength } from '../logbuffer/log-buffer-descriptor.ts';
 import { computeTermIdFromPosition, computeTermOffsetFromPosition } from '../logbuffer/position.ts';
@@ -83,6 +83,7 @@ class Builder {
       return this.#prefix;
     }
     const [prefix] = given;
+    refuseSecondCopy(prefix, ChannelUri);
     this.#prefix = checkedPrefix(prefix instanceof ChannelUri ? prefix.prefix : (prefix ?? ''));
     return this;
   }
@@ -92,6 +93,7 @@ class Builder {
       return this.#media;
     }
     const [media] = given;
+    refuseSecondCopy(media, ChannelUri);
     this.#media = checkedMedia(media instanceof ChannelUri ? media.media : media);
     return this;
   }
@@ -101,6 +103,7 @@ class Builder {
       return this.#values.get(key);
     }
     const [input] = given;
+    refuseSecondCopy(input, ChannelUri);
     const value =
       input instanceof ChannelUri ? parseParams(input)[key] : input == null ? undefined : accepted(key, input as never);
     if (value === undefined) {

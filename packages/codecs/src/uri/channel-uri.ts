@@ -318,6 +318,11 @@ export class ChannelUri {
     return `${prefix}${AERON_PREFIX}${this.#media}${parameters === '' ? '' : `?${parameters}`}`;
   }
 
+  /** See `refuseSecondCopy`. @internal */
+  get [Symbol.for('aeron.class')](): string {
+    return 'ChannelUri';
+  }
+
   [Symbol.for('nodejs.util.inspect.custom')](): string {
     return this.toString();
   }

@@ -418,6 +418,11 @@ export class AtomicBuffer implements Int64Views, CopyViews {
     return STRING_HEADER_BYTES + length;
   }
 
+  /** @cold See `refuseSecondCopy`. @internal */
+  get [Symbol.for('aeron.class')](): string {
+    return 'AtomicBuffer';
+  }
+
   /** @cold Makes `console.log` show the first bytes of the buffer instead of all its views. */
   [Symbol.for('nodejs.util.inspect.custom')](): string {
     const shown = Array.from(this.bytes.subarray(0, INSPECTED_BYTES), (byte) => byte.toString(16).padStart(2, '0'));
