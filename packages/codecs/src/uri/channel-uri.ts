@@ -228,7 +228,7 @@ export class ChannelUri {
    * Sets a parameter.
    *
    * @returns the previous value.
-   * @throws AeronError INVALID_URI if key or value contains a separator.
+   * @throws AeronError INVALID_URI if key or value contains a separator, or the URI would become too long.
    */
   put(key: string, value: string): string | undefined {
     if (key === '' || /[|=]/.test(key) || value.includes('|')) {
@@ -238,6 +238,11 @@ export class ChannelUri {
       );
     }
     const before = this.#parameters.get(key);
+    const uri = this.toString();
+    const length = uri.length + value.length + (before === undefined ? `|${key}=`.length : -before.length);
+    if (length > MAX_URI_LENGTH) {
+      throw invalidUri(uri, `channel URI must have at most ${MAX_URI_LENGTH} characters, key=${key} length=${length}`);
+    }
     this.#parameters.set(key, value);
     return before;
   }

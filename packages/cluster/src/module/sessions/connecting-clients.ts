@@ -359,7 +359,8 @@ function withShortestTerm(responseChannel: string): string {
     uri.put('term-length', '64k');
     return uri.toString();
   } catch {
-    return responseChannel; // no term length would make this channel valid
+    // The channel is malformed, or has no room for the parameter. It must not stay valid with the client's term length.
+    return `${responseChannel}|term-length=64k`;
   }
 }
 
