@@ -28,6 +28,30 @@ it('a client reports an outage of 45 s once, and then its end @weekly', () =>
     expect(reports).toMatchObject([lost, { code: 'CLUSTER_REACHABLE' }]);
   }));
 
+it('an outage lasts as long as a call has waited, although the client notices it seconds later', () =>
+  simulateService({ service, nodes: 1, stepMs: 5 }, async ({ cluster }) => {
+    let outageMs = 0;
+    const client = await openClient(service.rules, {
+      open: (attempt) => cluster.connect(attempt),
+      nowMs: () => cluster.nowMs,
+      timeoutMs: 10_000,
+      signal: undefined,
+      batchLength: 1000,
+      outages: {
+        onConnectionChange(change) {
+          outageMs = change.isConnected ? change.outageMs : -1;
+        },
+      },
+    });
+    const startMs = cluster.nowMs;
+    cluster.nodes[0]?.kill();
+    const answer = client.status({ timeoutMs: 100_000 });
+    await cluster.until(() => outageMs < 0);
+    cluster.nodes[0]?.start();
+    await answer;
+    expect(Math.abs(cluster.nowMs - startMs - outageMs)).toBeLessThan(1000);
+  }));
+
 it('a client refuses a message that the log cannot take, and keeps its session', () =>
   simulateService({ service, nodes: 1 }, async ({ connect }) => {
     const client = await connect({ ingressChannel: 'aeron:udp?term-length=4m' });

@@ -144,6 +144,16 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
     return this.#calls.all().some(({ isRepeatable, itemLength }) => !isRepeatable || itemLength > 0);
   }
 
+  /** How long the oldest request has waited since the cluster last made progress. Long polls do not count. */
+  get stalledMs(): number {
+    const oldest = this.#calls.all().find(({ isLongPoll }) => !isLongPoll);
+    if (oldest === undefined) {
+      return 0;
+    }
+    const sinceNs = Math.max(oldest.addedAtNs, this.#progress.lastBefore(oldest.sequence));
+    return (this.#dependencies.clock.nanoTime() - sinceNs) / NS_PER_MS;
+  }
+
   /** Whether an item with this key waits for its answer. */
   hasItem(key: RequestKey): boolean {
     return (this.#calls.get(comparable(key))?.itemLength ?? 0) > 0;
@@ -163,7 +173,8 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
       }
       const request = new PendingRequest(message, match, limits, resolve, reject);
       request.sequence = this.#nextSequence++;
-      request.deadlineNs = this.#dependencies.clock.nanoTime() + timeoutMs * NS_PER_MS;
+      request.addedAtNs = this.#dependencies.clock.nanoTime();
+      request.deadlineNs = request.addedAtNs + timeoutMs * NS_PER_MS;
       this.#calls.add(request);
       this.#unsent.push(request);
       if (itemLength === 0 && (this.#unsent.size === 1 || this.#isCollecting)) {
@@ -380,6 +391,7 @@ class PendingRequest implements PendingCall {
   readonly key: unknown;
   /** The number of this request among all requests of the client, in the order of the calls. */
   sequence = 0;
+  addedAtNs = 0;
   deadlineNs = Number.POSITIVE_INFINITY;
   readonly signal: AbortSignal | undefined;
   readonly isPatient: boolean;

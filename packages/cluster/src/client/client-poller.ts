@@ -106,7 +106,7 @@ export class ClientPoller {
       },
     };
     this.link = new ClusterLink(aeron, config, listener, turn);
-    this.status = new ConnectionStatus(config, this.link);
+    this.status = new ConnectionStatus(config, this.link, () => this.requests.stalledMs);
     this.requests = new PendingRequests({
       clock: config.platform.clock,
       keyOf,

@@ -8,8 +8,8 @@ import type { ClusterLink } from './cluster-link.ts';
 export interface OutageListener {
   /** Whether `onLost` was called, and the outage has not ended since. */
   readonly isLost: boolean;
-  /** An outage has begun, or has a new cause. */
-  onLost(cause: Error): void;
+  /** An outage has begun, or has a new cause. @param stalledMs how long requests have had no answer. */
+  onLost(cause: Error, stalledMs: number): void;
   /** The leader takes messages again. */
   onBack(): void;
   /** The client is being closed, so the present outage needs no report. */
@@ -24,10 +24,12 @@ export class ConnectionStatus {
   awaitsLeader = false;
   readonly #config: ClusterClientConfig;
   readonly #link: ClusterLink;
+  readonly #stalledMs: () => number;
   #lossReason: Error | undefined;
   #driverLostAtNs = Number.POSITIVE_INFINITY;
 
-  constructor(config: ClusterClientConfig, link: ClusterLink) {
+  constructor(config: ClusterClientConfig, link: ClusterLink, stalledMs: () => number) {
+    this.#stalledMs = stalledMs;
     this.#config = config;
     this.#link = link;
   }
@@ -39,7 +41,7 @@ export class ConnectionStatus {
 
   onSessionLost(reason: Error): void {
     this.#lossReason = reason;
-    this.outageListener?.onLost(reason);
+    this.outageListener?.onLost(reason, this.#stalledMs());
   }
 
   /** Notices after each poll whether the leader has fallen silent, or is back. */
@@ -49,6 +51,7 @@ export class ConnectionStatus {
       const details = `leaderMemberId=${link.session?.leaderMemberId} members=${this.#config.settings.ingressEndpoints}`;
       this.outageListener?.onLost(
         new AeronError('CLUSTER', `the leader is silent, and no other has answered: ${details}`),
+        this.#stalledMs(),
       );
     } else if (this.outageListener?.isLost && this.isConnected) {
       this.outageListener.onBack();

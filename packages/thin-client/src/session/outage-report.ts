@@ -11,7 +11,10 @@ import type { ClientHost } from './call-transport.ts';
  */
 const REPORT_AFTER_MS = 2000;
 
-/** The client has lost its connection to the cluster, or has regained it. The two kinds of change alternate. */
+/**
+ * The client has lost its connection to the cluster, or has regained it. The two kinds of change alternate. `outageMs`
+ * begins with the oldest call that got no answer. If no call was waiting, it begins when the client noticed the loss.
+ */
 export type ConnectionChange =
   | { readonly isConnected: false; readonly cause: Error }
   | { readonly isConnected: true; readonly outageMs: number };
@@ -40,11 +43,13 @@ export class OutageReport {
   /**
    * Records that the cluster can't be reached. The report names the latest cause, because that one still prevents a
    * connection.
+   *
+   * @param stalledMs how long calls have had no answer. A client needs seconds to notice that a server is silent.
    */
-  onLost(cause: Error): void {
+  onLost(cause: Error, stalledMs: number): void {
     this.isLost = true;
     this.#outage ??= {
-      sinceMs: this.#host.nowMs(),
+      sinceMs: this.#host.nowMs() - stalledMs,
       cancel: this.#host.after(REPORT_AFTER_MS, () => this.reportNow()),
       cause,
       isReported: false,

@@ -104,6 +104,8 @@ interface Attempt {
 }
 
 export class GatewayLink {
+  /** The URL of the latest attempt, also after its end. Undefined until that attempt has its token. */
+  url: string | undefined;
   readonly #plan: LinkPlan;
   readonly #listener: LinkListener;
   #attempt: Attempt | undefined;
@@ -134,6 +136,7 @@ export class GatewayLink {
   connect(): void {
     const attempt: Attempt = { isOpen: false, wasReady: false, tickCount: 0, silentTickCount: 0, parts: [] };
     this.#attempt = attempt;
+    this.url = undefined;
     const ifCurrent =
       <Value = void>(run: (value: Value) => void) =>
       (value: Value) =>
@@ -157,6 +160,7 @@ export class GatewayLink {
         },
         onClose,
       });
+      this.url = attempt.socket.url;
     };
     tokenOf(this.#plan.token).then(ifCurrent(open)).catch(onClose);
   }

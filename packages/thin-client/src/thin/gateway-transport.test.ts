@@ -146,6 +146,32 @@ it('a long outage has growing and uneven pauses, and is reported once', async ()
   ]);
 });
 
+it('an outage lasts from the first call without an answer, although the client notices it later', async () => {
+  const { command } = await scene.connect();
+  await scene.pass(9000);
+  Object.assign(scene.replies, { open: [], ping: [] });
+  void command('a', { timeoutMs: 60_000 });
+  await scene.pass(12_000);
+  scene.say(READY);
+  expect(scene.reports.at(-1)).toBe('the cluster is back: outageMs=12000');
+});
+
+it('the timeout of a connect names what has happened at each gateway', async () => {
+  let count = 0;
+  const open: OpenFrameSocket = (listener) => {
+    const url = `ws://${'abc'[count++ % 3]}`;
+    if (url !== 'ws://c') {
+      queueMicrotask(() => listener.onClose(new Error(`${url} is down`)));
+    }
+    return { ...scene.socket, url };
+  };
+  const failure = openGatewayTransport({ open, urlCount: 3, host: scene.host, timeoutMs: 2000 }).catch(String);
+  await scene.pass(2000);
+  expect(await failure).toMatch(
+    /=2000; ws:..a is down; ws:..b is down; no answer has come from the gateway at ws:..c$/,
+  );
+});
+
 it('a gateway is left only if it answers no ping, and then within 5 s each time', async () => {
   await scene.connect();
   await scene.pass(60_000);

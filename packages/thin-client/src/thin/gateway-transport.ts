@@ -46,7 +46,8 @@ interface TransportPlan extends LinkPlan {
 /**
  * Resolves when a gateway has reached the leader.
  *
- * @throws CallError UNAUTHENTICATED or FORBIDDEN; AeronError TIMEOUT with the last obstacle; the reason of the signal.
+ * @throws CallError UNAUTHENTICATED or FORBIDDEN; AeronError TIMEOUT with the last obstacle at each gateway; the reason
+ * of the signal.
  */
 export async function openGatewayTransport(plan: TransportPlan): Promise<CallTransport> {
   plan.signal?.throwIfAborted();
@@ -77,6 +78,8 @@ class GatewayTransport implements CallTransport {
   #hasSession = false;
   #leaderSeenNs = Number.NEGATIVE_INFINITY;
   #obstacle: Error | undefined;
+  /** The last obstacle at each URL, until the first connection. That of the token function has no URL. */
+  readonly #connectObstacles = new Map<string | undefined, string>();
   /** Whether the obstacle is a refused token. */
   #isTokenRefused = false;
   /** Why the transport has ended. Once this is set, all requests fail with this error. */
@@ -121,7 +124,11 @@ class GatewayTransport implements CallTransport {
     });
     const onTimeout = (): void => {
       const cause = this.#obstacle;
-      const reason = cause?.message ?? `no answer has come from ${this.#link.awaitedName}`;
+      const obstacles = this.#connectObstacles;
+      if (!obstacles.has(this.#link.url)) {
+        obstacles.set(this.#link.url, `no answer has come from ${this.#link.awaitedName}`);
+      }
+      const reason = [...obstacles.values()].join('; ');
       const text = `timed out connecting through a gateway: timeoutMs=${timeoutMs}; ${reason}`;
       this.#opening?.reject(
         this.#isTokenRefused
@@ -283,7 +290,9 @@ class GatewayTransport implements CallTransport {
     this.#isTokenRefused = code === 'UNAUTHENTICATED';
     this.#obstacle = cause;
     if (this.#opening === undefined) {
-      this.#outages?.onLost(cause);
+      this.#outages?.onLost(cause, this.#requests.stalledMs);
+    } else {
+      this.#connectObstacles.set(this.#link.url, cause.message);
     }
   }
 }
