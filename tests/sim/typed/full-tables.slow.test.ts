@@ -55,7 +55,7 @@ it('at the limit only growing fails, on each member and after a snapshot, until 
 
     const lines: string[] = [];
     const { host } = cluster.nodes.find((node) => node !== cluster.leader) as SimulatedNode;
-    const tool = new TypedTool('/data/cluster', {
+    const tool = new TypedTool('/data', {
       platform: cluster.world.platform(host.name),
       print: (line) => lines.push(line),
     });

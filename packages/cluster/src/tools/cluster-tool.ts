@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** cluster-tool as a library. */
+
 import {
   AeronError,
   ConfigurationError,
@@ -20,6 +21,7 @@ import type { RecordingLogEntry } from '../files/recording-log-entry.ts';
 import { isMirror } from '../points/backup-directory.ts';
 import { CLUSTER_COMMANDS, type CommandRow } from './commands.ts';
 import { withNode } from './live-node.ts';
+import { clusterDirectoryOf } from './mark-files.ts';
 import { type ClusterMembership, isLeader, queryMembers } from './members.ts';
 import { archivePlacesOf } from './stored-log.ts';
 import { type ClusterToolCall, clusterToolSettings } from './tool-call.ts';
@@ -136,12 +138,13 @@ export function createToolCall<Table extends SettingsTable>(
 
 /** Checks the arguments and the directory, and runs one of the commands. @returns its exit status. */
 export async function runCommand<Call extends ClusterToolCall>(
-  call: Call,
+  given: Call,
   commands: Readonly<Record<string, CommandRow<Call>>>,
   command: string,
   args: readonly string[],
 ): Promise<number> {
   const row = findCommand(commands, command, args);
+  const call = row.takesPoints ? given : { ...given, directory: clusterDirectoryOf(given) };
   if (call.settings.isDryRun && !row.options?.includes('isDryRun')) {
     throw new ConfigurationError(`the command has no dry run: command=${command}`);
   }

@@ -10,7 +10,7 @@ import { AeronError, type CommandInfo, EXIT_FAILURE, EXIT_SUCCESS } from '@aeron
 import { describe, describeSnapshot, printErrors } from './describe.ts';
 import { forceNewCluster } from './force-new-cluster.ts';
 import { withNode } from './live-node.ts';
-import { awaitMark, noMarkText, readMark } from './mark-files.ts';
+import { awaitMark, NO_MARK_TEXT, readMark } from './mark-files.ts';
 import { isLeader, listMembers, showMembers } from './members.ts';
 import { addMember, backupQuery, changeMembers, purge, transferLeadership } from './operator-commands.ts';
 import { listPoints, prunePoints } from './point-commands.ts';
@@ -269,7 +269,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
 
 /** Wraps a command that needs the mark file of a member, which may still be starting. */
 export function withMark(run: CommandRow['run']): CommandRow['run'] {
-  return async (call, args) => ((await awaitMark(call)) ? run(call, args) : fail(call, noMarkText(call)));
+  return async (call, args) => ((await awaitMark(call)) ? run(call, args) : fail(call, NO_MARK_TEXT));
 }
 
 function toggle(row: ToggleRow): CommandRow['run'] {
@@ -285,7 +285,7 @@ async function tellIfLeader(call: ClusterToolCall): Promise<number> {
 /** Prints the process id and nothing else, because scripts pass the output to `kill`. */
 async function printPid(call: ClusterToolCall): Promise<number> {
   if (!(await awaitMark(call))) {
-    throw new AeronError('FILE_ACCESS', noMarkText(call));
+    throw new AeronError('FILE_ACCESS', NO_MARK_TEXT);
   }
   const { pid } = readMark(call).header;
   call.print(String(pid), { pid });

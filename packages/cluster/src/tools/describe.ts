@@ -10,7 +10,7 @@ import { latestSnapshots } from '../files/recording-log-entry.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { type HeadReader, openSnapshot } from '../recordings/snapshot-format.ts';
 import { withNodeArchive } from './live-node.ts';
-import { awaitMark, type Mark, noMarkText, readMark, readServiceMarks } from './mark-files.ts';
+import { awaitMark, type Mark, NO_MARK_TEXT, readMark, readServiceMarks } from './mark-files.ts';
 import { type ClusterToolCall, fail, fieldsText, runTask } from './tool-call.ts';
 
 // `describe` and `errors` print the content of the mark files. Both work on running and on stopped nodes.
@@ -54,9 +54,9 @@ async function printMarks(call: ClusterToolCall, printDetails: (title: string, m
   if (module !== undefined) {
     printMark(module);
   } else if (services.length > 0) {
-    call.print(noMarkText(call));
+    call.print(NO_MARK_TEXT);
   } else {
-    return fail(call, noMarkText(call));
+    return fail(call, NO_MARK_TEXT);
   }
   for (const { path } of services) {
     call.print(`INFO: mark file exists: ${path}`, { markFile: path });

@@ -15,6 +15,9 @@ import { type ClusterToolCall, limitMs, waitFor } from './tool-call.ts';
 /** A running node updates the time in its mark file each second. */
 const MISSED_ACTIVITY_MS = 1500;
 
+/** Java Aeron's message for a missing mark file. */
+export const NO_MARK_TEXT = 'cluster-mark.dat does not exist.';
+
 export interface Mark {
   readonly path: string;
   readonly header: MarkFileHeaderFields;
@@ -36,15 +39,15 @@ export async function awaitMark(call: ClusterToolCall): Promise<boolean> {
   return exists();
 }
 
-/**
- * Returns Java Aeron's message for a missing mark file. It adds a hint if the user has passed a node's directory
- * instead of its `cluster` folder.
- */
-export function noMarkText(call: ClusterToolCall): string {
-  const directory = `${call.directory}/cluster`;
-  const hint =
-    call.platform.files.kind(markPath({ ...call, directory })) === 'file' ? ` Did you mean ${directory}?` : '';
-  return `cluster-mark.dat does not exist.${hint}`;
+/** The cluster directory that the user means, who may have given the data directory of a member. */
+export function clusterDirectoryOf(call: ClusterToolCall): string {
+  const hasMark = (directory: string) => call.platform.files.kind(markPath({ ...call, directory })) === 'file';
+  return clusterPlacesOf(call.directory).find(hasMark) ?? call.directory;
+}
+
+/** `serve` and `aeron-cluster node` each keep the cluster directory in a subfolder of the member's data directory. */
+export function clusterPlacesOf(directory: string): string[] {
+  return [directory, `${directory}/cluster`, `${directory}/aeron-cluster`];
 }
 
 /**

@@ -3,6 +3,7 @@
  * Reads the committed log and the snapshots from the files of a member or a backup. It changes nothing, so the member
  * may be running.
  */
+
 import {
   type ArchivedRecording,
   type StoredMessage,
@@ -20,6 +21,7 @@ import { choosePoint } from '../points/choose-points.ts';
 import { olderOf } from '../points/manifest.ts';
 import { storedRecordingOf } from '../points/recording-parts.ts';
 import { readStoredSnapshot, type StoredSnapshot } from '../recordings/snapshot-format.ts';
+import { clusterPlacesOf } from './mark-files.ts';
 import { refuseArchiveDirectory } from './point-commands.ts';
 import type { ClusterToolCall } from './tool-call.ts';
 
@@ -55,10 +57,7 @@ export class StoredLog {
       this.#endPosition = log.stopPosition;
       return;
     }
-    // `serve` and `aeron-cluster node` each keep the cluster directory in a subfolder of the member's directory.
-    const directory = [`${given}/cluster`, `${given}/aeron-cluster`, given].find(
-      (each) => files.kind(`${each}/${RECORDING_LOG_NAME}`) === 'file',
-    );
+    const directory = clusterPlacesOf(given).find((each) => files.kind(`${each}/${RECORDING_LOG_NAME}`) === 'file');
     if (directory === undefined) {
       const problem = `expected the directory of a backup, or of a member, which has the file ${RECORDING_LOG_NAME}`;
       throw new AeronError('INVALID_ARGUMENT', `${problem}: directory=${given}`);

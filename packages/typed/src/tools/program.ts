@@ -18,10 +18,10 @@ export const typedToolProgram: Program<typeof typedToolSettings> = {
   settings: typedToolSettings,
   options: { ...TOOL_OPTIONS, fromPosition: '--from <position>' },
   examples: [
-    'aeron-typed /data/cluster inspect ./service.mjs calls --json',
+    'aeron-typed /data inspect ./service.mjs calls --json',
     'aeron-typed /backups/votes compare ./next.mjs ./service.mjs',
-    'aeron-typed /data/cluster set-limit tableMemoryBytes 2g',
-    'aeron-typed /data/cluster members',
+    'aeron-typed /data set-limit tableMemoryBytes 2g',
+    'aeron-typed /data members',
   ],
   run: async (call) => {
     const { directory, command, args, options } = readToolArguments(call, COMMANDS);

@@ -104,13 +104,12 @@ describe('cluster-tool', () => {
   );
 
   it(
-    'says what is wrong with the directory of a node, and with a stopped member',
+    'takes the data directory of a member too, and says what is wrong with another one, and with a stopped member',
     () =>
       onStage({}, async (stage) => {
         const { id } = await stage.cluster.awaitLeader();
-        expect(await stage.tool(`node${id}`, '/data', ['list-members'])).toBe(
-          '1 cluster-mark.dat does not exist. Did you mean /data/cluster?',
-        );
+        expect(await stage.tool(`node${id}`, '/data', ['list-members'])).toMatch(/^0 .*leaderMemberId/);
+        expect(await stage.tool(`node${id}`, '/other', ['list-members'])).toBe('1 cluster-mark.dat does not exist.');
         const follower = (id + 1) % 3;
         await stage.cluster.nodes[follower]?.stop();
         await expect(on(stage, follower, 'list-members')).rejects.toThrow('needs a running node: path=/data/cluster');
