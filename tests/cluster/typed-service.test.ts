@@ -178,7 +178,7 @@ it('serve names the data directory if another member uses it', async () => {
   await using _running = await start(0);
   await expect(start(1)).rejects.toMatchObject({
     code: 'ACTIVE_DRIVER',
-    message: expect.stringContaining(`directory=${directory}.`),
+    message: `another member uses this data directory: directory=${directory} pid=${process.pid}. Stop that member, or give this one another directory`,
   });
 });
 

@@ -249,15 +249,17 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
 }
 
 /**
- * Adds the data directory to the error ACTIVE_DRIVER, which names only the media driver's directory. By default, that
- * name is derived from the data directory. So the real cause is that two members were given the same data directory.
+ * Replaces the error ACTIVE_DRIVER, which names only the media driver's directory. By default, that name is
+ * derived from the data directory. So the real cause is that two members were given the same data directory.
  */
 function namingDirectory(error: unknown, { directory, properties }: ServeOptions): unknown {
   if (!isAeronError(error, 'ACTIVE_DRIVER') || properties?.['aeron.dir'] !== undefined) {
     return error;
   }
-  const text = `another member uses this data directory, and each needs its own: directory=${directory}. Its media driver is in the way: ${error.message}`;
-  return new AeronError('ACTIVE_DRIVER', text, { cause: error });
+  // The driver's error is not kept as the cause, because its advice to change aeron.dir would mislead.
+  const pid = /\bpid=(\w+)/.exec(error.message)?.[1];
+  const text = `another member uses this data directory: directory=${directory} pid=${pid}. Stop that member, or give this one another directory`;
+  return new AeronError('ACTIVE_DRIVER', text);
 }
 
 /**
