@@ -78,7 +78,7 @@ const DURATION_READERS: Record<string, Read> = {
   'the limits of a service': (text) => limitsOf({ eventMaxAgeMs: text }).eventMaxAgeMs,
   'topics and workers': (text) => boundedMs('maxAge', text, 1),
   'aeron-stat delay=': (text) => parseStatArguments([`delay=${text}`]).updateIntervalMs,
-  'aeron-topics --from': (text) => 1e12 - Number(parsePlace(text, 1e12)),
+  'aeron-topics --from': (text) => (parsePlace(text) as { ageMs: number }).ageMs,
 };
 
 const SIZE_READERS: Record<string, Read> = {

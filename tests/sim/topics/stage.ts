@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A simulated topic server of three members. `AERON_SIM_SEED=2` gives other runs, and `TRACE=1` shows what happens. */
+
 import type { Authenticator } from '@aeron/client/low-level';
 import type { ClusterConnectOptions } from '@aeron/cluster';
+import type { TopicClient } from '@aeron/topics';
 import { topicService } from '@aeron/topics';
+import { COMMANDS, type ToolCall } from '@aeron/topics/tool/commands';
 import type { Definition, ServiceClient } from '@aeron/typed';
 import { type ServiceSimulation, type ServiceSimulationOptions, simulateService } from '@aeron/typed/testing';
 import { SEED } from '../../support/seed.ts';
@@ -73,4 +76,14 @@ export function follow<Item>(open: (signal: AbortSignal) => AsyncIterable<Item>,
     return ended;
   };
   return { items, ended, stop };
+}
+
+/** Runs a command of aeron-topics. @returns what it has printed, or its error. */
+export async function tool(client: TopicClient, words: string, settings: object = {}, isJson = true): Promise<string> {
+  const [name = '', ...args] = words.split(' ');
+  const lines: string[] = [];
+  const print = async (more: readonly string[]) => void lines.push(...more);
+  const call = { client, settings, signal: new AbortController().signal, isJson, print };
+  await COMMANDS[name]?.run(call as unknown as ToolCall, ...args).catch((error) => lines.push(error.message));
+  return lines.join('\n');
 }

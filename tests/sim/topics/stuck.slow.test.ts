@@ -5,7 +5,7 @@
  */
 import * as v from 'valibot';
 import { variants } from '../../support/variants.ts';
-import { follow, run } from './stage.ts';
+import { follow, run, tool } from './stage.ts';
 
 const HOUR_MS = 3_600_000;
 const NEVER = new Promise<never>(() => undefined);
@@ -115,6 +115,50 @@ it('evicts a worker that hangs, whose message goes to another at once', () =>
     expect(await topic.consumers()).toMatchObject([{ instanceCount: 1, lagMessages: 0 }]);
     await expect(client.admin.evict('hooks', 'sender', id)).rejects.toMatchObject({ code: 'INVALID_INPUT' });
   }));
+
+it('why says that a worker is lost, while the worker still holds its message', () =>
+  run(
+    async ({ client, connect, cluster }) => {
+      const topic = await client.topic('hooks');
+      await topic.publish('x');
+      const lost = await connect();
+      const work = (each: typeof topic) => each.work('sender', { deadline: '1h', ...QUIET }, () => NEVER);
+      void work(await lost.topic('hooks')).catch(() => undefined);
+      await cluster.advance(500);
+      void work(topic).catch(() => undefined);
+      await cluster.advance(500);
+      const why = () => tool(client, 'why hooks', {}, false);
+      expect(await why()).toMatch(/: active\n.*\n.* 1 +connected\n.* 0 +connected\n/);
+      await lost.cluster.close();
+      await cluster.advance(500);
+      expect(await why()).toMatch(/: a lost worker holds messages.*\n.*\n.* 1 +lost\n.* 0 +connected\n/);
+    },
+    { nodes: 1 },
+  ));
+
+it.each([-HOUR_MS, HOUR_MS])("aeron-topics takes ages by the cluster's clock, which is off by %d ms", (offsetMs) =>
+  run(
+    async ({ client, cluster }) => {
+      const [node] = cluster.nodes;
+      // The log's time never goes back, so the clock that is behind must be that of the client.
+      const host = offsetMs > 0 ? node?.host : cluster.world.host('clients');
+      await node?.stop();
+      host?.setClockBy(HOUR_MS);
+      node?.start();
+      const topic = await client.topic('hooks');
+      await topic.publish('old');
+      await cluster.advance(4000);
+      await topic.publish('new');
+      expect(await tool(client, 'tail hooks', { from: '2s', end: 'now' }, false)).toMatch(/^1 .* new$/);
+      expect(await tool(client, 'tail hooks', { from: 'start', end: '2s' }, false)).toMatch(/^0 .* old$/);
+      void topic.work('sender', { from: { ageMs: 2000 }, ...QUIET }, () => NEVER).catch(() => undefined);
+      await cluster.advance(1500);
+      expect(await tool(client, 'why hooks sender', {}, false)).toMatch(/\n +1 +- +1(\.\d+)? ?s +held by [^\n]*$/);
+      expect(await tool(client, 'reset hooks sender 10s', { force: true }, false)).toContain('offset=0');
+    },
+    { nodes: 1 },
+  ),
+);
 
 it('a message that is skipped while it hangs does not come again @weekly', () =>
   run(async ({ client, cluster }) => {

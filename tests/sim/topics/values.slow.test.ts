@@ -4,26 +4,15 @@
  * docs/internals/typed-services.md#validation.
  */
 
-import type { TopicClient, TopicOptions } from '@aeron/topics';
-import { COMMANDS, type ToolCall } from '@aeron/topics/tool/commands';
+import type { TopicOptions } from '@aeron/topics';
 import { defineService, type Schema } from '@aeron/typed';
 import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
-import { run, texts } from './stage.ts';
+import { run, texts, tool } from './stage.ts';
 
 const ALONE = { nodes: 1 };
 const DAY_MS = 86_400_000;
 const Trip = v.object({ km: v.number() });
-
-/** Runs a command of aeron-topics. @returns what it has printed, or its error. */
-async function tool(client: TopicClient, words: string, settings: object = {}): Promise<string> {
-  const [name = '', ...args] = words.split(' ');
-  const lines: string[] = [];
-  const print = async (more: readonly string[]) => void lines.push(...more);
-  const call = { client, settings, signal: new AbortController().signal, isJson: true, nowMs: 0, print };
-  await COMMANDS[name]?.run(call as unknown as ToolCall, ...args).catch((error) => lines.push(error.message));
-  return lines.join('\n');
-}
 
 it('stores no stripped field, fixes a default once, keeps a date, and refuses what a reader would change', () =>
   run(async ({ client }) => {

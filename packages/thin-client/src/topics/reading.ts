@@ -9,7 +9,14 @@ import { bufferOf } from '../wire/bytes.ts';
 import { CallError } from '../wire/call-error.ts';
 import { MAX_ENDING_LENGTH } from '../wire/inspection.ts';
 import { decodeRecord, recordEndOf } from '../wire/records.ts';
-import { type Acquired, type Place, parseCheckpoint, type ReadResult, type Start } from '../wire/topic-values.ts';
+import {
+  type Acquired,
+  type Place,
+  parseCheckpoint,
+  type ReadResult,
+  type Start,
+  type StartOrAge,
+} from '../wire/topic-values.ts';
 import { errorTextOf } from './delivery.ts';
 import type { MessageDecoder, MessageInfo } from './messages.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';
@@ -36,8 +43,8 @@ export interface Source {
 }
 
 export interface ReadPlan {
-  readonly from: Start;
-  readonly end: Start | undefined;
+  readonly from: StartOrAge;
+  readonly end: StartOrAge | undefined;
   readonly only: readonly string[] | null;
   readonly signal: AbortSignal | undefined;
 }
@@ -84,11 +91,9 @@ export class Cursor {
     plan.signal?.addEventListener('abort', this.#onAbort);
   }
 
-  async endAt(end: Start): Promise<void> {
-    const { link, topic } = this.#source;
+  async endAt(end: StartOrAge): Promise<void> {
     this.#plan.signal?.throwIfAborted();
-    const wait = { signal: this.#abort.signal, timeoutMs: WITHOUT_END, isLongPoll: true };
-    this.#endOffset = (await link.query('aeron.locate', { topic, from: end }, wait)).offset;
+    this.#endOffset = (await this.#locate(end)).offset;
   }
 
   /** @returns undefined at the end. */
@@ -102,9 +107,7 @@ export class Cursor {
     }
     // The first read never waits for new messages. If it waited during a failover, it would be sent again to the next
     // leader. The start `now` would then mean a later place, and the loop would miss messages.
-    const result = await (this.#place === undefined
-      ? this.#read(this.#plan.from, null)
-      : this.#nextResult(this.#place));
+    const result = await (this.#place === undefined ? this.#firstResult() : this.#nextResult(this.#place));
     const messages: MessageInfo[] = [];
     try {
       decodeRuns(this.#source, result, this.#endOffset, messages);
@@ -121,6 +124,19 @@ export class Cursor {
     this.#forgetReads();
     this.#source.link.loopCount--;
     this.#plan.signal?.removeEventListener('abort', this.#onAbort);
+  }
+
+  #locate(from: StartOrAge): Promise<Place> {
+    const { link, topic } = this.#source;
+    const wait = { signal: this.#abort.signal, timeoutMs: WITHOUT_END, isLongPoll: true };
+    return link.query('aeron.locate', { topic, from }, wait);
+  }
+
+  #firstResult(): Promise<ReadResult> {
+    const { from } = this.#plan;
+    return typeof from === 'object' && 'ageMs' in from
+      ? this.#locate(from).then((place) => this.#read(place, null))
+      : this.#read(from, null);
   }
 
   /**

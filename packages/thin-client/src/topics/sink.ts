@@ -12,7 +12,7 @@ import type { Schema } from '../definition/shape.ts';
 import { invalid } from '../session/calls.ts';
 import { CallError, isRefusalByService, messageOf } from '../wire/call-error.ts';
 import { MAX_ENDING_LENGTH } from '../wire/inspection.ts';
-import type { Acquired, KnownStart, Start } from '../wire/topic-values.ts';
+import type { Acquired, KnownStart, StartOrAge } from '../wire/topic-values.ts';
 import { inConsumerSpan } from '../wire/tracing.ts';
 import { errorTextOf } from './delivery.ts';
 import type { Contents, Stored } from './messages.ts';
@@ -64,7 +64,7 @@ export interface SinkOptions<Value> {
 
 interface SinkPlan extends Omit<SinkOptions<unknown>, 'from'> {
   readonly consumer: string;
-  readonly from: Start;
+  readonly from: StartOrAge;
 }
 
 interface Target {

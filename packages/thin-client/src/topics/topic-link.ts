@@ -32,6 +32,7 @@ import {
   PLAIN_NAME,
   parseCheckpoint,
   type Start,
+  type StartOrAge,
   TOPIC_NAME_RULE,
 } from '../wire/topic-values.ts';
 import { type InstanceOrigin, MAX_HOST_LENGTH } from '../wire/work-values.ts';
@@ -63,10 +64,16 @@ const FUTURE_SLACK_MS = 1000;
 
 /**
  * A place in a topic. It can be the oldest message (`start`), the end (`now`), the first message at or after a time, an
- * offset, or the `checkpoint` of the previous message. An offset is valid only in the current incarnation of the
- * cluster, so store checkpoints instead.
+ * age by the cluster's clock, an offset, or the `checkpoint` of the previous message. An offset is valid only in the
+ * current incarnation of the cluster, so store checkpoints instead.
  */
-export type TopicPlace = 'start' | 'now' | Date | { readonly offset: number } | (string & {});
+export type TopicPlace =
+  | 'start'
+  | 'now'
+  | Date
+  | { readonly ageMs: number }
+  | { readonly offset: number }
+  | (string & {});
 
 export class TopicLink {
   readonly host: ClientHost;
@@ -241,10 +248,10 @@ export class TopicLink {
   }
 
   /**
-   * Resolves a time or a checkpoint to an offset with a query. A command can't do that itself, because commands never
-   * read files.
+   * Resolves a time, an age or a checkpoint to an offset with a query. A command can't do that itself, because commands
+   * never read files.
    */
-  async locate(topic: string, from: Start, options?: AskOptions): Promise<KnownStart> {
+  async locate(topic: string, from: StartOrAge, options?: AskOptions): Promise<KnownStart> {
     return isKnown(from) ? from : { offset: (await this.query('aeron.locate', { topic, from }, options)).offset };
   }
 
@@ -254,7 +261,7 @@ export class TopicLink {
    */
   withStart<Result>(
     topic: string,
-    from: Start,
+    from: StartOrAge,
     signal: AbortSignal | undefined,
     send: (from: KnownStart | null) => Promise<Result>,
   ): Promise<Result> {
@@ -357,8 +364,8 @@ export class TopicLink {
   }
 }
 
-function isKnown(from: Start): from is KnownStart {
-  return typeof from === 'string' || !('timeMs' in from || 'fingerprint' in from);
+function isKnown(from: StartOrAge): from is KnownStart {
+  return typeof from === 'string' || !('timeMs' in from || 'ageMs' in from || 'fingerprint' in from);
 }
 
 export function hasCode(error: unknown, code: string): boolean {
@@ -414,9 +421,13 @@ export function countOf(name: string, given: number, maxCount = Number.MAX_SAFE_
   return given;
 }
 
-export function startOf({ host }: TopicLink, name: string, given: TopicPlace): Start {
+export function startOf({ host }: TopicLink, name: string, given: TopicPlace): StartOrAge {
   if (given === 'start' || given === 'now') {
     return given as Start;
+  }
+  const ageMs = (given as { ageMs?: number } | undefined)?.ageMs;
+  if (COUNT.accepts(ageMs)) {
+    return { ageMs };
   }
   // `instanceof Date` is avoided, because under a test runner each realm has its own Date class.
   const timeMs = (given as Date | undefined)?.getTime?.();
@@ -428,7 +439,9 @@ export function startOf({ host }: TopicLink, name: string, given: TopicPlace): S
   if (start === undefined) {
     const reason =
       typeof given === 'number' ? '. A number alone is refused, because a restored cluster uses offsets again' : '';
-    throw invalid(`expected "start", "now", a Date, a checkpoint or { offset }: ${name}=${String(given)}${reason}`);
+    throw invalid(
+      `expected "start", "now", a Date, a checkpoint, { ageMs } or { offset }: ${name}=${String(given)}${reason}`,
+    );
   }
   return start;
 }

@@ -10,7 +10,7 @@
 
 import { BYTES } from '../wire/bytes.ts';
 import type { CallError } from '../wire/call-error.ts';
-import { MAX_DURATION_MS, type Start } from '../wire/topic-values.ts';
+import { MAX_DURATION_MS, type StartOrAge } from '../wire/topic-values.ts';
 import {
   type Credit,
   type ExtendedMessage,
@@ -36,7 +36,7 @@ const LIMIT_WARNING_INTERVAL_MS = 60_000;
 
 export interface Membership {
   readonly consumer: string;
-  readonly from: Start;
+  readonly from: StartOrAge;
   readonly deadlineMs: number;
   readonly policy: RetryPolicy;
 }

@@ -477,7 +477,7 @@ export const BUILT_IN_CALLS = {
   'aeron.locate': {
     kind: 'query',
     doc: 'Finds a place in a topic.',
-    fields: { ...OF_TOPIC, from: START },
+    fields: { ...OF_TOPIC, from: either(START, mapOf({ ageMs: COUNT })) },
     result: plain<Place>('`{ offset, fingerprint }`'),
     right: 'read',
     grows: [],

@@ -18,6 +18,8 @@ export interface InstanceInfo {
   readonly pid: number;
   /** The messages that a worker holds. Null for the instance of a single consumer. */
   readonly heldCount: number | null;
+  /** False for a worker whose session has ended. It keeps its messages until their deadline, because it may return. */
+  readonly isConnected: boolean;
 }
 
 /** A message that a consumer has not finished. */
@@ -52,6 +54,8 @@ export interface WaitingMessage {
 
 /** The result of `inspect`. */
 export interface Inspection {
+  /** The time of the answer by the cluster's clock, which has also set the other times. */
+  readonly nowMs: number;
   /** At most 100. Those that hold the listed messages come first. */
   readonly instances: readonly InstanceInfo[];
   /**

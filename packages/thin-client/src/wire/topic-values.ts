@@ -206,6 +206,9 @@ export interface Place {
 
 export type Start = 'start' | 'now' | Place | { readonly timeMs: number };
 
+/** A start as a user gives it. Only the query `aeron.locate` takes an age, which it measures by the cluster's clock. */
+export type StartOrAge = Start | { readonly ageMs: number };
+
 /**
  * A start that the members can resolve without reading a file. The query `aeron.locate` converts any other start into
  * this form.

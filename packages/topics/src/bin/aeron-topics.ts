@@ -219,7 +219,6 @@ async function runClient({ resolve, signal, sources, has }: Call, name: string, 
       settings,
       isJson: has('--json'),
       signal,
-      nowMs: Date.now(),
       input: () => createInterface({ input: process.stdin, crlfDelay: Number.POSITIVE_INFINITY, signal }),
       warn: (text) => console.error(`aeron-topics: warning: ${text}`),
       async print(lines) {

@@ -58,7 +58,6 @@ export interface ToolCall {
   readonly settings: ToolSettings;
   readonly isJson: boolean;
   readonly signal: AbortSignal;
-  readonly nowMs: number;
   /** The lines of standard input. */
   readonly input: () => AsyncIterable<string>;
   readonly print: (lines: readonly string[]) => Promise<void>;
@@ -126,10 +125,8 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     doc: 'Prints the last messages, and then each new one.',
     options: ['from', 'end'],
     async run(call, name) {
-      const { settings, nowMs, signal } = call;
-      const [from, end] = [settings.from, settings.end].map((text) =>
-        text === undefined ? text : parsePlace(text, nowMs),
-      );
+      const { settings, signal } = call;
+      const [from, end] = [settings.from, settings.end].map((text) => (text === undefined ? text : parsePlace(text)));
       const topic = await open(call, name);
       const { firstOffset, nextOffset } = await topic.info({ signal });
       await printMessages(call, topic, from ?? { offset: Math.max(firstOffset, nextOffset - TAIL_COUNT) }, end);
@@ -200,7 +197,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     doc: 'Moves a consumer. If its program stores its own checkpoint, delete that first, and add --force.',
     options: ['force'],
     async run(call, name, consumer, place) {
-      const to = parsePlace(place, call.nowMs);
+      const to = parsePlace(place);
       const moved = await (await open(call, name)).resetConsumer(consumer, to, {
         force: call.settings.force,
         signal: call.signal,
@@ -352,10 +349,12 @@ async function why(call: ToolCall, topic?: string, name?: string): Promise<void>
         throw error;
       }
       call.warn(`this key may not manage a topic, so details are left out: topic=${each.topic} consumer=${each.name}`);
-      return { instances: [], messages: [] };
+      return undefined;
     });
-    const lines = inspectionLines(each, found, call.nowMs);
-    await show(call, [{ ...each, ...found }], () => (index === 0 ? lines : ['', ...lines]));
+    const lines = inspectionLines(each, found);
+    await show(call, [{ ...each, instances: [], messages: [], ...found }], () =>
+      index === 0 ? lines : ['', ...lines],
+    );
   }
 }
 

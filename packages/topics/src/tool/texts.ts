@@ -28,7 +28,7 @@ const SENT_BACK = 'dead:';
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** @throws ConfigurationError. */
-export function parsePlace(text: string, nowMs: number): TopicPlace {
+export function parsePlace(text: string): TopicPlace {
   if (text === 'start' || text === 'now' || /^\d+-[\da-f]+$/.test(text)) {
     return text;
   }
@@ -36,8 +36,10 @@ export function parsePlace(text: string, nowMs: number): TopicPlace {
     return { offset: Number(text) };
   }
   const ageNs = parseDurationNs(text);
-  const timeMs =
-    ageNs === undefined && /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : nowMs - (ageNs ?? Number.NaN) / 1e6;
+  if (ageNs !== undefined) {
+    return { ageMs: Math.ceil(ageNs / 1e6) };
+  }
+  const timeMs = /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : Number.NaN;
   if (Number.isNaN(timeMs)) {
     throw new ConfigurationError(`expected ${PLACES}: place=${text}`);
   }
@@ -173,15 +175,26 @@ function stateText(consumer: ConsumerInfo): string {
   return Object.entries(states).find(([, applies]) => applies)?.[0] ?? 'idle';
 }
 
-export function inspectionLines(consumer: ConsumerInfo, { instances, messages }: Inspection, nowMs: number): string[] {
+export function inspectionLines(consumer: ConsumerInfo, inspection: Inspection | undefined): string[] {
+  const { instances = [], messages = [], nowMs = 0 } = inspection ?? {};
   const { topic, name, lagMessages, lagMs } = consumer;
+  const isHeldByLost = instances.some(({ isConnected, heldCount }) => !isConnected && heldCount !== 0);
+  const state = isHeldByLost
+    ? 'a lost worker holds messages until their deadline, or until you evict it'
+    : stateText(consumer);
   const tableOf = (heading: readonly string[], rows: readonly (readonly unknown[])[]): string[] =>
     rows.length === 0 ? [] : columns([heading, ...rows]).map((line) => `  ${line}`);
   return [
-    `topic=${topic} consumer=${name} lag=${lagMessages} oldest=${durationText(lagMs)}: ${stateText(consumer)}`,
+    `topic=${topic} consumer=${name} lag=${lagMessages} oldest=${durationText(lagMs)}: ${state}`,
     ...tableOf(
-      ['INSTANCE', 'HOST', 'PROCESS', 'HOLDS'],
-      instances.map(({ id, host, pid, heldCount }) => [id, host || '-', pid, heldCount ?? '-']),
+      ['INSTANCE', 'HOST', 'PROCESS', 'HOLDS', 'STATE'],
+      instances.map(({ id, host, pid, heldCount, isConnected }) => [
+        id,
+        host || '-',
+        pid,
+        heldCount ?? '-',
+        isConnected ? 'connected' : 'lost',
+      ]),
     ),
     ...tableOf(
       ['OFFSET', 'KEY', 'AGE', 'STATE', 'ATTEMPTS', 'NEXT ATTEMPT', 'LAST ERROR'],

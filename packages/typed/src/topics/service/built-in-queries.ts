@@ -65,26 +65,30 @@ const HANDLERS: QueryHandlers = {
     return openedOf(guard, topics.get(name));
   },
 
-  'aeron.consumers'({ dependencies: { cluster, executor }, topics, guard }, input) {
+  'aeron.consumers'({ dependencies, topics, guard }, input) {
     const topic = topics.get(input.topic);
-    const nowMs = Math.max(executor.moment.nowMs, cluster.aeron.platform.clock.epochMs());
+    const nowMs = nowMsOf(dependencies);
     return pageOf(topic.consumers, input, (each) =>
       guard.maySeeConsumer(topic, each.name) ? timedInfoOf(topics, topic, each, nowMs) : undefined,
     );
   },
 
-  'aeron.inspect'({ dependencies: { cluster, executor }, topics, origin }, input) {
+  'aeron.inspect'({ dependencies, topics, origin }, input) {
     const topic = topics.get(input.topic);
     if (origin.at === 'standby') {
       return rejectConsumer();
     }
-    const nowMs = Math.max(executor.moment.nowMs, cluster.aeron.platform.clock.epochMs());
+    const nowMs = nowMsOf(dependencies);
     const maxBytes = answerLengthOf(origin.session);
     return inspectConsumer(topics, topic, consumerOf(topic, input.consumer), { nowMs, maxBytes });
   },
 
-  'aeron.locate'({ topics, origin }, { topic: name, from }) {
+  'aeron.locate'({ dependencies, topics, origin }, { topic: name, from: given }) {
     const topic = topics.get(name);
+    const from =
+      typeof given === 'object' && 'ageMs' in given
+        ? { timeMs: Math.max(0, Math.floor(nowMsOf(dependencies)) - given.ageMs) }
+        : given;
     const isAhead = (placeOf(from)?.offset ?? 0) > topic.log.nextOffset;
     return isAhead && mayCatchUp(origin) ? WAITS : topics.readerOf(topic).locate(from);
   },
@@ -211,6 +215,11 @@ function readAtStandby(
   }
   const result = readNow();
   return mayWait && reader !== null && place?.offset === log.nextOffset ? WAITS : result;
+}
+
+/** The time of the log stands still while the log has no entries, so the clock of this member counts too. */
+function nowMsOf({ cluster, executor }: TopicDependencies): number {
+  return Math.max(executor.moment.nowMs, cluster.aeron.platform.clock.epochMs());
 }
 
 function placeOf(from: Start | 'last'): Place | undefined {

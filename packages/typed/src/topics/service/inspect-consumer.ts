@@ -46,6 +46,7 @@ export function inspectConsumer(
   const isHolder = ({ id }: InstanceInfo): number => Number(messages.some(({ instance }) => instance === id));
   const instances = instancesOf(consumer).sort((a, b) => isHolder(b) - isHolder(a));
   return {
+    nowMs,
     instances: fitting(instances.slice(0, MAX_INSPECTED_INSTANCES), maxBytes / 4),
     messages: messages.sort((a, b) => Number(b.isSentBack) - Number(a.isSentBack) || a.offset - b.offset),
   };
@@ -54,10 +55,18 @@ export function inspectConsumer(
 function instancesOf(consumer: Consumer): InstanceInfo[] {
   if (consumer.kind === 'shared') {
     const { instances } = consumer.deliveries.workers;
-    return Array.from(instances.values(), ({ id, host, pid, heldCount }) => ({ id, host, pid, heldCount }));
+    return Array.from(instances.values(), ({ id, host, pid, heldCount, sessionId }) => ({
+      id,
+      host,
+      pid,
+      heldCount,
+      isConnected: sessionId !== null,
+    }));
   }
   const { sessionId, origin, instance: id } = consumer;
-  return sessionId === null || origin === null ? [] : [{ id, host: origin.host, pid: origin.pid, heldCount: null }];
+  return sessionId === null || origin === null
+    ? []
+    : [{ id, host: origin.host, pid: origin.pid, heldCount: null, isConnected: true }];
 }
 
 function nextOfSingle(topic: Topic, consumer: SingleConsumer): Listed[] {
