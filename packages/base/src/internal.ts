@@ -6,6 +6,7 @@ export * from './values/batch-framing.ts';
 export * from './values/bytes.ts';
 export * from './values/info-codes.ts';
 export * from './values/log-record.ts';
+export * from './values/loopback.ts';
 export * from './values/names.ts';
 export * from './values/node-module.ts';
 export * from './values/quantities.ts';

@@ -20,6 +20,8 @@ export {
   formatSize,
   INT32_MAX,
   incarnationChangedError,
+  isLoopback,
+  isLoopbackEndpoint,
   isName,
   isPowerOfTwo,
   kindOf,

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The entry point for sister packages; no promise of stability. It does not load the driver's agents. */
 
-export { isLoopbackAddress } from './channels/ip-addresses.ts';
 export * from './config/driver-config.ts';
 export { platformOptions } from './config/driver-config.ts';
 export { securitySettings } from './config/security-settings.ts';

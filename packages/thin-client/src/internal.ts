@@ -173,7 +173,7 @@ export {
   MAX_INSPECTED_MESSAGES,
   type WaitingMessage,
 } from './wire/inspection.ts';
-export { isLoopback } from './wire/loopback.ts';
+export { isPlainLoopback } from './wire/plain-loopback.ts';
 export {
   countRecords,
   type DecodedRecord,

@@ -12,6 +12,7 @@ import {
   duration,
   fileAccessSetting,
   integer,
+  isLoopbackEndpoint,
   list,
   nodePlatform,
   quietLogger,
@@ -24,7 +25,6 @@ import {
 import { channelSettings } from '../config/channel-settings.ts';
 
 const ENDPOINT = /^[^\s|=]+:\d{1,5}$/;
-const LOCAL_ENDPOINT = /^(localhost|127\.\d+\.\d+\.\d+):/;
 
 /** The options of a backup that are code, not data. */
 export interface ClusterBackupDependencies extends Omit<ServerDependencies, 'environment' | 'signal'> {
@@ -89,10 +89,6 @@ export function planBackup(options: ClusterBackupOptions) {
   return { config, platform: ports, properties, localOptions, sourceOptions, credentialsSupplier, logger, onError };
 }
 
-export function isLocalEndpoint(endpoint: string): boolean {
-  return LOCAL_ENDPOINT.test(endpoint);
-}
-
 export function withEndpoint(channel: string, endpoint: string): string {
   const uri = ChannelUri.parse(channel);
   uri.put('endpoint', endpoint);
@@ -106,7 +102,7 @@ function checkEndpoints(members: readonly string[], catchupEndpoint: string | un
       `expected the consensus endpoints of the members as host:port,host:port: aeron.cluster.consensus.endpoints=${members}`,
     );
   }
-  const own = catchupEndpoint ?? (members.every(isLocalEndpoint) ? 'localhost:0' : '');
+  const own = catchupEndpoint ?? (members.every(isLoopbackEndpoint) ? 'localhost:0' : '');
   if (!ENDPOINT.test(own)) {
     throw new ConfigurationError(
       `expected an address of this machine that the members can reach, such as backup-host:0: aeron.cluster.backup.catchup.endpoint=${own}`,

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Checks and completes the channels between a client and a cluster. */
 import { ChannelUri, connectionAdvice, IPC_MEDIA } from '@aeron/codecs/internal';
-import { ConfigurationError, type Platform } from '@aeron/core/internal';
+import { ConfigurationError, isLoopbackEndpoint, type Platform } from '@aeron/core/internal';
 import type { ClusterClientSettings } from './cluster-client-settings.ts';
 import { type IngressEndpoints, parseEndpoints } from './ingress-endpoints.ts';
 
-/** Matches loopback endpoints, which work only if client and member run on the same machine. */
-const LOCAL_ENDPOINT = /^(localhost|127\.\d+\.\d+\.\d+|\[::1\]):/;
 const FREE_LOCAL_PORT = 'aeron:udp?endpoint=localhost:0';
 /** Java Aeron's default. */
 const EGRESS_STREAM_ID = 102;
@@ -72,7 +70,7 @@ function replyEndpointsOf(settings: ClusterClientSettings, endpoints?: IngressEn
 }
 
 function egressChannel(given: string | undefined, ingress: ChannelUri, targets: readonly string[]): string {
-  const remote = ingress.isUdp ? targets.find((endpoint) => !LOCAL_ENDPOINT.test(endpoint)) : undefined;
+  const remote = ingress.isUdp ? targets.find((endpoint) => !isLoopbackEndpoint(endpoint)) : undefined;
   if (given === undefined && remote !== undefined) {
     throw new ConfigurationError(
       `egressChannel is not set: the cluster needs an address of this machine to answer: member=${remote}; ` +
@@ -101,8 +99,8 @@ export function channelAdvice({ ingress, egress, endpoints, replyEndpoints }: Cl
   if (replyEndpoints.size > 0) {
     return `; behind NAT or a firewall, UDP must also pass to replyEndpoints=${[...replyEndpoints.values()]}`;
   }
-  const hasRemoteMember = [...endpoints.values()].some((endpoint) => !LOCAL_ENDPOINT.test(endpoint));
-  return hasRemoteMember && LOCAL_ENDPOINT.test(ChannelUri.parse(egress).get('endpoint', ''))
+  const hasRemoteMember = [...endpoints.values()].some((endpoint) => !isLoopbackEndpoint(endpoint));
+  return hasRemoteMember && isLoopbackEndpoint(ChannelUri.parse(egress).get('endpoint', ''))
     ? '; egressChannel is a loopback address, which members on other machines cannot reach'
     : '';
 }

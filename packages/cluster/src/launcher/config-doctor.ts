@@ -2,12 +2,18 @@
 /** `aeron-cluster config doctor`: finds mistakes in the settings of a node before it starts. It changes nothing. */
 
 import { ChannelUri, cncFilePath, mapCncFile } from '@aeron/codecs/internal';
-import { isAeronError, type Platform, parseSize, readErrorLog, type SocketAddress } from '@aeron/core/internal';
+import {
+  isAeronError,
+  isLoopback,
+  type Platform,
+  parseSize,
+  readErrorLog,
+  type SocketAddress,
+} from '@aeron/core/internal';
 import {
   cncFileLength,
   type DriverConfig,
   inspectKeys,
-  isLoopbackAddress,
   type KeyInspection,
   resolveDriverConfig,
 } from '@aeron/driver/internal';
@@ -82,7 +88,7 @@ async function checkNetwork(config: ConsensusModuleConfig, platform: Platform): 
     return address === undefined ? [] : [{ ...endpoint, ...address }];
   });
   const local = new Set(platform.datagrams.interfaces().map(({ address }) => address));
-  const isLocal = ({ address }: ResolvedEndpoint): boolean => local.has(address) || isLoopbackAddress(address);
+  const isLocal = ({ address }: ResolvedEndpoint): boolean => local.has(address) || isLoopback(address);
   const names = [...hosts].map((host) => {
     const isOwn = endpoints.some((each) => each.host === host && each.isOwn);
     const found = resolved.find((each) => each.host === host);
@@ -140,9 +146,7 @@ function knownName({ host, address }: ResolvedEndpoint, isMisplaced: boolean): F
 }
 
 function checkLoopback(endpoints: readonly ResolvedEndpoint[], isOneMachine: boolean): Finding {
-  const hosts = [
-    ...new Set(endpoints.filter(({ address }) => isLoopbackAddress(address)).map(({ host }) => host)),
-  ].join();
+  const hosts = [...new Set(endpoints.filter(({ address }) => isLoopback(address)).map(({ host }) => host))].join();
   if (hosts === '') {
     return { level: 'ok', check: 'loopback', text: 'no endpoint is on loopback' };
   }

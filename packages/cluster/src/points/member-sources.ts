@@ -3,10 +3,12 @@
  * The sources from which a backup reads the files of the services: the local disk if the member runs on this machine,
  * and otherwise the archives of all members.
  */
+
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { ChannelUri } from '@aeron/codecs/internal';
 import type { Files } from '@aeron/core/internal';
-import { type BackupPlan, isLocalEndpoint, withEndpoint } from '../backup/backup-options.ts';
+import { isLoopbackEndpoint } from '@aeron/core/internal';
+import { type BackupPlan, withEndpoint } from '../backup/backup-options.ts';
 import type { BackupSource } from '../backup/find-source.ts';
 import { memberWith } from '../config/cluster-members.ts';
 import { readNewestCopy } from '../files/member-record.ts';
@@ -44,7 +46,7 @@ export class MemberSources {
     const others = configuration.members.filter(({ id }) => id !== member.id).map(memberWith);
     const remote = [member, ...others].map(({ id: memberId, archiveEndpoint }) => {
       const response = ChannelUri.parse(settings.controlResponseChannel ?? config.catchupChannel);
-      if (isLocalEndpoint(archiveEndpoint) && !response.containsKey('mtu')) {
+      if (isLoopbackEndpoint(archiveEndpoint) && !response.containsKey('mtu')) {
         response.put('mtu', LOOPBACK_MTU);
       }
       // The window is set only for a new socket. A fixed port shares its socket with the session that is already open.

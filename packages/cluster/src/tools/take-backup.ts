@@ -5,8 +5,17 @@
  */
 import { findOwnAddress } from '@aeron/archive/internal';
 import { delay } from '@aeron/client/internal';
-import { isAeronError, NS_PER_MS, polling, type Task, toError, until, within } from '@aeron/core/internal';
-import { type BackupPlan, isLocalEndpoint, planBackup } from '../backup/backup-options.ts';
+import {
+  isAeronError,
+  isLoopbackEndpoint,
+  NS_PER_MS,
+  polling,
+  type Task,
+  toError,
+  until,
+  within,
+} from '@aeron/core/internal';
+import { type BackupPlan, planBackup } from '../backup/backup-options.ts';
 import { withToolDriver } from '../launcher/tool-driver.ts';
 import { BackupDirectory } from '../points/backup-directory.ts';
 import { positionsText, type RestorePoint } from '../points/manifest.ts';
@@ -70,7 +79,7 @@ export async function takeBackup(call: ClusterToolCall, [endpoints = '']: readon
 async function planOf(call: ClusterToolCall, endpoints: string): Promise<BackupPlan> {
   const { credentials, platform, print, properties, settings, signal } = call;
   let catchupEndpoint = settings.catchupEndpoint ?? properties['aeron.cluster.backup.catchup.endpoint'];
-  for (const endpoint of endpoints.split(',').filter((each) => !isLocalEndpoint(each))) {
+  for (const endpoint of endpoints.split(',').filter((each) => !isLoopbackEndpoint(each))) {
     // A failed lookup is ignored, because the name of a member that is down may not resolve. `planBackup` reports an
     // error if no address is found at all.
     catchupEndpoint ??= await findOwnAddress(platform, endpoint, signal).then(

@@ -10,7 +10,8 @@ import { LIMITS, type LimitName, type LimitRow, type LimitValue } from './limits
  * far more harm than wasting memory, so limiting them gains nothing.
  */
 const TRUSTED = /^(member|local):/;
-const LOOPBACK = /^address:(127\.0\.0\.1|::1)$/;
+/** Stricter than `isLoopback`: only these two addresses are exempt from the limit for one peer. */
+const QUOTA_EXEMPT_ADDRESS = /^address:(127\.0\.0\.1|::1)$/;
 const DEFAULT_FRACTION = 0.9;
 const ORDINARY_TERM_LENGTH = 16 * 1024 * 1024;
 
@@ -103,7 +104,7 @@ export class PeerQuotas {
    * @returns the text of the refusal; undefined if the limit allows the amounts.
    */
   refusal(identity: string, wanted: number, wantedTotal = wanted): string | undefined {
-    const isExempt = this.#exemptsLoopback && LOOPBACK.test(identity);
+    const isExempt = this.#exemptsLoopback && QUOTA_EXEMPT_ADDRESS.test(identity);
     const scope = wanted > this.each && !isExempt ? 'each' : wantedTotal > this.all ? 'all' : undefined;
     if (scope === undefined || isTrusted(identity)) {
       return undefined;

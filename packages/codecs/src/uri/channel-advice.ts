@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Common mistakes in channels that are valid, and that a driver therefore accepts. Pure. */
-import { nearestName } from '@aeron/core/internal';
+import { isLoopbackEndpoint, nearestName } from '@aeron/core/internal';
 import { URI_PARAMETERS } from './uri-parameters.ts';
 
 const KNOWN_NAMES: readonly string[] = Object.values(URI_PARAMETERS).map(({ name }) => name);
 /** Any two short names are similar, so a shorter name is never taken for a misspelling. */
 const MIN_MISSPELT_LENGTH = 6;
 const IPV4_GROUP = /^((?:22[4-9]|23\d)\.\d+\.\d+\.)(\d+)(:\d+)$/;
-const LOOPBACK = /^(localhost|127(\.\d+){3}|\[::1\]):/i;
 
 type Parameters = Readonly<Record<string, string | undefined>>;
 type Side = 'publication' | 'subscription';
@@ -22,7 +21,7 @@ const CAUSES: readonly ((parameters: Parameters, side?: Side) => string | false 
   ({ endpoint = '', ttl }) =>
     isGroup(endpoint) && ttl === undefined && 'Multicast passes a router only with a ttl above 1',
   ({ endpoint = '', control = '' }) => {
-    const address = [endpoint, control].find((each) => LOOPBACK.test(each));
+    const address = [endpoint, control].find(isLoopbackEndpoint);
     return address && `${address} is a loopback address, which works only within one machine or container`;
   },
   ({ endpoint = '' }, side) =>

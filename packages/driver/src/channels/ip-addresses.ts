@@ -21,11 +21,6 @@ export function isWildcardAddress(address: string): boolean {
 /** Networks as pairs of address and prefix length. */
 type Networks = readonly (readonly [string, number])[];
 
-const LOOPBACK_NETWORKS: Networks = [
-  ['127.0.0.0', 8],
-  ['::1', 128],
-  ['::ffff:127.0.0.0', 104],
-];
 const PRIVATE_NETWORKS: Networks = [
   ['10.0.0.0', 8],
   ['100.64.0.0', 10],
@@ -35,10 +30,6 @@ const PRIVATE_NETWORKS: Networks = [
   ['fc00::', 7],
   ['fe80::', 10],
 ];
-
-export function isLoopbackAddress(address: string): boolean {
-  return isInNetworks(address, LOOPBACK_NETWORKS);
-}
 
 /** Whether the address is in a private network, which the internet does not route. Loopback addresses do not count. */
 export function isPrivateAddress(address: string): boolean {

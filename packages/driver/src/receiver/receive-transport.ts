@@ -8,9 +8,10 @@ import {
   type CycleTime,
   type DatagramOptions,
   type DatagramSocket,
+  isLoopback,
   type SocketAddress,
 } from '@aeron/core/internal';
-import { isLoopbackAddress, wildcardAddress } from '../channels/ip-addresses.ts';
+import { wildcardAddress } from '../channels/ip-addresses.ts';
 import { MulticastMembership } from '../channels/path-problems.ts';
 import { DESTINATION_TIMEOUT_NS, type UdpChannel } from '../channels/udp-channel.ts';
 import { SecureSocket } from '../security/secure-socket.ts';
@@ -112,7 +113,7 @@ function transportSocketOptions(options: TransportOptions): DatagramOptions {
     sendBufferLength,
     receiveBufferLength,
   };
-  if (channel.path !== undefined && !isLoopbackAddress(bindAddress.address)) {
+  if (channel.path !== undefined && !isLoopback(bindAddress.address)) {
     // Bind to the wildcard address, because the channel's paths may use several interfaces, and must survive a change
     // of this machine's address.
     return { bind: { ...bindAddress, address: wildcardAddress(bindAddress.family) }, ...common };

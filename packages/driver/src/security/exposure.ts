@@ -5,7 +5,8 @@
  */
 
 import type { ComponentLogger } from '@aeron/core/internal';
-import { isLoopbackAddress, isMulticastAddress, isPrivateAddress } from '../channels/ip-addresses.ts';
+import { isLoopback } from '@aeron/core/internal';
+import { isMulticastAddress, isPrivateAddress } from '../channels/ip-addresses.ts';
 import type { ChannelSecurity } from '../channels/udp-channel.ts';
 
 const KEYS_ADVICE = 'Give the driver keys (aeron.security.key.file, aeron.security.peers.file)';
@@ -31,7 +32,7 @@ export class ExposureGuard {
    */
   refusal(address: string, security: ChannelSecurity | undefined): string | undefined {
     const { securityKeyFile, securityRequired } = this.#config;
-    if (!securityRequired || (securityKeyFile !== undefined && security !== 'off') || isLoopbackAddress(address)) {
+    if (!securityRequired || (securityKeyFile !== undefined && security !== 'off') || isLoopback(address)) {
       return undefined;
     }
     const advice = security === 'off' ? 'Remove security=off' : KEYS_ADVICE;
@@ -47,7 +48,7 @@ export class ExposureGuard {
    */
   onListening(address: string, security: ChannelSecurity | undefined, subject: string): void {
     const isIntended = this.#config.securityKeyFile !== undefined || security === 'off' || isMulticastAddress(address);
-    if (this.#hasWarned || isIntended || isLoopbackAddress(address) || isPrivateAddress(address)) {
+    if (this.#hasWarned || isIntended || isLoopback(address) || isPrivateAddress(address)) {
       return;
     }
     this.#hasWarned = true;

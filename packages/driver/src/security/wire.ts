@@ -136,6 +136,7 @@ export function putInt32(bytes: Uint8Array, at: number, value: number): void {
 export const IPV4_HOST = '00000000000000000000ffff';
 /** 0.0.0.0 and `::`, as results of `hostOf`. */
 export const ANY_HOST = new RegExp(`^(${IPV4_HOST})?0+$`);
+/** The addresses of `isLoopback`, as results of `hostOf`. */
 export const LOOPBACK_HOST = new RegExp(`^(${IPV4_HOST}7f|0+1$)`);
 
 /** One text for all spellings of a numeric address: the 32 hexadecimal digits of its IPv6 form, without scope. */

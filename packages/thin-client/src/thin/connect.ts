@@ -15,7 +15,7 @@ import type { Definition } from '../definition/service-definition.ts';
 import type { Shape } from '../definition/shape.ts';
 import { DEFAULT_TIMEOUT_MS } from '../session/calls.ts';
 import { type OutageOptions, OutageReport } from '../session/outage-report.ts';
-import { isLoopback } from '../wire/loopback.ts';
+import { isPlainLoopback } from '../wire/plain-loopback.ts';
 import { type TokenSource, tokenProblem } from './gateway-link.ts';
 import { openGatewayTransport } from './gateway-transport.ts';
 import { portableHost } from './portable-host.ts';
@@ -95,7 +95,7 @@ export async function connect(first: Definition | UrlConnectOptions, second?: Ur
   } = options;
   const timeoutMs = millisecondsOf('connectTimeoutMs', connectTimeoutMs);
   const urls = [url].flat().map(socketUrlOf);
-  const insecure = urls.find((each) => each.protocol === 'ws:' && !isLoopback(each.hostname));
+  const insecure = urls.find((each) => each.protocol === 'ws:' && !isPlainLoopback(each.hostname));
   if (token !== undefined && insecure !== undefined && !options.allowInsecureToken) {
     const advice = 'Use https://. On a network that you trust, set allowInsecureToken (--allow-insecure-token)';
     throw new ConfigurationError(`the token would leave this machine without TLS: host=${insecure.host}. ${advice}`);

@@ -7,7 +7,7 @@ import type { IncomingMessage } from 'node:http';
 import { AeronError, ConfigurationError, fail, nodeModule } from '@aeron/base/internal';
 import type { ClientOptions, WebSocket as NodeWebSocket } from 'ws';
 import { DROPPED_UPGRADE, GATEWAY_PROTOCOL } from '../wire/gateway-frames.ts';
-import { isLoopback } from '../wire/loopback.ts';
+import { isPlainLoopback } from '../wire/plain-loopback.ts';
 import type { OpenFrameSocket } from './gateway-link.ts';
 
 /**
@@ -166,7 +166,7 @@ async function nodeSockets(urls: readonly URL[]): Promise<CreateSocket | undefin
 
 /** @returns the forward proxy that HTTPS_PROXY and its relatives name. @throws ConfigurationError. */
 function proxyFor(url: URL, libraries: Libraries): URL | undefined {
-  const found = isLoopback(url.hostname) ? '' : libraries.getProxyForUrl(url.href.replace(/^ws/, 'http'));
+  const found = isPlainLoopback(url.hostname) ? '' : libraries.getProxyForUrl(url.href.replace(/^ws/, 'http'));
   if (found === '') {
     return undefined;
   }

@@ -7,7 +7,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ClusterClient, type ClusterConnectOptions, clusterClientSettings } from '@aeron/cluster/client';
 import { DEFAULT_ADDRESS, formatIngressEndpoints, membersOf, replyEndpointsOf } from '@aeron/cluster/internal';
 import { AeronError, ConfigurationError, isAeronError } from '@aeron/core';
-import { type Duration, millisecondsOf, nodePlatform, resolveSettings, settingsTable } from '@aeron/core/internal';
+import {
+  type Duration,
+  isLoopback,
+  millisecondsOf,
+  nodePlatform,
+  resolveSettings,
+  settingsTable,
+} from '@aeron/core/internal';
 import type { MediaDriver } from '@aeron/driver';
 import {
   connect as connectByUrl,
@@ -195,7 +202,7 @@ async function ownAddress(endpoints: readonly string[]): Promise<string | NodeJS
   const found = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
   // Prefer an address that is not loopback, so that all members can reach this client. A loopback address can be among
   // the results if this client runs on a member's machine, where that member's host name can resolve to loopback.
-  const address = found.find((each) => !/^(127\.|\[::1\])/.test(each)) ?? found[0];
+  const address = found.find((each) => !isLoopback(each)) ?? found[0];
   return address ?? (results[0] as PromiseRejectedResult).reason;
 }
 

@@ -104,7 +104,7 @@ export class AeronView implements AsyncDisposable {
  * The accepted values of the `Host` header. This stops DNS rebinding, because an attacker's page would send its own
  * host name. Any TCP port is accepted, because a tunnel may use another port.
  */
-const LOOPBACK_HOST = /^(127\.0\.0\.1|localhost|\[::1\])(:\d+)?$/;
+const OWN_HOST_HEADER = /^(127\.0\.0\.1|localhost|\[::1\])(:\d+)?$/;
 
 const PAGE_FILES = [
   { path: '', file: 'index.html', type: 'text/html' },
@@ -136,7 +136,7 @@ function createRoutes(monitor: Monitor, token: string, logger: ComponentLogger):
   routes.use(async (context, next) => {
     context.header('Cache-Control', 'no-store');
     const hasToken = timingSafeEqual(digest(context.req.path.split('/')[1] ?? ''), digest(token));
-    const isLocal = LOOPBACK_HOST.test(context.req.header('host') ?? '');
+    const isLocal = OWN_HOST_HEADER.test(context.req.header('host') ?? '');
     return hasToken && isLocal ? next() : context.text('Open the whole URL that aeron-view has printed.\n', 403);
   });
   routes.get('/:token', (context) => context.redirect(`/${token}/`));

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Fills in the defaults of the request channel and the response channel between client and archive. */
 import { ChannelUri, IPC_MEDIA } from '@aeron/codecs/internal';
-import { AeronError, ConfigurationError } from '@aeron/core/internal';
+import { AeronError, ConfigurationError, isLoopbackEndpoint } from '@aeron/core/internal';
 import type { ArchiveClientSettings } from './archive-client-settings.ts';
 
-/** Matches loopback endpoints, which work only if client and archive are on the same machine. */
-const LOCAL_ENDPOINT = /^(localhost|127\.\d+\.\d+\.\d+|\[::1\]):/;
 const FREE_LOCAL_PORT = 'aeron:udp?endpoint=localhost:0';
 
 /** Channels for requests to an archive and for its responses. */
@@ -59,7 +57,7 @@ export function checkNotControlStream(
  */
 export function unansweredEndpoint(settings: ArchiveClientSettings): string | undefined {
   const endpoint = ChannelUri.parse(settings.controlRequestChannel).get('endpoint');
-  return settings.controlResponseChannel === undefined && !LOCAL_ENDPOINT.test(endpoint ?? '') ? endpoint : undefined;
+  return settings.controlResponseChannel === undefined && !isLoopbackEndpoint(endpoint ?? '') ? endpoint : undefined;
 }
 
 function isIpc(channel: string): boolean {
@@ -70,7 +68,7 @@ function chooseResponseChannel(request: ChannelUri): string {
   if (request.isIpc) {
     return `aeron:${IPC_MEDIA}`;
   }
-  if (LOCAL_ENDPOINT.test(request.get('endpoint') ?? '')) {
+  if (isLoopbackEndpoint(request.get('endpoint') ?? '')) {
     return FREE_LOCAL_PORT;
   }
   throw new ConfigurationError(

@@ -4,7 +4,7 @@
 import type { Subscription } from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
 import { ARCHIVE_COUNTERS, ChannelUri } from '@aeron/codecs/internal';
-import { AeronError, type ComponentLogger, readCounters, toError } from '@aeron/core/internal';
+import { AeronError, type ComponentLogger, isLoopback, readCounters, toError } from '@aeron/core/internal';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
 
@@ -62,7 +62,6 @@ const PROPERTIES = {
   replicationChannel: 'aeron.archive.replication.channel',
   replicationResponseChannel: 'aeron.archive.control.response.channel',
 } as const;
-const LOOPBACK = /^(localhost|127(\.\d+){3}|\[::1\])$/i;
 const WILDCARD = /^(0\.0\.0\.0|\[::\])$/;
 const MULTICAST = /^((22[4-9]|23\d)(\.\d+){3}$|\[ff)/i;
 
@@ -73,11 +72,11 @@ const MULTICAST = /^((22[4-9]|23\d)(\.\d+){3}$|\[ff)/i;
 export function checkEndpoints(dependencies: ConductorDependencies, logger: ComponentLogger): void {
   const { config, sessions } = dependencies;
   const controlHost = config.controlChannelEnabled ? hostOf(config.controlChannel) : undefined;
-  const isPublic = controlHost !== undefined && !LOOPBACK.test(controlHost);
+  const isPublic = controlHost !== undefined && !isLoopback(controlHost);
   for (const name of ['replicationChannel', 'replicationResponseChannel'] as const) {
     const host = hostOf(config[name]) ?? '';
     const setting = `${PROPERTIES[name]}=${config[name]}`;
-    const isLocal = LOOPBACK.test(host) || WILDCARD.test(host);
+    const isLocal = isLoopback(host) || WILDCARD.test(host);
     if (isLocal && isPublic) {
       logger.log(
         'SETTINGS',

@@ -2,7 +2,7 @@
 /**
  * Decides what a leader does with a request to change the members. See docs/internals/consensus.md#membership-changes.
  */
-import { isAeronError } from '@aeron/core/internal';
+import { isAeronError, isLoopbackEndpoint } from '@aeron/core/internal';
 import {
   addressOf,
   boundEndpoints,
@@ -179,9 +179,8 @@ function objection(current: MemberConfiguration, next: MemberConfiguration, info
  */
 function addressProblem(member: ClusterMember, others: readonly ClusterMember[]): string | undefined {
   const socketOf = (endpoint: string): string => endpoint.toLowerCase().replace(/^localhost:/, '127.0.0.1:');
-  const isLoopback = (endpoint: string): boolean => /^(127\.[\d.]+|\[::1\]):/.test(socketOf(endpoint));
   const taken = others.flatMap(boundEndpoints).map(socketOf);
-  const mayBeLoopback = taken.length === 0 || taken.some(isLoopback);
+  const mayBeLoopback = taken.length === 0 || taken.some(isLoopbackEndpoint);
   // Only the catch-up endpoint may have port 0, because only for that endpoint does a member tell the others which port
   // it has got.
   const { archiveEndpoint, consensusEndpoint, ingressEndpoint, logEndpoint } = member;
@@ -191,7 +190,9 @@ function addressProblem(member: ClusterMember, others: readonly ClusterMember[])
   for (const endpoint of [...portless, ...boundEndpoints(member)]) {
     const problem =
       endpointProblem(endpoint) ??
-      (isLoopback(endpoint) && !mayBeLoopback ? "the other members can't reach a loopback address" : undefined) ??
+      (isLoopbackEndpoint(endpoint) && !mayBeLoopback
+        ? "the other members can't reach a loopback address"
+        : undefined) ??
       (taken.includes(socketOf(endpoint)) ? 'the endpoint is in use' : undefined);
     if (problem !== undefined) {
       return `${problem}: endpoint=${endpoint}`;

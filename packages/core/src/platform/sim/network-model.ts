@@ -70,11 +70,6 @@ export function isMulticast(address: string): boolean {
   return (address[0] === '2' || address[0] === 'f' || address[0] === 'F') && MULTICAST.test(address);
 }
 
-/** Whether a numeric address is a loopback address. */
-export function isLoopback(address: string): boolean {
-  return address.startsWith('127.') || address === '::1';
-}
-
 /** Whether a numeric address is the wildcard address. */
 export function isWildcard(address: string): boolean {
   return address === '0.0.0.0' || address === '::';

@@ -4,6 +4,7 @@
  * reorder them, and has partitions.
  */
 
+import { isLoopback } from '@aeron/base/internal';
 import { PORT_MAX, type SocketAddress, UNBOUNDED_BURST } from '../platform.ts';
 import { NS_PER_SECOND } from '../time-units.ts';
 import type { EventQueue } from './event-queue.ts';
@@ -11,7 +12,6 @@ import {
   type DatagramInFlight,
   DEFAULT_LINK,
   DEFAULT_LOOPBACK,
-  isLoopback,
   isMulticast,
   isWildcard,
   type LinkModel,

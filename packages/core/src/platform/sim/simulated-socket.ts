@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A datagram socket of a simulated process. Like a real one, it is bound some time after it was opened. */
+import { isLoopback } from '@aeron/base/internal';
 import type {
   DatagramHandler,
   DatagramOptions,
@@ -9,7 +10,7 @@ import type {
 } from '../platform.ts';
 import { sendEach } from '../send-each.ts';
 import { copyOf } from './memory.ts';
-import { isLoopback, isMulticast, isWildcard } from './network-model.ts';
+import { isMulticast, isWildcard } from './network-model.ts';
 import type { SimulatedHost } from './simulated-host.ts';
 import { systemError } from './system-error.ts';
 

@@ -6,7 +6,7 @@
 import type { IncomingMessage } from 'node:http';
 import { BlockList, isIP } from 'node:net';
 import { AeronError } from '@aeron/base/internal';
-import { type CallError, isLoopback } from '@aeron/thin-client/internal';
+import { type CallError, isPlainLoopback } from '@aeron/thin-client/internal';
 import { GATEWAY_LIMITS } from '../plan/limits.ts';
 import type { GatewayPlan } from '../plan/plan.ts';
 import { TimeSlices, threadHost } from '../relay/time-slices.ts';
@@ -77,7 +77,7 @@ export class Gate {
     }
     // Prevents DNS rebinding: a web page can point its own host name at 127.0.0.1, and would then pass the origin
     // check.
-    if (!needsTokens && !isLoopback(host.replace(/:\d+$/, ''))) {
+    if (!needsTokens && !isPlainLoopback(host.replace(/:\d+$/, ''))) {
       return forbidden(`a gateway without tokens answers only to localhost: host=${host}`);
     }
     if (!needsTokens && PROXY_HEADERS.some((name) => name in headers)) {

@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { BlockList, isIP } from 'node:net';
 import { ConfigurationError } from '@aeron/base/internal';
 import { PORT_MAX } from '@aeron/core/internal';
-import { isLoopback, type Rules } from '@aeron/thin-client/internal';
+import { isPlainLoopback, type Rules } from '@aeron/thin-client/internal';
 import { GATEWAY_LIMITS } from './limits.ts';
 import type { GatewayOptions, IdentityProvider } from './options.ts';
 import { describeService, type ServiceDescription } from './service-description.ts';
@@ -94,11 +94,11 @@ export function planGateway(option: true | string | GatewayOptions, info: Member
   const hasIssuer = peersFile !== undefined || provider !== undefined;
   const needsTokens = hasIssuer || info.hasAuthenticator || info.securityKeyFile !== undefined;
   check(
-    hasIssuer || (isLoopback(host) && proxies.length === 0),
+    hasIssuer || (isPlainLoopback(host) && proxies.length === 0),
     `a gateway beyond loopback or behind a proxy needs tokens, but nobody could issue any: address=${address}. ${TOKEN_ADVICE}`,
   );
   check(
-    isLoopback(host) || tls !== undefined || proxies.length > 0,
+    isPlainLoopback(host) || tls !== undefined || proxies.length > 0,
     `a gateway beyond loopback needs TLS, or its tokens could be read: address=${address}. Give it tls (--gateway-cert and --gateway-key), or name the proxies that end TLS (--gateway-proxies)`,
   );
   check(hasIssuer || revokedFile === undefined, `the gateway has no tokens to revoke: revokedFile=${revokedFile}`);
@@ -109,7 +109,7 @@ export function planGateway(option: true | string | GatewayOptions, info: Member
     }
   }
   check(
-    !isLoopback(host) || proxies.length === 0 || proxies.map(networkOf).some(hasLoopback),
+    !isPlainLoopback(host) || proxies.length === 0 || proxies.map(networkOf).some(hasLoopback),
     `no proxy can reach a gateway that listens on loopback: address=${address} proxies=${proxies}. Give it another address (--gateway)`,
   );
   return {
@@ -148,7 +148,7 @@ function checkOrigin(origin: string): void {
 function hasLoopback(network: Network): boolean {
   const list = new BlockList();
   list.addSubnet(...network);
-  return isLoopback(network[0]) || list.check('127.0.0.1') || list.check('::1', 'ipv6');
+  return isPlainLoopback(network[0]) || list.check('127.0.0.1') || list.check('::1', 'ipv6');
 }
 
 function checkProvider(provider: IdentityProvider): void {
@@ -162,7 +162,7 @@ function checkProvider(provider: IdentityProvider): void {
   }
   const url = URL.canParse(jwks) ? new URL(jwks) : undefined;
   check(
-    !isUrl(jwks) || url?.protocol === 'https:' || (url?.protocol === 'http:' && isLoopback(url.hostname)),
+    !isUrl(jwks) || url?.protocol === 'https:' || (url?.protocol === 'http:' && isPlainLoopback(url.hostname)),
     `the keys of an identity provider must come by https, or from a file: jwks=${jwks}`,
   );
 }

@@ -1,8 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-import { isLoopback } from './loopback.ts';
-
-it('takes localhost and loopback addresses, but no name that only looks like one', () => {
-  const local = ['localhost', 'LOCALHOST', '[::1]', '127.0.0.1', '127.255.249.199'];
-  const others = ['localhost.example', 'a.localhost', '127.0.0.1.example', '127.0.0.256', '127.0.0.09', '128.0.0.1'];
-  expect([...local, ...others].filter(isLoopback)).toEqual(local);
-});
