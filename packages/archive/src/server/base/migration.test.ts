@@ -100,3 +100,13 @@ describe('a migration of segments', () => {
     expect(catalog.find(destination.recordingId)).toMatchObject({ startPosition: 2 * SEGMENT_LENGTH });
   });
 });
+
+it('a start logs a pending deletion only if files were left', () => {
+  const world = new SimulatedWorld(1);
+  const first = start(world);
+  const [left, gone] = [segmentFileName(5, 0), segmentFileName(6, 0)];
+  first.files.write(`${DIRECTORY}/${left}`, new Uint8Array(1));
+  first.pendingChanges.add({ type: 'delete', fileNames: [gone] });
+  first.pendingChanges.add({ type: 'delete', fileNames: [left] });
+  expect(start(world).notices).toEqual([expect.stringContaining('finished a deletion of segment files: count=1')]);
+});

@@ -109,12 +109,13 @@ export class PendingChanges {
     const store = this.#store;
     for (const change of this.#read(logger)) {
       try {
-        logger.log(
-          'RECOVERED',
+        const text =
           change.type === 'delete'
             ? finishDeletion(change, store, catalog)
-            : finishMigration(change, { store, catalog }),
-        );
+            : finishMigration(change, { store, catalog });
+        if (text !== undefined) {
+          logger.log('RECOVERED', text);
+        }
       } catch (error) {
         const details = `type=${change.type} recordingIds=${recordingIdsOf(change)}`;
         logger.log('ARCHIVE', `a change of segment files could not be finished: ${details}: ${toError(error).message}`);
@@ -219,13 +220,18 @@ function recordingIdsOf(change: PendingChange): number[] {
   return [...new Set(parts.flatMap((part) => part?.recordingId ?? []))];
 }
 
-function finishDeletion({ fileNames }: PendingDeletion, { files, directory }: SegmentStore, catalog: Catalog): string {
+/** @returns the text for the log; undefined if the last run had already deleted all files. */
+function finishDeletion(
+  { fileNames }: PendingDeletion,
+  { files, directory }: SegmentStore,
+  catalog: Catalog,
+): string | undefined {
   const left = fileNames.filter((name) => !isInUse(name, catalog));
   const paths = left.map((name) => `${directory}/${name}`).filter((path) => files.kind(path) === 'file');
   for (const path of paths) {
     files.deleteFile(path);
   }
-  return `finished a deletion of segment files: count=${paths.length}`;
+  return paths.length === 0 ? undefined : `finished a deletion of segment files: count=${paths.length}`;
 }
 
 /** Whether a recording has data in this file. If so, a pending deletion must leave the file alone. */
