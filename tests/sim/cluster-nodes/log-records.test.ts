@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What members log about changes of state. */
-import type { ClusteredService } from '@aeron/cluster';
-import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { Aeron } from '@aeron/client';
+import type { Cluster, ClusteredService } from '@aeron/cluster';
+import { type SimulatedCluster, type SimulatedNode, type SimulationOptions, simulate } from '@aeron/cluster/testing';
 import { ClusterTool } from '@aeron/cluster/tools/cluster-tool';
+import { AgentTerminationError } from '@aeron/core';
 import { verdictsOnEdges } from '../advice/edges.ts';
 import { restartInOrder } from '../advice/episodes.ts';
 import { claimsOf } from '../advice/truth.ts';
@@ -13,10 +15,14 @@ const service = (): ClusteredService => ({ onSessionMessage: () => undefined, on
 const PROPERTIES = { 'aeron.cluster.cycle.threshold': '1s', 'aeron.cluster.service.cycle.threshold': '1s' };
 let trace: string[];
 
-async function run(nodes: number, script: (cluster: SimulatedCluster, leader: SimulatedNode) => Promise<void>) {
+async function run(
+  nodes: number,
+  script: (cluster: SimulatedCluster, leader: SimulatedNode) => Promise<void>,
+  more: Partial<SimulationOptions> = {},
+) {
   trace = [];
   const options = { service, nodes, stepMs: 16, properties: PROPERTIES, log: (line: string) => trace.push(line) };
-  await simulate(options, async (cluster) => {
+  await simulate({ ...options, ...more }, async (cluster) => {
     cluster.setCalmStep(80);
     await cluster.until(() => cluster.nodes.every(({ isReady }) => isReady));
     await script(cluster, await cluster.awaitLeader());
@@ -49,6 +55,58 @@ it.each([
     expect(logged('MEMBER_SILENT')).toEqual([expect.stringContaining(`member ${follower.id} ${text}`)]);
   }),
 );
+
+it('a member whose service fails does not announce an orderly stop', () => {
+  let failingId = -1;
+  const failing = (): ClusteredService => {
+    let own: Cluster | undefined;
+    return {
+      ...service(),
+      onStart: (cluster) => {
+        own = cluster;
+      },
+      onSessionOpen() {
+        if (failingId >= 0 && own?.memberId === failingId) {
+          throw new AgentTerminationError('a bug');
+        }
+      },
+    };
+  };
+  const script = async (cluster: SimulatedCluster, leader: SimulatedNode) => {
+    failingId = (leader.id + 1) % 3;
+    await cluster.connect();
+    await cluster.until(() => logged('MEMBER_SILENT').length + logged('MEMBER_STOPPED').length > 0);
+    expect(logged('MEMBER_STOPPED')).toEqual([]);
+    const failed = cluster.nodes[failingId];
+    failingId = -1;
+    failed?.start();
+    await cluster.until(() => logged('MEMBER_BACK').length > 0);
+  };
+  return run(3, script, { service: failing, allowsNodeFailures: true });
+});
+
+it('the leader warns once when it loses many sessions', () =>
+  run(1, async (cluster, leader) => {
+    for (let count = 0; count < 20; count++) {
+      await cluster.connect();
+    }
+    cluster.cut('clients', leader);
+    await cluster.until(() => logged('SESSIONS_LOST').length > 0);
+    await cluster.advance(11_000);
+    expect(logged('SESSIONS_LOST')).toEqual([expect.stringContaining('count=20 ')]);
+  }));
+
+it('the clients of module and service take aeron.driver.timeout from the properties', () => {
+  const timeoutsMs: number[] = [];
+  const connect = jest.spyOn(Aeron, 'connect');
+  const script = async () => {
+    for (const { value } of connect.mock.results) {
+      timeoutsMs.push((await value).settings.driverTimeoutMs);
+    }
+    expect(timeoutsMs).toEqual([33_000, 33_000, 33_000]); // the first is that of the archive
+  };
+  return run(1, script, { properties: { 'aeron.driver.timeout': '33s' } }).finally(() => connect.mockRestore());
+});
 
 it('each command of an operator is logged once, and so is what it causes', () =>
   run(1, async (cluster, { host }) => {

@@ -84,6 +84,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   QUORUM_BEHIND: 'The members that the leader hears have confirmed less than it has committed.',
   LEADER_LACKS_ENTRIES: 'This member has committed entries that the leader does not have.',
   SESSIONS_NEAR_LIMIT: '90 % of the allowed sessions are open.',
+  SESSIONS_LOST: 'At least 20 sessions have timed out within 10 s.',
   RECORDING_STOPPED: 'The archive has stopped recording a stream that a member or a backup still needs.',
   REPAIR_NEEDED: 'The data of this member is damaged or incomplete, or too old to catch up from the log.',
   COPY_FAILED: 'Snapshots or files could not be copied from another member this time.',

@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Settings rows of a member: its identity, its directories and its error log. */
-import { boolean, fileAccessSetting, INT32_MAX, integer, settingsTable, size, text } from '@aeron/core/internal';
+import {
+  boolean,
+  durationInMs,
+  fileAccessSetting,
+  INT32_MAX,
+  integer,
+  settingsTable,
+  size,
+  text,
+} from '@aeron/core/internal';
 
 const MARK_FILE_HEADER_LENGTH = 8192;
 const MAX_SERVICES = 10;
@@ -57,6 +66,12 @@ export const directorySettings = settingsTable(
       property: 'aeron.dir',
       isBasic: true,
       doc: 'Directory of the media driver. Unset: the default directory of this user.',
+    }),
+    driverTimeoutMs: durationInMs({
+      property: 'aeron.driver.timeout',
+      default: '10s',
+      min: '1ms',
+      doc: 'How long to wait for the media driver. A number without a unit is ms.',
     }),
     fileAccess: fileAccessSetting,
     errorBufferLength: size({

@@ -7,6 +7,8 @@ export interface Part {
   /** Settles when the part has ended. */
   readonly closed: Promise<void>;
   close(): Promise<void>;
+  /** Called before `close` if a service has failed. The consensus module may not have noticed that yet. */
+  onServiceFailed?(): void;
 }
 
 /**
@@ -127,6 +129,11 @@ async function runToEnd(parts: readonly Part[], closing: Promise<void>): Promise
   const failures: unknown[] = [];
   await Promise.race([closing, ...parts.map(({ closed }) => closed.catch((error) => failures.push(error)))]);
   const hasFailed = failures.length > 0;
+  if (!failures.every(isRestartRequest)) {
+    for (const part of parts) {
+      part.onServiceFailed?.();
+    }
+  }
   await closeInReverse(parts);
   return hasFailed ? failures : [];
 }

@@ -146,6 +146,7 @@ async function connect(plan: ConsensusModulePlan, resources: Resources): Promise
   const aeron = await Aeron.connect({
     platform,
     aeronDirectoryName: config.aeronDirectoryName,
+    driverTimeoutMs: config.driverTimeoutMs,
     clientName:
       config.agentRoleName ??
       `consensus-module clusterId=${config.clusterId} memberId=${resources.storedMembership?.memberId ?? 'new'}`,

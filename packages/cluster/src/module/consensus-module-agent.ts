@@ -85,6 +85,11 @@ export class ConsensusModuleAgent implements Agent {
     }
   }
 
+  /** Keeps the coming close from being announced as an orderly stop. */
+  onServiceFailed(): void {
+    this.#hasFailed = true;
+  }
+
   onClose(): void {
     this.#starting?.return(undefined as never);
     this.#dependencies.shared.pauses.close();

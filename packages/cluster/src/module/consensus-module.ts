@@ -19,7 +19,7 @@ import { formatClusterMembers } from '../config/cluster-members.ts';
 import { type ConsensusModuleConfig, consensusModuleSettings } from '../config/consensus-module-config.ts';
 import { assembleModule } from './assemble-module.ts';
 import { type ConsensusModuleOptions, planConsensusModule } from './base/consensus-module-options.ts';
-import type { Operator } from './operating/maintenance.ts';
+import type { ConsensusModuleAgent } from './consensus-module-agent.ts';
 import type { PurgeOptions, PurgeResult } from './operating/purge.ts';
 
 /** The options of {@link ConsensusModule.transferLeadership}. */
@@ -38,10 +38,10 @@ export class ConsensusModule implements AsyncDisposable {
    */
   readonly closed: Promise<void>;
   readonly #running: RunningServer & { readonly invoker?: AgentInvoker };
-  readonly #operator: Operator;
+  readonly #agent: ConsensusModuleAgent;
 
-  private constructor(config: ConsensusModuleConfig, running: RunningServer, operator: Operator) {
-    this.#operator = operator;
+  private constructor(config: ConsensusModuleConfig, running: RunningServer, agent: ConsensusModuleAgent) {
+    this.#agent = agent;
     this.config = config;
     this.closed = running.closed;
     this.#running = running;
@@ -70,17 +70,17 @@ export class ConsensusModule implements AsyncDisposable {
         `it has these settings:\n${describeSettings(consensusModuleSettings, { ...settings, clusterMembers: formatClusterMembers(members) })}`,
       );
     }
-    return new ConsensusModule(server.config, running, server.agent.operator);
+    return new ConsensusModule(server.config, running, server.agent);
   }
 
   /** Whether this member leads. */
   get isLeader(): boolean {
-    return this.#operator.isLeader;
+    return this.#agent.operator.isLeader;
   }
 
   /** @internal Whether there is another voter. */
   get hasTransferee(): boolean {
-    return this.#operator.hasTransferee;
+    return this.#agent.operator.hasTransferee;
   }
 
   /**
@@ -91,7 +91,7 @@ export class ConsensusModule implements AsyncDisposable {
    * `leadershipTransferTimeoutNs`; CLOSED.
    */
   transferLeadership({ to = -1 }: TransferLeadershipOptions = {}): Promise<number> {
-    return this.#operator.transferLeadership(to);
+    return this.#agent.operator.transferLeadership(to);
   }
 
   /**
@@ -101,7 +101,7 @@ export class ConsensusModule implements AsyncDisposable {
    * CLUSTER during the start; CLOSED.
    */
   purge(options: PurgeOptions = {}): Promise<PurgeResult> {
-    return this.#operator.purge(options);
+    return this.#agent.operator.purge(options);
   }
 
   /**
@@ -115,6 +115,11 @@ export class ConsensusModule implements AsyncDisposable {
       throw new ConfigurationError("only a module that was launched with callingThread='invoked' has an invoker");
     }
     return invoker;
+  }
+
+  /** @internal Keeps the coming `close` from being announced as an orderly stop. */
+  onServiceFailed(): void {
+    this.#agent.onServiceFailed();
   }
 
   /**

@@ -155,5 +155,6 @@ export class Housekeeping {
     status.showPauses(nowNs, watch);
     status.showProblem(nowNs);
     status.showSessionCount(state.sessions.size, state.sessions.relayedCount);
+    status.showTimeouts(nowNs, state.sessions.size);
   }
 }

@@ -112,6 +112,7 @@ function connectToDriver(
   return Aeron.connect({
     platform,
     aeronDirectoryName: config.aeronDirectoryName,
+    driverTimeoutMs: config.driverTimeoutMs,
     clientName: config.serviceName,
     useConductorAgentInvoker: true,
     errorHandler: onError,

@@ -62,6 +62,7 @@ const identity = settingsTable(
     isAppVersionStrict: directorySettings.rows.isAppVersionStrict,
     appVersionValidatorModule: directorySettings.rows.appVersionValidatorModule,
     aeronDirectoryName: directorySettings.rows.aeronDirectoryName,
+    driverTimeoutMs: directorySettings.rows.driverTimeoutMs,
     fileAccess: directorySettings.rows.fileAccess,
     clusterDirectoryName: text({
       property: 'aeron.cluster.dir',

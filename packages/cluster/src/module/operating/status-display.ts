@@ -17,6 +17,9 @@ import { PeerWatch } from './peer-watch.ts';
  */
 const NEARLY_FULL = 0.9;
 const RELAXED = 0.8;
+/** Single clients time out all the time. This many within one period point to the network, or to overload. */
+const MANY_TIMEOUTS = 20;
+const TIMEOUT_PERIOD_NS = 10e9;
 /** Errors count as one series until none has come for `FAILURE_GAP_NS`. A series is reported after `FAILING_NS`. */
 const FAILURE_GAP_NS = 15e9;
 const FAILING_NS = 1e9;
@@ -37,6 +40,9 @@ export class StatusDisplay {
   #shownAtNs: number | undefined;
   #catchupPosition: number | undefined;
   #endSessionWarning: ((message: string) => void) | undefined;
+  /** The count of client timeouts before the present period. A period begins with the first timeout after that. */
+  #timeoutCount: number;
+  #timeoutsSinceNs: number | undefined;
   #failures: { readonly message: string; readonly firstNs: number; readonly lastNs: number } | undefined;
 
   constructor(dependencies: LogDependencies, view: ConsensusView, inbox: MemberInbox) {
@@ -45,6 +51,7 @@ export class StatusDisplay {
     this.#inbox = inbox;
     this.#peers = new PeerWatch(dependencies, view, inbox);
     this.#electionMs = dependencies.logger.startTimer();
+    this.#timeoutCount = dependencies.counters.clientTimeouts.get();
     dependencies.counters.electionCount.increment(); // a member starts with an election
   }
 
@@ -128,6 +135,22 @@ export class StatusDisplay {
       this.#endSessionWarning = logger.beginProblem('SESSIONS_NEAR_LIMIT');
       const details = `sessionCount=${sessionCount} aeron.cluster.max.sessions=${config.maxConcurrentSessions}`;
       onError(new AeronError('SESSIONS_NEAR_LIMIT', `the cluster is near its limit of sessions: ${details}`));
+    }
+  }
+
+  /** Sums up the timeouts of clients, because a record for each would flood the log. */
+  showTimeouts(nowNs: number, sessionCount: number): void {
+    const { counters, logger } = this.#dependencies;
+    const count = counters.clientTimeouts.get() - this.#timeoutCount;
+    this.#timeoutsSinceNs ??= count > 0 ? nowNs : undefined;
+    if (nowNs - (this.#timeoutsSinceNs ?? nowNs) < TIMEOUT_PERIOD_NS) {
+      return;
+    }
+    this.#timeoutCount += count;
+    this.#timeoutsSinceNs = undefined;
+    if (count >= MANY_TIMEOUTS) {
+      const details = `count=${count} periodMs=${TIMEOUT_PERIOD_NS / 1e6} sessionCount=${sessionCount}`;
+      logger.log('SESSIONS_LOST', `many clients have timed out: ${details}`);
     }
   }
 

@@ -166,7 +166,11 @@ export class NodeProcess {
     const modulePlan = planConsensusModule({ ...common, ...module });
     const serviceCount = Number(common.properties?.['aeron.cluster.service.count'] ?? services.length);
     return [
-      async () => this.#invoked('module', invokeServer(await assembleModule(await modulePlan))),
+      async () => {
+        const server = await assembleModule(await modulePlan);
+        const part = this.#invoked('module', invokeServer(server));
+        return { ...part, onServiceFailed: () => server.agent.onServiceFailed() };
+      },
       ...services.slice(0, serviceCount).map(({ service, observer }, serviceId) => async () => {
         const { appVersionValidator } = (await modulePlan).config;
         const { platform } = await modulePlan;
