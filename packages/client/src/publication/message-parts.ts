@@ -43,8 +43,14 @@ export function vectorOf(part: DirectBufferVector | MessageBytes): DirectBufferV
   if (typeof part === 'string') {
     return new DirectBufferVector(Buffer.from(part));
   }
-  refuseSecondCopy(part, AtomicBuffer, DirectBufferVector);
-  throw new AeronError('INVALID_ARGUMENT', `unsupported message part: part=${String(part)}`);
+  return refuseMessage('part', part);
+}
+
+/** @throws AeronError INVALID_ARGUMENT, always. */
+export function refuseMessage(name: 'message' | 'part', value: unknown): never {
+  refuseSecondCopy(value, AtomicBuffer, DirectBufferVector);
+  const subject = name === 'part' ? 'message part' : name;
+  throw new AeronError('INVALID_ARGUMENT', `unsupported ${subject}: ${name}=${String(value)}`);
 }
 
 /** @throws AeronError INVALID_ARGUMENT unless `buffer` holds `count` messages from `offset` on. */

@@ -25,7 +25,7 @@ import {
 } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, counterOffset } from '@aeron/core';
 import type { Turns } from '@aeron/core/internal';
-import { NO_WAIT_QUEUE, refuseSecondCopy, WAIT_QUEUE_FLAGS, type WaitQueue, type Watch } from '@aeron/core/internal';
+import { NO_WAIT_QUEUE, WAIT_QUEUE_FLAGS, type WaitQueue, type Watch } from '@aeron/core/internal';
 import { closedError } from '../waiting/client-guard.ts';
 import type { DestinationChange, ResourceConductor, WaitOptions } from '../waiting/resource-conductor.ts';
 import { WakeSource } from '../waiting/wait-schedule.ts';
@@ -33,7 +33,7 @@ import { waitFor } from '../waiting/waiter.ts';
 import type { BufferClaim } from './buffer-claim.ts';
 import { DirectBufferVector } from './direct-buffer-vector.ts';
 import type { MessageBytes, MessageParts, MessageRange } from './message-parts.ts';
-import { checkPacked, isValidMessage, vectorOf, vectorsOf } from './message-parts.ts';
+import { checkPacked, isValidMessage, refuseMessage, vectorOf, vectorsOf } from './message-parts.ts';
 import { MessageText } from './message-text.ts';
 import { type OfferOptions, OfferQueue } from './offer-queue.ts';
 import {
@@ -674,8 +674,7 @@ export abstract class Publication {
       const start = typeof offset === 'number' ? offset : 0;
       return this.offerRange(this.#texts[0].bytesOf(message), start, length ?? message.byteLength - start, supplier);
     }
-    refuseSecondCopy(message, AtomicBuffer);
-    throw new AeronError('INVALID_ARGUMENT', `unsupported message: message=${String(message)}`);
+    return refuseMessage('message', message);
   }
 
   #bytesOf(source: MessageRange, text: MessageText): AtomicBuffer | Uint8Array {

@@ -60,8 +60,8 @@ export interface ConnectConfig<Settings> {
  * Resolves and checks the options.
  *
  * @param server names the kind of client in its log records.
- * @throws ConfigurationError with everything that is wrong; AeronError INVALID_ARGUMENT for an Aeron client from a second
- * copy of this package.
+ * @throws ConfigurationError with everything that is wrong; AeronError INVALID_ARGUMENT for an Aeron client from a
+ * second copy of this package.
  */
 export function resolveConnectOptions<Table extends SettingsTable>(
   server: 'archive' | 'cluster',

@@ -295,7 +295,6 @@ export class StorageOperator {
           settings: resolveSettings(toolSettings, {}),
           isJson: true,
           signal: new AbortController().signal,
-          nowMs: site.cluster.nowMs,
           connectTo: () => Promise.reject(new Error('there is no other server')),
           showProgress: () => undefined,
           async *input() {},
