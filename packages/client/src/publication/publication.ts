@@ -24,8 +24,7 @@ import {
   watchLimit,
 } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, counterOffset } from '@aeron/core';
-import type { Turns } from '@aeron/core/internal';
-import { NO_WAIT_QUEUE, WAIT_QUEUE_FLAGS, type WaitQueue, type Watch } from '@aeron/core/internal';
+import { NO_WAIT_QUEUE, type Turns, WAIT_QUEUE_FLAGS, type WaitQueue, type Watch } from '@aeron/core/internal';
 import { closedError } from '../waiting/client-guard.ts';
 import type { DestinationChange, ResourceConductor, WaitOptions } from '../waiting/resource-conductor.ts';
 import { WakeSource } from '../waiting/wait-schedule.ts';
