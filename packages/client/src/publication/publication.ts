@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * What concurrent and exclusive publications have in common: properties, life cycle, the forms of `offer`,
- * destinations. This class converts a message into a range of bytes or a list of parts. The subclasses append it to the
- * log.
+ * destinations. This class converts a message into a range of bytes or a list of parts, which the subclasses append.
  *
  * Only the thread that connected the client may use a publication. After `close` every offer returns CLOSED and touches
  * no memory.
