@@ -161,7 +161,7 @@ it('says why a consumer is stuck, and gets it going @weekly', async () => {
   const output = await tool('why hooks');
   expect(output).toMatch(/^0 topic=hooks consumer=sender lag=1 .*: retrying\n/);
   expect(output).toMatch(/\n +0 +shop-7 .* retry +1 +in [\d.]+ (h|min) +.*503 no\. 1\n$/);
-  const [, instance, host, pid] = /\n +(\d+) +(\S+) +(\d+) +0\n/.exec(output) ?? [];
+  const [, instance, host, pid] = /\n +(\d+) +(\S+) +(\d+) +0 +connected\n/.exec(output) ?? [];
   expect([host, Number(pid)]).toEqual([hostname().slice(0, 64), process.pid]);
   expect(await tool('retry hooks sender')).toBe('0 messages that are due now: 1\n');
   await untilRetrying(2);

@@ -87,7 +87,7 @@ describeUnless(NOT_POSIX)('a project', () => {
         packed: () => publication.offerPacked(buffer, 0, 8, 1),
         key: () => aeron.addCounter(1001, { label: 'a', key: buffer }),
         uri: () => new ChannelUriStringBuilder().media(second('@aeron/client').ChannelUri.parse('aeron:ipc')),
-        archive: () => second('@aeron/archive').AeronArchive.connect({ aeron }),
+        archive: () => second('@aeron/archive').ArchiveClient.connect({ aeron }),
         cluster: () => second('@aeron/cluster/client').ClusterClient.connect({ aeron }),
       };
       for (const [name, use] of Object.entries(uses)) {
