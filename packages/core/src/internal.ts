@@ -100,6 +100,7 @@ export { type MemoryLimit, overdraftBytesOf } from './platform/memory-limit.ts';
 export * from './platform/newer-files.ts';
 export * from './platform/node/configured-module.ts';
 export { DATAGRAM_TRANSPORTS } from './platform/node/datagram/choose-transport.ts';
+export { expectDebugger } from './platform/node/host.ts';
 export { preferArenas } from './platform/node/mapping/arenas.ts';
 export * from './platform/node/mapping/choose-mapper.ts';
 export * from './platform/node/native/bind-koffi.ts';

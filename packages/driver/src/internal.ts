@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The entry point for sister packages; no promise of stability. It does not load the driver's agents. */
 
+export { type HostAndPort, parseHostAndPort } from './channels/address-resolution.ts';
 export * from './config/driver-config.ts';
 export { platformOptions } from './config/driver-config.ts';
 export { securitySettings } from './config/security-settings.ts';

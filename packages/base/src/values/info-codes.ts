@@ -47,5 +47,6 @@ export const INFO_CODES = /* @__PURE__ */ widenTexts({
   BACKUP_STATE: 'A backup has begun to follow the log, or asks the members again.',
   PAUSES:
     'A member or a service had pauses of less than 1 s, or of less than 5 s soon after a LONG_PAUSE. They are summed up once a minute.',
+  CODE_CHANGED: 'In development, the code of a service was edited, or its replay of the log differs from the last run.',
   FEATURE_LEVEL: 'The feature level of a typed service has risen.',
 });

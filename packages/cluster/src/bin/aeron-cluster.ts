@@ -9,6 +9,7 @@ import { once } from 'node:events';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import {
+  boolean,
   ConfigurationError,
   EXIT_FAILURE,
   findCommand,
@@ -22,12 +23,20 @@ import { HEALTH_OPTION, healthSettings } from '@aeron/driver/internal-health';
 import { formatClusterMembers } from '../config/cluster-members.ts';
 import { launchNode, NODE_PARTS, type NodePart } from '../launcher/cluster-node.ts';
 import { runDoctor } from '../launcher/container-support.ts';
-import { DevCluster } from '../launcher/dev-cluster.ts';
+import { DevCluster, type DevClusterOptions } from '../launcher/dev-cluster.ts';
 import { trimWhenIdle } from '../launcher/idle-trimmer.ts';
 import { answerNodeProbes } from '../launcher/node-health.ts';
 import { nodeSettings } from '../launcher/node-settings.ts';
 import { DEFAULT_BASE_PORT, planMembers } from '../launcher/port-plan.ts';
+import { forwardImports, isWatched } from '../launcher/service-imports.ts';
+import {
+  DEFAULT_INSPECT_ADDRESS,
+  inspectAddressOf,
+  prepareInspectors,
+  takeOverInspector,
+} from '../launcher/service-inspector.ts';
 import { optimiseEarly } from '../launcher/v8-options.ts';
+import { WatchedCluster } from '../launcher/watched-cluster.ts';
 
 const settings = settingsTable({
   parts: list({
@@ -46,6 +55,14 @@ const settings = settingsTable({
     default: 'aeron-dev-cluster',
     doc: 'Directory of a development cluster. Delete it to begin anew.',
   }),
+  watch: boolean({
+    default: false,
+    doc: 'Restart the nodes when a service or one of its imports changes. The new code replays the log.',
+  }),
+  inspect: boolean({ default: false, doc: 'Let a debugger attach to the services. A breakpoint may last an hour.' }),
+  inspectAddress: text({
+    doc: `Like --inspect, but not at ${DEFAULT_INSPECT_ADDRESS}. Each further service and node takes the next port. Whoever reaches it can run any code.`,
+  }),
 });
 
 const COMMANDS = {
@@ -61,7 +78,7 @@ const COMMANDS = {
     group: 'Run',
     usage: '[services...]',
     doc: 'Runs a whole cluster on this machine.',
-    options: ['nodes', 'basePort', 'directory'],
+    options: ['nodes', 'basePort', 'directory', 'watch', 'inspect', 'inspectAddress'],
     onlyLogs: true,
     run: runDevCluster,
   },
@@ -91,9 +108,13 @@ void runProgram({
     nodes: '-n, --nodes <count>',
     basePort: '-p, --base-port <port>',
     directory: '-d, --directory <path>',
+    watch: '-w, --watch',
+    inspect: '--inspect',
+    inspectAddress: '--inspect-address <host:port>',
   },
   examples: [
     'aeron-cluster dev --nodes 3 ./service.ts',
+    'aeron-cluster dev --nodes 1 --watch --inspect ./service.ts',
     'aeron-cluster node ./service.js member-0.properties',
     'aeron-cluster node ./service.js -D aeron.cluster.members=0,a:9002,a:9003,a:9004,a:9005,a:9001 -D aeron.cluster.member.id=0',
   ],
@@ -127,6 +148,8 @@ async function runNode({
       sources.environment.AERON_CLUSTER_MEMBERS ?? formatClusterMembers(planMembers(['localhost']));
   }
   trimWhenIdle();
+  prepareInspectors();
+  await forwardImports();
   const node = await launchNode({
     parts: parts as NodePart[],
     sources: { properties, environment: { ...sources.environment } },
@@ -155,18 +178,36 @@ async function runDevCluster({
   signal,
   sources,
   logger,
+  programLogger,
 }: Call): Promise<number | undefined> {
-  const { nodes, basePort, directory } = resolveOptions();
+  const { nodes, basePort, directory, watch, inspect, inspectAddress } = resolveOptions();
   const own = fileURLToPath(import.meta.url);
-  const cluster = new DevCluster({
+  const { execArgv, environment, address } = await takeOverInspector(sources.environment);
+  const wanted = inspectAddress ?? address ?? (inspect ? DEFAULT_INSPECT_ADDRESS : undefined);
+  const serviceCount = Math.max(1, services.length);
+  const options: DevClusterOptions = {
     nodeCount: nodes,
     basePort,
     directory: resolve(directory),
-    program: [process.execPath, ...process.execArgv, own, 'node', ...services],
+    program: [process.execPath, ...execArgv, own, 'node', ...services],
+    inspectAddress: wanted === undefined ? undefined : inspectAddressOf(wanted, nodes * serviceCount),
+    serviceCount,
     properties: sources.properties,
-    environment: sources.environment,
+    environment,
     logger,
-  });
+  };
+  // `node --watch` sees only the modules of this process, which does not load the services.
+  const watches = watch || isWatched();
+  // There is no sign that tells `tsx watch` from `tsx`.
+  if (!watches && execArgv.some((each) => /[\\/]tsx[\\/]dist[\\/]preflight/.test(each))) {
+    programLogger.log('SETTINGS', '`tsx watch` does not see edits of a service; use `aeron-cluster dev --watch`');
+  }
+  const cluster = watches
+    ? new WatchedCluster(
+        options,
+        services.map((service) => resolve(service)),
+      )
+    : new DevCluster(options);
   const revive = () => signal.aborted || cluster.revive();
   process.on('SIGUSR2', revive);
   // Windows has no SIGUSR2, so a parent process can send 'revive' instead.

@@ -104,6 +104,11 @@ export const directorySettings = settingsTable(
       default: true,
       doc: 'Whether a member refuses peers and log entries of another minor version, unless it has a validator. With false it applies them, as Java Aeron does, which can change confirmed results.',
     }),
+    acceptsChangedCode: boolean({
+      property: 'aeron.cluster.accept.changed.code',
+      default: false,
+      doc: 'For development only: edited code may replay the log with other results, schemas or service messages. `aeron-cluster dev` sets it.',
+    }),
     appVersionValidatorModule: text({
       property: 'aeron.cluster.app.version.validator',
       doc: 'A module, as URL, path or package name, whose export `createAppVersionValidator` returns an AppVersionValidator. Unset: major versions must be equal.',

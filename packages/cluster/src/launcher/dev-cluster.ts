@@ -8,8 +8,11 @@ import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
 import { ComponentLogger, environmentNameOf, nodePlatform, type StandardLogger } from '@aeron/core/internal';
+import type { HostAndPort } from '@aeron/driver/internal';
 import { formatClusterMembers, formatIngressEndpoints } from '../config/cluster-members.ts';
 import { planMembers } from './port-plan.ts';
+import { importsIn, WATCH_VARIABLE } from './service-imports.ts';
+import { addressAbove, INSPECT_VARIABLE } from './service-inspector.ts';
 
 export interface DevClusterOptions {
   readonly nodeCount: number;
@@ -18,6 +21,11 @@ export interface DevClusterOptions {
   readonly directory: string;
   /** The program that runs one node, and its arguments. */
   readonly program: readonly string[];
+  /** Where the first service of the first node accepts a debugger. The other services get the following ports. */
+  readonly inspectAddress: HostAndPort | undefined;
+  readonly serviceCount: number;
+  /** If it is set, it gets the URL of each module that a node loads or looks for. */
+  readonly onImport?: (url: string) => void;
   /** Properties for all nodes, in addition to those that the development cluster sets itself. */
   readonly properties: Readonly<Record<string, string | undefined>>;
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -27,11 +35,13 @@ export interface DevClusterOptions {
 
 /** Small enough for three nodes on a laptop. Messages and answers can have 512 KiB. */
 const DEFAULTS = {
+  'aeron.cluster.accept.changed.code': 'true',
   'aeron.cluster.log.channel': 'aeron:udp?term-length=4m',
   'aeron.cluster.snapshot.log.bytes': '128m',
   'aeron.cluster.retention.snapshots': '2',
   'aeron.term.buffer.length': '4m',
   'aeron.term.buffer.sparse.file': 'true',
+  'aeron.debug.timeout': '1h', // applies only to a node that accepts a debugger
   'aeron.dir.delete.on.start': 'true',
   'aeron.dir.delete.on.shutdown': 'true',
   'aeron.cluster.leadership.transfer.on.signal': 'false', // all nodes end together
@@ -40,6 +50,8 @@ const DEFAULTS = {
 const SHARED_MEMORY = '/dev/shm';
 const SHARED_LENGTH_PER_NODE = 512 * 1024 ** 2;
 const KILL_AFTER_MS = 15_000;
+/** A service that rests at a breakpoint or in an endless loop never ends by itself, and the developer is waiting. */
+const DEVELOPER_KILL_AFTER_MS = 2000;
 
 export class DevCluster {
   /** The endpoints to which clients connect. */
@@ -48,9 +60,11 @@ export class DevCluster {
   readonly ended: Promise<boolean>;
   readonly #nodes: ChildProcess[];
   readonly #start: (id: number) => ChildProcess;
+  readonly #killAfterMs: number;
 
   constructor(options: DevClusterOptions) {
-    const { nodeCount, basePort } = options;
+    const { nodeCount, basePort, inspectAddress, onImport } = options;
+    this.#killAfterMs = inspectAddress || onImport ? DEVELOPER_KILL_AFTER_MS : KILL_AFTER_MS;
     const members = planMembers(Array<string>(nodeCount).fill('localhost'), basePort);
     this.ingressEndpoints = formatIngressEndpoints(members);
     const logger = new ComponentLogger('aeron-cluster', options.logger);
@@ -90,7 +104,7 @@ export class DevCluster {
     for (const node of this.#nodes) {
       node.send('close', () => undefined); // fails only if the node is ending already
     }
-    const timer = setTimeout(() => this.#nodes.forEach((node) => void node.kill('SIGKILL')), KILL_AFTER_MS);
+    const timer = setTimeout(() => this.#nodes.forEach((node) => void node.kill('SIGKILL')), this.#killAfterMs);
     await this.ended;
     clearTimeout(timer);
   }
@@ -133,7 +147,7 @@ function startNode(
   options: DevClusterOptions,
   logger: ComponentLogger,
 ): ChildProcess {
-  const { basePort, environment, program, properties } = options;
+  const { basePort, environment, inspectAddress, onImport, program, properties, serviceCount } = options;
   // `-D` overrides the environment, so a default is passed only if the environment does not have the setting.
   const defaults = Object.entries(DEFAULTS).filter(([name]) => environment[environmentNameOf(name)] === undefined);
   const settings = { ...Object.fromEntries(defaults), ...properties, ...placesOf(id, clusterMembers, options) };
@@ -146,9 +160,15 @@ function startNode(
     // Ctrl-C must not reach the nodes: this process ends them, and a second signal would prevent a clean shutdown.
     detached: true,
     windowsHide: true,
-    // The node then believes that npx has started it, so it also ends when this parent process is killed.
-    env: { ...environment, npm_command: 'exec' },
+    env: {
+      ...environment,
+      // The node then believes that npx has started it, so it also ends when this parent process is killed.
+      npm_command: 'exec',
+      [WATCH_VARIABLE]: onImport && '1',
+      [INSPECT_VARIABLE]: inspectAddress && JSON.stringify(addressAbove(inspectAddress, id * serviceCount)),
+    },
   });
+  node.on('message', (message) => importsIn(message).forEach((url) => void onImport?.(url)));
   const prefix = options.logger.standardOptions.logFormat === 'json' ? '' : `[${id}] `;
   for (const output of [node.stdout, node.stderr] as const) {
     createInterface({ input: output as Readable }).on('line', (line) => options.logger.writeLine(prefix + line));

@@ -60,6 +60,7 @@ const identity = settingsTable(
     }),
     appVersion: directorySettings.rows.appVersion,
     isAppVersionStrict: directorySettings.rows.isAppVersionStrict,
+    acceptsChangedCode: directorySettings.rows.acceptsChangedCode,
     appVersionValidatorModule: directorySettings.rows.appVersionValidatorModule,
     aeronDirectoryName: directorySettings.rows.aeronDirectoryName,
     driverTimeoutMs: directorySettings.rows.driverTimeoutMs,

@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Imports the module of a service. TypeScript is compiled in the same way on every version of Node. See ADR 20. */
+import { isBunOrDeno } from '@aeron/core/internal';
 
 const TYPESCRIPT_FILE = /^file:.*\.[cm]?ts$/;
 
 export async function importService(specifier: string): Promise<Readonly<Record<string, unknown>>> {
-  if (!TYPESCRIPT_FILE.test(specifier)) {
-    return importByName(specifier);
+  if (TYPESCRIPT_FILE.test(specifier) && !isBunOrDeno()) {
+    // The loader only compiles. Node links the modules, so the service gets the same packages as its host.
+    await importByName('@oxc-node/core/register');
   }
-  const { createJiti } = await importByName<typeof import('jiti')>('jiti');
-  // The cache is off, because it would be in the temporary directory, where other users of the machine could plant
-  // code.
-  return createJiti(specifier, { fsCache: false }).import(specifier);
+  return importByName(specifier);
 }
 
 /**

@@ -44,7 +44,7 @@ export function setLimit(
   }
   const others = Object.entries(scalars.operatorLimits).filter(([each]) => each !== name);
   scalars.operatorLimits = Object.fromEntries(limitBytes === null ? others : [...others, [name, limitBytes]]);
-  const declared = requireRules(newest, scalars.version, scalars.schemaHash, dependencies.cluster.logPosition);
+  const declared = requireRules(newest, scalars.version, scalars.schemaHash, dependencies.cluster);
   dependencies.executor = new Executor(dependencies, declared);
   configureEvents(dependencies);
   return { code: null, result: statusOf(dependencies) };

@@ -58,7 +58,7 @@ export class Requests {
   /** @throws AgentTerminationError if this code lacks the version that the state is at. */
   constructor(cluster: Cluster, state: ServiceState, newest: Rules, listener: RequestListener) {
     const { version, schemaHash } = state.scalars;
-    const rules = version === 0 ? NO_RULES : requireRules(newest, version, schemaHash, cluster.logPosition);
+    const rules = version === 0 ? NO_RULES : requireRules(newest, version, schemaHash, cluster);
     this.#cluster = cluster;
     this.#state = state;
     this.#newest = newest;

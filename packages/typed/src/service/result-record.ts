@@ -64,11 +64,7 @@ export class ResultRecord {
       return;
     }
     if (logPosition === expected?.logPosition && time === expected.time && hash !== expected.hash) {
-      throw new AgentTerminationError(
-        `replaying the log gives other results than this member had before: logPosition=${logPosition}. ` +
-          'Restore the code that the handlers call, and make the change in a new version with upgrade(). ' +
-          `If no code has changed, a handler is not deterministic. To accept the new results, delete ${this.#path}`,
-      );
+      this.#onOtherResults(logPosition);
     }
     this.#expected = undefined;
     const view = this.#file?.view;
@@ -85,6 +81,25 @@ export class ResultRecord {
   close(): void {
     this.#file?.unmap();
     this.#file = undefined;
+  }
+
+  #onOtherResults(logPosition: number): void {
+    const { config, logger } = this.#cluster.context;
+    if (!config.acceptsChangedCode) {
+      throw new AgentTerminationError(
+        `replaying the log gives other results than this member had before: logPosition=${logPosition}. ` +
+          'Restore the code that the handlers call, and make the change in a new version with upgrade(). ' +
+          `If no code has changed, a handler is not deterministic. To accept the new results, delete ${this.#path}`,
+      );
+    }
+    logger.log(
+      'CODE_CHANGED',
+      `this code gives other results for the earlier calls, and the state now has the new results: logPosition=${logPosition}`,
+    );
+    // The old record has the same position as the next one, so the next start could mistake it for the newer.
+    for (const offset of [FIRST_SLOT, SECOND_SLOT]) {
+      this.#file?.view.setInt32(offset + CHECKSUM, ~checksumOf(this.#file.view, offset), true);
+    }
   }
 
   #open(): void {

@@ -139,9 +139,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
       state = new ServiceState(cluster.files, options.supportedLevels?.(cluster));
       isSnapshotDue = false;
       if (snapshot !== undefined) {
-        await state.load(snapshot, ({ version, schemaHash }) =>
-          requireRules(rules, version, schemaHash, cluster.logPosition),
-        );
+        await state.load(snapshot, ({ version, schemaHash }) => requireRules(rules, version, schemaHash, cluster));
       }
       run();
     },

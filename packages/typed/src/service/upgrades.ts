@@ -55,7 +55,7 @@ export class Upgrades {
       const { version, schemaHash, secret } = first;
       requireFeatureLevel(supportedLevels, first.featureLevel);
       scalars.featureLevel = first.featureLevel;
-      const rules = requireRules(this.#newest, version, schemaHash, cluster.logPosition);
+      const rules = requireRules(this.#newest, version, schemaHash, cluster);
       scalars.memberSecret = secret;
       scalars.heapBytes = first.heapBytes;
       scalars.diskBytes = first.diskBytes;
@@ -128,7 +128,7 @@ export class Upgrades {
 
   #upgrade({ version, schemaHash }: Announcement, onEnd: (outcome: Outcome) => void): void {
     const { cluster, state } = this.#dependencies;
-    const rules = requireRules(this.#newest, version, schemaHash, cluster.logPosition);
+    const rules = requireRules(this.#newest, version, schemaHash, cluster);
     const executor = new Executor(this.#dependencies, rules, state.tables.copy());
     this.#isMigrating = true;
     cluster.continueEntry(this.#migrate(executor, schemaHash, onEnd));

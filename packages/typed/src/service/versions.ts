@@ -3,6 +3,7 @@
  * Decides which version of the service's code applies. A member that lacks that version stops, because other code would
  * give another state.
  */
+import type { Cluster } from '@aeron/cluster';
 import { AgentTerminationError } from '@aeron/core';
 import {
   type Announcement,
@@ -73,7 +74,12 @@ export function isAgreed(latest: Announcement, all: readonly Announcement[]): bo
 }
 
 /** Finds the rules that the log or a snapshot asks for. @throws AgentTerminationError that says what to do. */
-export function requireRules(newest: Rules, version: number, schemaHash: string, logPosition: number): Rules {
+export function requireRules(
+  newest: Rules,
+  version: number,
+  schemaHash: string,
+  { logPosition, context }: Cluster,
+): Rules {
   const known = versionsOf(newest);
   const rules = known.find((each) => each.version === version);
   const details = `version=${version} knownVersions=${known.map((each) => each.version).join()} logPosition=${logPosition}`;
@@ -84,7 +90,7 @@ export function requireRules(newest: Rules, version: number, schemaHash: string,
         : 'Deploy code that still has this version, and drop it only when all members have a snapshot of a later one';
     throw new AgentTerminationError(`this member lacks the rules of a version in its log: ${details}. ${advice}`);
   }
-  if (schemaHash !== schemaHashOf(rules)) {
+  if (schemaHash !== schemaHashOf(rules) && !context.config.acceptsChangedCode) {
     throw new AgentTerminationError(
       `this code has other ${schemaHashDifferences(rules, schemaHash).join(' and ')} than the version had when it began: ${details}. ` +
         'Restore them, and make the change in a new version with upgrade()',

@@ -117,6 +117,7 @@ export class ReplayedService {
     time: 0,
     timeUnit: undefined as Cluster['timeUnit'],
     files: undefined as unknown as Cluster['files'],
+    context: undefined as unknown as Cluster['context'],
     random: (): number => this.#random.next(this.cluster.logPosition),
     session: (id: number): ClientSession | undefined => this.#sessions.get(id),
     scheduleTimer: (): void => undefined,
@@ -162,7 +163,9 @@ export class ReplayedService {
     this.#call = call;
     this.files = new ReplayedFiles(platform.files, `${directory}/service-files`);
     this.cluster.files = this.files.api;
-    this.#skipPositions = new Set(resolveSettings(containerSettings, sources).skipPositions.map(Number));
+    const config = resolveSettings(containerSettings, sources);
+    this.cluster.context = { config } as Cluster['context'];
+    this.#skipPositions = new Set(config.skipPositions.map(Number));
     this.state = new ServiceState(this.files.api);
   }
 
@@ -180,7 +183,9 @@ export class ReplayedService {
       cluster.timeUnit = timeUnitName(label.timeUnit);
       entries.forEach((entry) => void this.#router.route(entry.buffer, entry.offset, entry.length, entry));
       this.files.begin(filesDirectory, this.#listedFiles, readFile);
-      await state.load(body, ({ version, schemaHash }) => requireRules(newest, version, schemaHash, logPosition));
+      await state.load(body, ({ version, schemaHash }) =>
+        requireRules(newest, version, schemaHash, cluster as unknown as Cluster),
+      );
     }
     const nothing = (): void => undefined;
     const run = (call: Call, execute: () => Execution): Execution => {

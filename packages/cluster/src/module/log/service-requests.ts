@@ -154,7 +154,7 @@ export class LeaderWork {
  * services have applied the whole log: at a snapshot, and when the member begins to lead.
  */
 export function repairServiceMessages(
-  { counters, onError }: ModuleDependencies,
+  { config, counters, logger, onError }: ModuleDependencies,
   { serviceMessages }: ReplicatedState,
 ): void {
   for (const messages of serviceMessages.filter(({ missingCount }) => missingCount > 0)) {
@@ -163,6 +163,10 @@ export function repairServiceMessages(
     const advice = 'the count is corrected, but the service must call cluster.offer in the same way on all members';
     messages.skipMissing();
     counters.skippedServiceMessages.getAndAdd(missingCount);
+    if (config.acceptsChangedCode) {
+      logger.log('CODE_CHANGED', `the service has sent fewer messages in the replay than the log has: ${details}`);
+      continue;
+    }
     onError(
       new AeronError('CLUSTER_DIVERGED', `a service has sent fewer messages than on the leader: ${details}; ${advice}`),
     );

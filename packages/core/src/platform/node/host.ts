@@ -121,6 +121,12 @@ export class NodeHost implements Host {
 }
 
 const DEBUGGED_KEY = 'aeron.debugged';
+const EXPECTS_DEBUGGER_KEY = 'aeron.expects.debugger';
+
+/** Makes `isDebugged` true. Call it in the main thread, before it starts a thread that opens an inspector of its own. */
+export function expectDebugger(): void {
+  setEnvironmentData(EXPECTS_DEBUGGER_KEY, true);
+}
 
 /**
  * Whether the process accepts a debugger. Only the main thread can find that out, and it passes the answer to the
@@ -131,7 +137,7 @@ export function isDebugged(): boolean {
     const inspector = loadOptionalModule('node:inspector').module as { url?(): string | undefined } | undefined;
     setEnvironmentData(DEBUGGED_KEY, !isBunOrDeno() && inspector?.url?.() !== undefined);
   }
-  return getEnvironmentData(DEBUGGED_KEY) === true;
+  return getEnvironmentData(DEBUGGED_KEY) === true || getEnvironmentData(EXPECTS_DEBUGGER_KEY) === true;
 }
 
 // One listener for all callbacks of this thread: Node warns if an emitter has more than ten.

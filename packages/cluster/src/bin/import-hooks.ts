@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Module hooks of Node that report what the thread of a watched service imports. They change nothing. */
+import type { LoadHook, ResolveHook } from 'node:module';
+import { watchSink } from '@oxc-node/core/watch-report';
+
+const sink = watchSink();
+
+export const resolve: ResolveHook = (specifier, context, next) => {
+  // A missing file is never loaded, but its creation must cause a restart.
+  if (/^\.\.?\//.test(specifier) && context.parentURL?.startsWith('file:')) {
+    sink?.({ 'watch:import': [new URL(specifier, context.parentURL).href] });
+  }
+  return next(specifier, context);
+};
+
+export const load: LoadHook = (url, context, next) => {
+  if (url.startsWith('file:')) {
+    sink?.({ 'watch:import': [url] });
+  }
+  return next(url, context);
+};

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Tells the parent process which files the services import, in the messages that `node --watch` reads. Node itself does
+ * not report the imports of a worker thread in all versions. The loader of TypeScript adds tsconfig files and the
+ * places where it has looked for a missing module.
+ *
+ *     module hooks, loader ─▶ main thread of the node ─▶ `aeron-cluster dev --watch`, or `node --watch`
+ */
+import { createRequire, register } from 'node:module';
+import { isAbsolute } from 'node:path';
+import { pathToFileURL } from 'node:url';
+
+/** A watching parent sets this environment variable. */
+export const WATCH_VARIABLE = 'WATCH_REPORT_DEPENDENCIES';
+
+/** Whether the parent of this process reads reports of imports. `node --watch-path` sets the variable, but does not. */
+export function isWatched(): boolean {
+  return Boolean(process.env[WATCH_VARIABLE]) && process.send !== undefined;
+}
+
+/** In the main thread, passes the reports of all threads to the parent. */
+export async function forwardImports(): Promise<void> {
+  if (isWatched()) {
+    (await import('@oxc-node/core/watch-report')).watchSink();
+  }
+}
+
+/**
+ * In the thread of a service, reports what `start` and later code import, also if that fails.
+ *
+ * @param hooks URL of bin/import-hooks.
+ */
+export async function reportImports<Result>(hooks: URL, start: () => Promise<Result>): Promise<Result> {
+  if (!process.env[WATCH_VARIABLE]) {
+    return start();
+  }
+  const sink = (await import('@oxc-node/core/watch-report')).watchSink();
+  const report = (paths: readonly string[]): void =>
+    paths.filter(isAbsolute).forEach((path) => void sink?.({ 'watch:import': [pathToFileURL(path).href] }));
+  register(hooks);
+  try {
+    return await start();
+  } catch (error) {
+    // Node removes a CommonJS module that has failed from its cache, so only the stack names it.
+    const stack = String(((error as Error).cause as Error | undefined)?.stack);
+    report(Array.from(stack.matchAll(/(?:^|\(|at )([^(\n]+?\.c?js):\d+/gm), ([, path]) => path as string));
+    throw error;
+  } finally {
+    // The hooks do not see `require`.
+    report(Object.keys(createRequire(hooks).cache));
+  }
+}
+
+/** Returns the URLs of the files that a message from a node reports. */
+export function importsIn(message: unknown): readonly string[] {
+  const urls = (message as Readonly<Record<string, unknown>> | null)?.['watch:import'];
+  return Array.isArray(urls) ? urls.filter((url) => String(url).startsWith('file:')) : [];
+}

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A development cluster that restarts when the code of its services changes. */
+import { statSync } from 'node:fs';
+import { relative } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { ComponentLogger } from '@aeron/core/internal';
+import { DevCluster, type DevClusterOptions } from './dev-cluster.ts';
+
+/**
+ * The files are polled. A service has few, and polling works alike for a save by rename, for a file whose directory
+ * does not exist yet, and in a folder that is mounted into a container.
+ */
+const POLL_INTERVAL_MS = 50;
+const IN_A_PACKAGE = /[\\/]node_modules[\\/]/;
+const MISSING = 0;
+
+export class WatchedCluster {
+  /** Resolves after `close`, because a cluster that has failed waits for the next edit. */
+  readonly ended: Promise<boolean>;
+  readonly #options: DevClusterOptions;
+  readonly #services: readonly string[];
+  readonly #logger: ComponentLogger;
+  /** The time of the last change of each file that the running code uses. */
+  readonly #files = new Map<string, number>();
+  #cluster: DevCluster | undefined;
+  #hasEnded = false;
+  #isClosing = false;
+
+  /** @param services absolute paths. */
+  constructor(options: DevClusterOptions, services: readonly string[]) {
+    this.#options = options;
+    this.#services = services;
+    this.#logger = new ComponentLogger('aeron-cluster', options.logger);
+    this.ended = this.#run();
+  }
+
+  /** Restarts the nodes that have ended. */
+  revive(): void {
+    if (this.#hasEnded) {
+      this.#start();
+    } else {
+      this.#cluster?.revive();
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#isClosing = true;
+    await this.ended;
+  }
+
+  async #run(): Promise<boolean> {
+    this.#logger.log('SETTINGS', 'the nodes restart when a service or one of its imports changes');
+    this.#start();
+    while (!this.#isClosing) {
+      await sleep(POLL_INTERVAL_MS);
+      const changed = [...this.#files].find(([path, timeMs]) => changeTimeMsOf(path) !== timeMs)?.[0];
+      if (changed !== undefined) {
+        this.#logger.log(
+          'CODE_CHANGED',
+          `${relative('.', changed)} has changed, so the nodes restart. The state is kept: the new code replays the log`,
+        );
+        await this.#stop();
+        this.#start();
+      }
+    }
+    await this.#stop();
+    return true;
+  }
+
+  #start(): void {
+    if (this.#isClosing) {
+      return;
+    }
+    const startMs = Date.now();
+    const before = new Map([...this.#services, ...this.#files.keys()].map((path) => [path, changeTimeMsOf(path)]));
+    const watch = (path: string): void => {
+      if (!this.#files.has(path)) {
+        // A node reports a file some time after it has read it. So a file that has changed since the start counts as
+        // changed, although the node may have its new text.
+        const timeMs = changeTimeMsOf(path);
+        this.#files.set(path, before.get(path) ?? (timeMs > startMs ? MISSING : timeMs));
+      }
+    };
+    this.#files.clear();
+    this.#services.forEach(watch);
+    const cluster = new DevCluster({
+      ...this.#options,
+      onImport: (url) => IN_A_PACKAGE.test(url) || watch(fileURLToPath(url)),
+    });
+    this.#cluster = cluster;
+    this.#hasEnded = false;
+    void cluster.ended.then(() => this.#cluster === cluster && this.#onEnded());
+  }
+
+  async #stop(): Promise<void> {
+    const cluster = this.#cluster;
+    this.#cluster = undefined;
+    this.#hasEnded = false;
+    await cluster?.close();
+  }
+
+  #onEnded(): void {
+    this.#hasEnded = true;
+    const directory = relative('.', this.#options.directory);
+    this.#logger.log(
+      'WAITING',
+      `all nodes have ended, and the next save starts them again. To begin with an empty state, first delete ${directory}`,
+    );
+  }
+}
+
+/** Unlike the time of modification, this time also advances if an older file is moved to the path. */
+function changeTimeMsOf(path: string): number {
+  try {
+    const status = statSync(path, { throwIfNoEntry: false });
+    // An import may name a directory, which changes with each temporary file of an editor.
+    return status?.isFile() ? status.ctimeMs : MISSING;
+  } catch {
+    return MISSING; // a node that needs the file reports why it can't be read
+  }
+}
