@@ -1,16 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `aeron-cluster` loads TypeScript that Node can't load, and says why a module fails. */
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ClusterNodes } from '../support/cluster-nodes.ts';
 
 jest.setTimeout(300_000);
 
 const SERVICE = `import type { ClusteredService } from '@aeron/cluster';
-import { Way } from './way.js';
+import { AtomicBuffer } from '@aeron/core';
+import { isBetter, Way } from '@/way.js';
+
+interface Erased {
+  readonly lines: 3;
+}
+const marked: string[] = [];
+const mark = (_prototype: object, name: string) => void marked.push(name);
+class Order {
+  unset?: Erased;
+  constructor(readonly price: number) {}
+  @mark fill() {}
+}
+const scan = () => isBetter(2, 1);
 
 export const createService = (): ClusteredService => ({
-  onSessionMessage: (session) => session?.send(Way.Log),
+  onSessionMessage: (session, _time, buffer) =>
+    session?.send(JSON.stringify([Way.Log, Object.keys(new Order(1)), marked, buffer instanceof AtomicBuffer, String(scan)])),
   onQuery(session, _buffer, _offset, length) {
     if (length === 0) throw new Error('empty query');
     session.send(Way.Barrier);
@@ -18,24 +32,41 @@ export const createService = (): ClusteredService => ({
 });
 `;
 
+const OPTIONS = { paths: { '@/*': ['./lib/*'] }, experimentalDecorators: true, useDefineForClassFields: false };
+
 /** @returns nodes whose service is `service.ts` in their folder. */
 async function planWith(source: string): Promise<ClusterNodes> {
   const options = { count: 1, service: '' };
   const nodes = await ClusterNodes.plan(options);
   options.service = join(nodes.folder, 'service.ts');
-  writeFileSync(options.service, source);
-  writeFileSync(join(nodes.folder, 'way.ts'), `export enum Way { Log = 'log', Barrier = 'barrier' }`);
+  mkdirSync(join(nodes.folder, 'lib'));
+  symlinkSync(join(__dirname, '../../node_modules'), join(nodes.folder, 'node_modules'), 'junction');
+  for (const [name, text] of Object.entries({
+    'service.ts': source,
+    'lib/way.ts': `export enum Way { Log = 'log', Barrier = 'barrier' }\nexport const isBetter = (a, b) => a > b;`,
+    // A loader that compiled the service to CommonJS would give it the other copy of our packages.
+    'package.json': JSON.stringify({ type: 'commonjs' }),
+    'tsconfig.json': JSON.stringify({ extends: './base.json' }),
+    'base.json': JSON.stringify({ compilerOptions: OPTIONS }),
+  })) {
+    writeFileSync(join(nodes.folder, name), text);
+  }
   return nodes;
 }
 
-it('runs a service with an enum and an import by its compiled name, and its stacks have the right lines', async () => {
+it('runs a service with its tsconfig and the packages of its host, and its stacks have the right lines', async () => {
   await using nodes = await planWith(SERVICE);
   await nodes.startAll();
   const client = await nodes.connect();
   client.offerQuery('');
-  const answers = await Promise.all([client.request('a', () => true), client.query('b', () => true)]);
-  expect(answers.map((answer) => answer.text())).toEqual(['log', 'barrier']);
-  expect((await nodes.stop(0))?.stderr).toMatch(/in onQuery: empty query.*service\.ts:7/s);
+  const [answer, queried] = await Promise.all([client.request('a', () => true), client.query('b', () => true)]);
+  // The last item shows that a call of an import is not compiled to a slower form.
+  expect(JSON.parse(answer.text())).toEqual(['log', ['price'], ['fill'], true, '() => isBetter(2, 1)']);
+  expect(queried.text()).toBe('barrier');
+  const trueLine = /in onQuery: empty query.*service\.ts:21:/s;
+  expect((await nodes.stop(0))?.stderr).toMatch(trueLine);
+  const errorLog = readFileSync(join(nodes.directory(0, 'cluster'), 'cluster-mark-service-0.dat'), 'latin1');
+  expect(trueLine.test(errorLog)).toBe(true);
 });
 
 it.each([

@@ -164,6 +164,25 @@ it('without the divergence check, a service that offers only on the leader is re
   );
 });
 
+it('in development, edited code that offers fewer messages in the replay is no divergence', () => {
+  let offers = true;
+  const edited = () => {
+    const base = service();
+    base.onSessionOpen = () => void (offers && base.cluster?.offer('old rule'));
+    return base;
+  };
+  const properties = { 'aeron.cluster.accept.changed.code': 'true' };
+  return simulate({ service: edited, nodes: 1, checksDeterminism: false, properties }, async (cluster) => {
+    await count(await cluster.connect());
+    const node = await cluster.awaitLeader();
+    await node.stop();
+    offers = false;
+    node.start();
+    await cluster.until(() => node.counter('SKIPPED_SERVICE_MESSAGES')?.get() === 1);
+    expect(hasReported(node, 'missingCount')).toBe(false);
+  });
+});
+
 describe('a changed number of services', () => {
   const COUNT = 'aeron.cluster.service.count';
   const options = {

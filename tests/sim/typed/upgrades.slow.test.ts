@@ -242,6 +242,25 @@ describe('changed code under an unchanged version', () => {
     );
   });
 
+  it('is accepted in development, and the new results count as those of the member', async () => {
+    const properties = { 'aeron.cluster.accept.changed.code': 'true' };
+    const lines: string[] = [];
+    await simulateService(
+      { service: bankV1, nodes: 1, checksDeterminism: false, properties, log: (line) => lines.push(line) },
+      async ({ cluster, connect, deploy }) => {
+        const node = cluster.leader as SimulatedNode;
+        const client = await connect();
+        await client.transfer(pay(1, 1000n));
+        const edited = bankWith({}, { fee: 1n }).command('added', v.void(), () => 1);
+        for (let start = 0; start < 2; start++) {
+          deploy(node, edited);
+          expect(await client.balance('b')).toBeUndefined(); // with the fee, the transfer was refused
+        }
+        expect(lines.filter((line) => line.includes('other results'))).toHaveLength(1);
+      },
+    );
+  });
+
   it('does not keep a member from being repaired after the others have outvoted it', async () => {
     const glitch = { fee: 0n };
     await simulateService({ service: bankV1, checksDeterminism: false }, async ({ cluster, connect, deploy }) => {

@@ -4,6 +4,7 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
+import { rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
@@ -131,7 +132,7 @@ function hasEnded({ exitCode, signalCode }: ChildProcess): boolean {
  * The settings that differ between the nodes, or by which the nodes find each other. The user can't override them,
  * because a single value can't serve all nodes.
  */
-function placesOf(id: number, clusterMembers: string, options: DevClusterOptions): Record<string, string> {
+function placesOf(id: number, clusterMembers: string, options: DevClusterOptions) {
   return {
     'aeron.dir': driverDirectory(id, options),
     'aeron.archive.dir': `${options.directory}/node${id}/archive`,
@@ -150,7 +151,8 @@ function startNode(
   const { basePort, environment, inspectAddress, onImport, program, properties, serviceCount } = options;
   // `-D` overrides the environment, so a default is passed only if the environment does not have the setting.
   const defaults = Object.entries(DEFAULTS).filter(([name]) => environment[environmentNameOf(name)] === undefined);
-  const settings = { ...Object.fromEntries(defaults), ...properties, ...placesOf(id, clusterMembers, options) };
+  const places = placesOf(id, clusterMembers, options);
+  const settings = { ...Object.fromEntries(defaults), ...properties, ...places };
   const defines = Object.entries(settings).flatMap(([name, value]) =>
     value === undefined ? [] : ['-D', `${name}=${value}`],
   );
@@ -168,6 +170,8 @@ function startNode(
       [INSPECT_VARIABLE]: inspectAddress && JSON.stringify(addressAbove(inspectAddress, id * serviceCount)),
     },
   });
+  // `killed` is true only if `close` had to use force. The files of that driver would stay in shared memory.
+  node.once('exit', () => node.killed && rmSync(places['aeron.dir'], { recursive: true, force: true }));
   node.on('message', (message) => importsIn(message).forEach((url) => void onImport?.(url)));
   const prefix = options.logger.standardOptions.logFormat === 'json' ? '' : `[${id}] `;
   for (const output of [node.stdout, node.stderr] as const) {

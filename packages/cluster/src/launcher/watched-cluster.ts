@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A development cluster that restarts when the code of its services changes. */
+import { execFile } from 'node:child_process';
 import { statSync } from 'node:fs';
 import { relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { ComponentLogger } from '@aeron/core/internal';
+import { ComponentLogger, ConfigurationError } from '@aeron/core/internal';
 import { DevCluster, type DevClusterOptions } from './dev-cluster.ts';
 
 /**
@@ -14,6 +15,8 @@ import { DevCluster, type DevClusterOptions } from './dev-cluster.ts';
 const POLL_INTERVAL_MS = 50;
 const IN_A_PACKAGE = /[\\/]node_modules[\\/]/;
 const MISSING = 0;
+/** After a failure, the syntax of this many files is checked, beginning with the one that was saved last. */
+const CHECKED_FILE_COUNT = 3;
 
 export class WatchedCluster {
   /** Resolves after `close`, because a cluster that has failed waits for the next edit. */
@@ -90,7 +93,7 @@ export class WatchedCluster {
     });
     this.#cluster = cluster;
     this.#hasEnded = false;
-    void cluster.ended.then(() => this.#cluster === cluster && this.#onEnded());
+    void cluster.ended.then(() => this.#cluster === cluster && this.#onEnded(cluster));
   }
 
   async #stop(): Promise<void> {
@@ -100,14 +103,33 @@ export class WatchedCluster {
     await cluster?.close();
   }
 
-  #onEnded(): void {
+  async #onEnded(cluster: DevCluster): Promise<void> {
     this.#hasEnded = true;
+    // Node's error for a syntax error in an imported ES module names neither the file nor the line.
+    const scripts = [...this.#files].filter(([path, timeMs]) => /\.m?js$/.test(path) && timeMs !== MISSING);
+    const newest = scripts.sort(([, left], [, right]) => right - left).slice(0, CHECKED_FILE_COUNT);
+    const problem = (await Promise.all(newest.map(([path]) => syntaxErrorOf(path)))).find(Boolean);
+    if (this.#cluster !== cluster) {
+      return;
+    }
+    if (problem !== undefined) {
+      this.#logger.logError(new ConfigurationError(`a module has a syntax error:\n${problem}`));
+    }
     const directory = relative('.', this.#options.directory);
     this.#logger.log(
       'WAITING',
-      `all nodes have ended, and the next save starts them again. To begin with an empty state, first delete ${directory}`,
+      `all nodes have ended, and the next save starts them again. If the code can't use the stored state, first delete ${directory}`,
     );
   }
+}
+
+/** Returns the place, the line and the text of the first syntax error in a JavaScript file, if it has one. */
+function syntaxErrorOf(path: string): Promise<string | undefined> {
+  return new Promise((resolve) => {
+    execFile(process.execPath, ['--check', path], { env: {} }, (_error, _output, errors) =>
+      resolve(/^.*?\nSyntaxError: [^\n]*/s.exec(errors)?.[0]),
+    );
+  });
 }
 
 /** Unlike the time of modification, this time also advances if an older file is moved to the path. */

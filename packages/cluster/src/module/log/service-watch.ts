@@ -83,6 +83,7 @@ function readEntry(counters: CountersReader, clientId: number): { position: numb
 }
 
 interface HangTargets {
+  readonly platform: { readonly host: { isDebugged(): boolean } };
   readonly readiness: Readiness;
   readonly onError: ErrorHandler;
 }
@@ -105,7 +106,7 @@ export class HangWatch {
       return;
     }
     this.#checkAtNs = nowNs + HANG_CHECK_INTERVAL_NS;
-    const { readiness, onError } = this.#targets;
+    const { platform, readiness, onError } = this.#targets;
     this.#services.forEach((service, serviceId) => {
       const { position, stepCount } = readEntry(this.#counters, service.clientId);
       const place = `${position} ${stepCount}`;
@@ -115,7 +116,8 @@ export class HangWatch {
         readiness.clear(`hang ${serviceId}`);
       } else if (service.checkCount === HANG_SECONDS) {
         const problem = `a service hangs on an entry of the log: serviceId=${serviceId} logPosition=${position}`;
-        const advice = `If it never ends on any member, start all of them with aeron.cluster.service.skip.positions=${position}`;
+        const breakpoint = platform.host.isDebugged() ? 'That is harmless at a breakpoint. ' : '';
+        const advice = `${breakpoint}If it never ends on any member, start all of them with aeron.cluster.service.skip.positions=${position}`;
         readiness.report(`hang ${serviceId}`, 'SERVICE_HANGS', problem);
         onError(new AeronError('SERVICE_HANGS', `${problem}. ${advice}`));
       }

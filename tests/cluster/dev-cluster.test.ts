@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+/** `aeron-cluster dev` follows the edits of a service, and lets a debugger stop it. */
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { SourceMap } from 'node:module';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { connect, defineService } from '@aeron/typed';
+import * as v from 'valibot';
+import { WebSocket } from 'ws';
+import { Child } from '../support/child.ts';
+import { freeAddress } from '../support/ports.ts';
+import { LONG_TIMEOUT_MS, SHORT_TIMEOUT_MS, SHORT_TIMEOUTS } from '../support/timeouts.ts';
+import { until } from '../support/until.ts';
+
+jest.setTimeout(300_000);
+
+const ROOT = join(__dirname, '../..');
+const PROGRAM = join(ROOT, 'packages/cluster/dist/bin/aeron-cluster.js');
+const CALLS = defineService({ version: 1, state: {} }).command('add', v.string(), () => 0);
+
+const serviceText = (rules: string): string => `// The compiled code lacks this line.
+import { createTypedService, defineService, table } from '@aeron/typed';
+
+import * as v from 'valibot';
+import { step } from '${rules}';
+
+const counter = defineService({ version: 1, state: { sums: table() } }).command('add', v.string(), ({ state }, key) => {
+  state.sums.set(key, (state.sums.get(key) ?? 0) + step);
+  return state.sums.get(key);
+});
+export const createService = () => createTypedService(counter);
+`;
+/** The line of `return` in the service, counted from 0. */
+const RETURN_LINE = 8;
+
+/** A user's project, in which `aeron-cluster dev` runs one member. */
+class Project implements AsyncDisposable {
+  readonly #folder = mkdtempSync(join(tmpdir(), 'aeron-dev-'));
+  #address = '';
+  #child!: Child;
+  #seenLength = 0;
+
+  constructor() {
+    symlinkSync(join(ROOT, 'node_modules'), join(this.#folder, 'node_modules'), 'junction');
+  }
+
+  get output(): string {
+    return this.#child.output;
+  }
+
+  /** Saves by a rename, as many editors do. */
+  save(name: string, text: string): void {
+    const path = join(this.#folder, name);
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(`${path}~`, text);
+    renameSync(`${path}~`, path);
+  }
+
+  async start(args: readonly string[], execArgv: readonly string[] = []): Promise<void> {
+    this.#address = await freeAddress();
+    const all = ['dev', '--nodes=1', `--base-port=${this.#address.split(':')[1]}`, ...args];
+    this.#child = new Child(PROGRAM, all, {
+      cwd: this.#folder,
+      execArgv,
+      env: { ...process.env, npm_command: 'exec' },
+    });
+  }
+
+  /** Waits for a line, and returns the output from the end of the last wait up to it. */
+  async outputUntil(pattern: RegExp): Promise<string> {
+    const unseen = (): string => this.output.slice(this.#seenLength);
+    const match = await until(
+      () => pattern.exec(unseen()),
+      () => `${pattern}\n${this.output}`,
+      120_000,
+    );
+    const text = unseen().slice(0, match.index + match[0].length);
+    this.#seenLength += text.length;
+    return text;
+  }
+
+  connect() {
+    return connect(CALLS, { peers: [this.#address], connectTimeoutMs: LONG_TIMEOUT_MS });
+  }
+
+  async add(): Promise<number> {
+    await using client = await this.connect();
+    return await client.add('a');
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#child?.kill('SIGTERM');
+    rmSync(this.#folder, { recursive: true, force: true });
+  }
+}
+
+it.each([
+  ['--watch follows a service in TypeScript', 'ts', '@/', ['--watch'], []],
+  ['node --watch follows a service in JavaScript @weekly', 'mjs', './', [], ['--watch']],
+])('%s through errors and changed rules, and keeps its state', async (_, extension, prefix, args, execArgv) => {
+  await using project = new Project();
+  const [service, rules, steps] = ['service', 'rules', 'new/steps'].map((name) => `${name}.${extension}`);
+  project.save('tsconfig.json', JSON.stringify({ compilerOptions: { paths: { '@/*': ['./src/*'] } } }));
+  project.save(`src/${service}`, serviceText(`${prefix}${rules}`));
+  project.save(`src/${rules}`, '\nexport const step = = 1;');
+  await project.start([...args, `./src/${service}`], execArgv);
+  await project.outputUntil(RegExp(`rules\\.${extension}:2`));
+
+  project.save(`src/${rules}`, `export { step } from '${prefix}${steps}';`);
+  await project.outputUntil(/Cannot find/);
+  project.save(`src/${steps}`, 'export const step = 1;');
+  await project.outputUntil(/member 0 leads/);
+  expect(await project.add()).toBe(1);
+
+  project.save(`src/${steps}`, 'export const step = 10;');
+  const restart = await project.outputUntil(/member 0 leads/);
+  expect(restart).toMatch(/steps\.\w+ has changed.*The state is kept/);
+  expect(await project.add()).toBe(20);
+  await until(
+    () => /INFO .*other results/.test(project.output),
+    () => project.output,
+  );
+  expect(restart).not.toContain('ERROR');
+});
+
+interface Script {
+  readonly url: string;
+  readonly sourceMapURL: string;
+}
+
+it('--inspect stops at a line of TypeScript, and a pause beyond the timeouts of the member ends nothing', async () => {
+  await using project = new Project();
+  project.save('service.ts', serviceText('./rules.js'));
+  project.save('rules.ts', 'export const step: number = 1;');
+  const timeouts = { ...SHORT_TIMEOUTS.client, 'aeron.cluster.service.stall.timeout': `${SHORT_TIMEOUT_MS}ms` };
+  await project.start([
+    '--inspect-address=127.0.0.1:0',
+    './service.ts',
+    ...Object.entries(timeouts).map(([name, value]) => `-D${name}=${value}`),
+  ]);
+  const start = await project.outputUntil(/member 0 leads/);
+  const socket = new WebSocket(/Debugger listening on (ws:\/\/127\.0\.0\.1:\S+)/.exec(start)?.[1] ?? start);
+  const received: { id?: number; method?: string; params?: Script }[] = [];
+  socket.on('message', (data) => received.push(JSON.parse(String(data))));
+  await once(socket, 'open');
+  let nextId = 0;
+  const call = (method: string, params = {}) => {
+    const id = ++nextId;
+    socket.send(JSON.stringify({ id, method, params }));
+    return until(() => received.some((each) => each.id === id), method);
+  };
+  await call('Debugger.enable');
+  const scripts = received.map(({ params }) => params);
+  const { url, sourceMapURL } = scripts.find((each) => each?.url?.endsWith('/service.ts')) as Script;
+  const map = new SourceMap(JSON.parse(atob(sourceMapURL.split(',')[1] ?? '')));
+  const lineNumber = [...Array(20).keys()].find((line) => map.findEntry(line, 4).originalLine === RETURN_LINE);
+  await call('Debugger.setBreakpointByUrl', { url, lineNumber });
+
+  await using client = await project.connect();
+  const first = client.add('a');
+  await until(() => received.some(({ method }) => method === 'Debugger.paused'), 'the breakpoint');
+  const pausedMs = Date.now();
+  // The driver checks its clients once a second.
+  await until(() => Date.now() - pausedMs > SHORT_TIMEOUT_MS + 1500, 'the end of the timeouts');
+  await call('Debugger.disable');
+  expect([await first, await client.add('a')]).toEqual([1, 2]);
+  expect(project.output).not.toMatch(/ERROR|STOPPED/);
+  socket.terminate();
+});
