@@ -48,6 +48,9 @@ const DEFAULTS = {
   'aeron.cluster.leadership.transfer.on.signal': 'false', // all nodes end together
 } as const;
 
+/** The time at a breakpoint would count as work, and cause a snapshot that an edit of the code can't replay. */
+const INSPECT_DEFAULTS = { 'aeron.cluster.snapshot.replay.time': '0' } as const;
+
 const SHARED_MEMORY = '/dev/shm';
 const SHARED_LENGTH_PER_NODE = 512 * 1024 ** 2;
 const KILL_AFTER_MS = 15_000;
@@ -150,7 +153,9 @@ function startNode(
 ): ChildProcess {
   const { basePort, environment, inspectAddress, onImport, program, properties, serviceCount } = options;
   // `-D` overrides the environment, so a default is passed only if the environment does not have the setting.
-  const defaults = Object.entries(DEFAULTS).filter(([name]) => environment[environmentNameOf(name)] === undefined);
+  const defaults = Object.entries({ ...DEFAULTS, ...(inspectAddress && INSPECT_DEFAULTS) }).filter(
+    ([name]) => environment[environmentNameOf(name)] === undefined,
+  );
   const places = placesOf(id, clusterMembers, options);
   const settings = { ...Object.fromEntries(defaults), ...properties, ...places };
   const defines = Object.entries(settings).flatMap(([name, value]) =>
