@@ -2,7 +2,7 @@
 /** `aeron-cluster dev` follows the edits of a service, and lets a debugger stop it. */
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { SourceMap } from 'node:module';
+import { SourceMap, type SourceMapping } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { connect, defineService } from '@aeron/typed';
@@ -154,7 +154,9 @@ it('--inspect stops at a line of TypeScript, and a pause beyond the timeouts of 
   const scripts = received.map(({ params }) => params);
   const { url, sourceMapURL } = scripts.find((each) => each?.url?.endsWith('/service.ts')) as Script;
   const map = new SourceMap(JSON.parse(atob(sourceMapURL.split(',')[1] ?? '')));
-  const lineNumber = [...Array(20).keys()].find((line) => map.findEntry(line, 4).originalLine === RETURN_LINE);
+  const lineNumber = [...Array(20).keys()].find(
+    (line) => (map.findEntry(line, 4) as SourceMapping).originalLine === RETURN_LINE,
+  );
   await call('Debugger.setBreakpointByUrl', { url, lineNumber });
 
   await using client = await project.connect();

@@ -168,7 +168,9 @@ it('in development, edited code that offers fewer messages in the replay is no d
   let offers = true;
   const edited = () => {
     const base = service();
-    base.onSessionOpen = () => void (offers && base.cluster?.offer('old rule'));
+    if (offers) {
+      base.onSessionOpen = () => void base.cluster?.offer('old rule');
+    }
     return base;
   };
   const properties = { 'aeron.cluster.accept.changed.code': 'true' };

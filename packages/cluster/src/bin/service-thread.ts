@@ -8,6 +8,6 @@ import { runService } from '../launcher/service-thread.ts';
 preferArenas();
 // Timers and sockets of the service would keep the thread alive. In a worker, `exit` ends only that thread.
 void serveServerThread(nodeThreadContext(), async (thread: Parameters<typeof runService>[0]) => {
-  await openInspector(thread.data.options.serviceId ?? 0);
+  await openInspector(Number(thread.data.options.serviceId ?? 0));
   return reportImports(new URL('./import-hooks.js', import.meta.url), () => runService(thread));
 }).then(() => process.exit());

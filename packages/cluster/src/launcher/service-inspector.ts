@@ -3,7 +3,7 @@
  * Lets a debugger attach to the services of a development cluster. The thread of each service opens an inspector of its
  * own. So every debugger reaches the service directly, and a breakpoint stops neither driver nor consensus module.
  */
-import { ConfigurationError, expectDebugger } from '@aeron/core/internal';
+import { ConfigurationError, expectDebugger, PORT_MAX } from '@aeron/core/internal';
 import { type HostAndPort, parseHostAndPort } from '@aeron/driver/internal';
 import type { NodeSources } from './node-defaults.ts';
 
@@ -12,7 +12,6 @@ export const DEFAULT_INSPECT_ADDRESS = '127.0.0.1:9229';
 export const INSPECT_VARIABLE = 'AERON_DEV_NODE_INSPECTOR';
 
 const INSPECT_OPTION = /(^|\s)--inspect(-brk|-wait)?(=\S+)?(?=\s|$)/g;
-const MAX_PORT = 65_535;
 
 /**
  * Parses the address of the first service.
@@ -21,14 +20,14 @@ const MAX_PORT = 65_535;
  * @throws ConfigurationError.
  */
 export function inspectAddressOf(text: string, count: number): HostAndPort {
-  const problem = `expected host:port with a port up to ${MAX_PORT + 1 - count}: --inspect-address ${text}`;
+  const problem = `expected host:port with a port up to ${PORT_MAX + 1 - count}: --inspect-address ${text}`;
   let address: HostAndPort;
   try {
     address = parseHostAndPort(text);
   } catch (cause) {
     throw new ConfigurationError(problem, { cause });
   }
-  if (address.host === '' || address.port + count - 1 > MAX_PORT) {
+  if (address.host === '' || address.port + count - 1 > PORT_MAX) {
     throw new ConfigurationError(problem);
   }
   return address;

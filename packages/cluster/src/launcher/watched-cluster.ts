@@ -93,7 +93,7 @@ export class WatchedCluster {
     });
     this.#cluster = cluster;
     this.#hasEnded = false;
-    void cluster.ended.then(() => this.#cluster === cluster && this.#onEnded(cluster));
+    void cluster.ended.then(() => (this.#cluster === cluster ? this.#onEnded(cluster) : undefined));
   }
 
   async #stop(): Promise<void> {

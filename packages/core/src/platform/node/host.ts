@@ -123,7 +123,7 @@ export class NodeHost implements Host {
 const DEBUGGED_KEY = 'aeron.debugged';
 const EXPECTS_DEBUGGER_KEY = 'aeron.expects.debugger';
 
-/** Makes `isDebugged` true. Call it in the main thread, before it starts a thread that opens an inspector of its own. */
+/** Makes `isDebugged` true. The main thread calls it before it starts a thread with an inspector of its own. */
 export function expectDebugger(): void {
   setEnvironmentData(EXPECTS_DEBUGGER_KEY, true);
 }
