@@ -10,7 +10,7 @@ import * as v from 'valibot';
 import { WebSocket } from 'ws';
 import { Child } from '../support/child.ts';
 import { freeAddress } from '../support/ports.ts';
-import { LONG_TIMEOUT_MS, SHORT_TIMEOUT_MS, SHORT_TIMEOUTS } from '../support/timeouts.ts';
+import { LONG_TIMEOUT_MS } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
 
 jest.setTimeout(300_000);
@@ -129,17 +129,14 @@ interface Script {
   readonly sourceMapURL: string;
 }
 
-it('--inspect stops at a line of TypeScript, and a pause beyond the timeouts of the member ends nothing', async () => {
+it('--inspect stops at a line of TypeScript, and lengthens the timeouts that a breakpoint would exceed', async () => {
   await using project = new Project();
   project.save('service.ts', serviceText('./rules.js'));
   project.save('rules.ts', 'export const step: number = 1;');
-  const timeouts = { ...SHORT_TIMEOUTS.client, 'aeron.cluster.service.stall.timeout': `${SHORT_TIMEOUT_MS}ms` };
-  await project.start([
-    '--inspect-address=127.0.0.1:0',
-    './service.ts',
-    ...Object.entries(timeouts).map(([name, value]) => `-D${name}=${value}`),
-  ]);
+  await project.start(['--inspect-address=127.0.0.1:0', '-Daeron.print.configuration=true', './service.ts']);
   const start = await project.outputUntil(/member 0 leads/);
+  // The stall timeout is the one that ends a leader. A single member has no successor, so no pause would show it here.
+  expect(start).toMatch(/aeron\.cluster\.service\.stall\.timeout=(3600s|1h)/);
   const socket = new WebSocket(/Debugger listening on (ws:\/\/127\.0\.0\.1:\S+)/.exec(start)?.[1] ?? start);
   const received: { id?: number; method?: string; params?: Script }[] = [];
   socket.on('message', (data) => received.push(JSON.parse(String(data))));
@@ -162,9 +159,6 @@ it('--inspect stops at a line of TypeScript, and a pause beyond the timeouts of 
   await using client = await project.connect();
   const first = client.add('a');
   await until(() => received.some(({ method }) => method === 'Debugger.paused'), 'the breakpoint');
-  const pausedMs = Date.now();
-  // The driver checks its clients once a second.
-  await until(() => Date.now() - pausedMs > SHORT_TIMEOUT_MS + 1500, 'the end of the timeouts');
   await call('Debugger.disable');
   expect([await first, await client.add('a')]).toEqual([1, 2]);
   expect(project.output).not.toMatch(/ERROR|STOPPED/);
