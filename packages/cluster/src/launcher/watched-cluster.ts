@@ -5,7 +5,7 @@ import { statSync } from 'node:fs';
 import { relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { ComponentLogger, ConfigurationError } from '@aeron/core/internal';
+import { ComponentLogger, ConfigurationError, NS_PER_MS } from '@aeron/core/internal';
 import { DevCluster, type DevClusterOptions } from './dev-cluster.ts';
 
 /**
@@ -135,9 +135,9 @@ function syntaxErrorOf(path: string): Promise<string | undefined> {
 /** Unlike the time of modification, this time also advances if an older file is moved to the path. */
 function changeTimeMsOf(path: string): number {
   try {
-    const status = statSync(path, { throwIfNoEntry: false });
+    const status = statSync(path, { bigint: true, throwIfNoEntry: false });
     // An import may name a directory, which changes with each temporary file of an editor.
-    return status?.isFile() ? status.ctimeMs : MISSING;
+    return status?.isFile() ? Number(status.ctimeNs) / NS_PER_MS : MISSING;
   } catch {
     return MISSING; // a node that needs the file reports why it can't be read
   }
