@@ -75,7 +75,7 @@ function blocksOf(page: string): readonly Block[] {
  */
 const TOPICS = {
   archive: /archive|backup|event-logging/,
-  cluster: /cluster|coming-from-java|containers|members|recovering|guides\/typed|topics|samples/i,
+  cluster: /cluster|tutorial|coming-from-java|containers|members|recovering|guides\/typed|topics|samples/i,
   tools: /TOOLS|operating\/driver|troubleshooting|monitoring|view/,
   transport: /./,
 };
@@ -125,9 +125,9 @@ function checkTypes(topicPages: readonly string[]): void {
   const files = topicPages.flatMap((page) =>
     readBlocks(join(root, page))
       .filter(({ language, project }) => language === 'ts' && project === undefined)
-      .map(({ line, text }) => {
+      .map(({ line, text, fileName = '' }) => {
         // Next to the files of the page, which the program can import.
-        const name = join(page.replaceAll(/\W+/g, '-'), `types-${line}.ts`);
+        const name = join(page.replaceAll(/\W+/g, '-'), dirname(fileName), `types-${line}.ts`);
         mkdirSync(dirname(join(folder, name)), { recursive: true });
         writeFileSync(join(folder, name), `${text}\nexport {};\n`);
         return name;

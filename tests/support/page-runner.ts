@@ -4,7 +4,7 @@
  * compares the output.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import ts from 'typescript';
 import { type Ended, Subprocess } from './child.ts';
 import type { Block } from './markdown.ts';
@@ -25,7 +25,8 @@ export class PageRunner {
   readonly #environment: NodeJS.ProcessEnv;
   readonly #shellVariables: NodeJS.ProcessEnv;
   readonly #limitMs: number;
-  readonly #terminals: Subprocess[] = [];
+  /** By name, or by the line of the block if the terminal has no name. */
+  readonly #terminals = new Map<string | number, Subprocess>();
   #output = '';
 
   /** @param folder working directory of the reader. Created if it is missing. */
@@ -47,21 +48,26 @@ export class PageRunner {
     const { language, mode, fileName, text } = block;
     switch (language) {
       case 'ts':
-        return this.#runProgram(`line-${block.line}.mjs`, javaScriptOf(text));
+        return fileName === undefined
+          ? this.#runProgram(`line-${block.line}.mjs`, javaScriptOf(text))
+          : this.#write(fileName, text);
       case 'js':
         if (fileName === undefined) {
           return this.#runProgram(`line-${block.line}.mjs`, text);
         }
-        writeFileSync(join(this.#folder, fileName), text);
+        this.#write(fileName, text);
         return check(await this.#end(this.#spawn(process.execPath, ['--check', fileName])));
       case 'html':
+      case 'jsonc':
       case 'python':
       case 'xml':
-        return writeFileSync(join(this.#folder, fileName ?? `line-${block.line}.${language}`), text);
+        return this.#write(fileName ?? `line-${block.line}.${language}`, text);
       case 'sh': {
+        const terminal = block.terminal ?? block.line;
+        await this.#interrupt(terminal);
         const running = this.#spawn('bash', ['-euo', 'pipefail', '-c', text], this.#shellVariables);
         if (mode === 'terminal') {
-          this.#terminals.push(running);
+          this.#terminals.set(terminal, running);
           return;
         }
         return check(await this.#end(running));
@@ -75,14 +81,28 @@ export class PageRunner {
 
   /** Presses Ctrl-C in each terminal, the last one first. @throws Error if a program does not end. */
   async close(): Promise<void> {
-    for (const running of this.#terminals.splice(0).reverse()) {
+    for (const terminal of [...this.#terminals.keys()].reverse()) {
+      await this.#interrupt(terminal);
+    }
+  }
+
+  async #interrupt(terminal: string | number): Promise<void> {
+    const running = this.#terminals.get(terminal);
+    if (running !== undefined) {
+      this.#terminals.delete(terminal);
       signal(running, 'SIGINT');
       await this.#end(running, STOP_LIMIT_MS);
     }
   }
 
+  #write(name: string, text: string): void {
+    const path = join(this.#folder, name);
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, text);
+  }
+
   async #runProgram(name: string, program: string): Promise<void> {
-    writeFileSync(join(this.#folder, name), program);
+    this.#write(name, program);
     const ended = await this.#end(this.#spawn(process.execPath, [name]));
     check(ended);
     if (ended.stderr !== '' || ended.stdout === '') {

@@ -72,4 +72,14 @@ describe('the runner of blocks', () => {
     await terminals.run(only('```text output\nready …\n```'));
     await terminals.close();
   });
+
+  it('ends what runs in a named terminal before it starts the next command there', async () => {
+    const terminals = reader('named');
+    const inTerminal = (command: string) => terminals.run(only(`\`\`\`sh terminal="one"\n${command}\n\`\`\``));
+    await inTerminal("trap 'echo first has ended > ended; exit' INT; echo ready; while :; do sleep 1; done");
+    await terminals.run(only('```text output\nready\n```'));
+    await inTerminal('cat ended');
+    await terminals.run(only('```text output\nfirst has ended\n```'));
+    await terminals.close();
+  });
 });
