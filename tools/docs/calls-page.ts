@@ -32,27 +32,29 @@ const code = (name: string): string => `\`${name}\``;
 export function callsPage(): string {
   const rows = Object.entries<CallRow>(BUILT_IN_CALLS);
   const overview = markdownTable(
-    ['call', 'kind', 'needs', 'can make grow', 'price', 'at a full disk'],
-    rows.map(([name, row]) => [
-      code(name),
-      row.kind,
-      code(row.right),
-      row.grows.map(code).join(', '),
-      row.work,
-      needsFreeDisk(row) ? 'is refused' : 'works',
-    ]),
+    ['call', 'kind', 'needs', 'can make grow', 'price'],
+    rows.map(([name, row]) => [code(name), row.kind, code(row.right), row.grows.map(code).join(', '), row.work]),
   );
+  const refused = rows.filter(([, row]) => needsFreeDisk(row)).map(([name]) => code(name));
+  const atFullDisk = `At a full disk, only these calls are refused: ${refused.join(', ')}.`;
   const rights = markdownTable(
     ['needs', 'who fulfils that'],
     Object.entries(NEEDED_RIGHTS).map(([name, doc]) => [code(name), doc]),
   );
-  const sections = ['## Fields and results', ...rows.map(sectionOf), '## Values of the fields', valuesTable(rows)];
-  return `${[INTRODUCTION, overview, RIGHTS, rights, ...sections].join('\n\n')}\n`;
+  const sections = [
+    '## Fields and results',
+    'A call returns nothing unless its section names a result.',
+    ...rows.map(sectionOf),
+    '## Values of the fields',
+    valuesTable(rows),
+  ];
+  return `${[INTRODUCTION, overview, atFullDisk, RIGHTS, rights, ...sections].join('\n\n')}\n`;
 }
 
 function sectionOf([name, { doc, fields, result }]: [string, CallRow]): string {
   const names = Object.keys(fields).map(code).join(', ') || 'no fields';
-  return `### ${code(name)}\n\n${doc}\nIt takes ${names}.\nIt returns ${result.doc}.`;
+  const returns = result.doc === 'nothing' ? '' : `\nIt returns ${result.doc}.`;
+  return `### ${code(name)}\n\n${doc}\nIt takes ${names}.${returns}`;
 }
 
 /** Names the calls only for a field whose values differ between them. */

@@ -63,7 +63,7 @@ Only this implementation has the first one. The C driver has the second one, too
 const ARCHIVE = `## Archive
 
 The counters of archives, and those of clients with a \`PersistentSubscription\`. They are in the \`cnc.dat\` of the media driver that the archive uses. Labels end
-with the id of the archive.`;
+with the id of the archive, which is also the key, as an int64, unless the row names another.`;
 
 const CLUSTER = `## Cluster
 
@@ -78,13 +78,13 @@ A typed service has a counter with the type id ${SERVICE_METRIC_TYPE_ID} for eac
 the counters of [limits](LIMITS.md), and those of the cluster, except the sessions.
 Every \`/metrics\` endpoint also has \`aeron_shared_memory_free_bytes\` and \`process_resident_memory_bytes\`. That of a member or an archive has \`aeron_disk_free_bytes\`.`;
 
-/** Fields that all keys have. */
+/** What a row says about its key. The introduction names the usual one. */
 const ARCHIVE_KEYS: Readonly<Record<ArchiveCounterKeyKind, string>> = {
-  archive: 'int64 archive id',
-  agent: 'int64 archive id',
-  controlSession: 'int64 archive id, int64 control session id',
-  recording: 'int64 recording id, int32 session id, int32 length, source identity, int64 archive id',
-  none: 'none',
+  archive: '',
+  agent: '',
+  controlSession: ' Key: int64 archive id, int64 control session id.',
+  recording: ' Key: int64 recording id, int32 session id, int32 length, source identity, int64 archive id.',
+  none: ' No key.',
 };
 
 const KEYS = `## Keys
@@ -134,10 +134,7 @@ export function countersPage(): string {
       Object.values(SECURITY_COUNTERS).map(({ label, doc }) => [`\`${label}\``, doc]),
     ),
     ARCHIVE,
-    markdownTable(
-      ['type id', 'label', 'kind', 'key', 'meaning', 'metric'],
-      Object.values(ARCHIVE_COUNTERS).map(archiveRow),
-    ),
+    markdownTable(['type id', 'label', 'kind', 'meaning', 'metric'], Object.values(ARCHIVE_COUNTERS).map(archiveRow)),
     CLUSTER,
     markdownTable(
       ['type id', 'label', 'kind', 'owner', 'meaning', 'metric'],
@@ -186,7 +183,7 @@ function driverRow(row: DriverCounterRow): readonly (string | number)[] {
 function archiveRow(row: ArchiveCounterRow): readonly (string | number)[] {
   const { family } = findFamily(row.typeId, 0, row.label, NO_OWN_METRICS);
   const label = row.key === 'agent' ? `<agent> ${row.label}` : row.label;
-  return [row.typeId, `\`${label}\``, kindText(row), ARCHIVE_KEYS[row.key], row.doc, metricText(family)];
+  return [row.typeId, `\`${label}\``, kindText(row), row.doc + ARCHIVE_KEYS[row.key], metricText(family)];
 }
 
 function kindText(row: { kind: CounterKind; unit?: CounterUnit | undefined; isHistogram?: true }): string {

@@ -10,12 +10,12 @@ ${GENERATED} How to switch events on:
 [event logging](../guides/operating/event-logging.md).
 
 The ids and names are those of Java Aeron, and never change. Fields stand in the order of the lines of releases from 1.53 on. The lines of
-releases up to 1.52, and of the C driver, have the same values in the order of the last column; \`{field}\` is the value without its name.`;
+releases up to 1.52, and of the C driver, have the same values in the order of the last column; \`{field}\` is the value without its name.
+A field without a type is an int64. The \`CMD_IN\` events of an archive are the requests of its clients.`;
 
-const KINDS: Readonly<Record<FieldKind, string>> = {
+const KINDS: Readonly<Record<Exclude<FieldKind, 'i64'>, string>> = {
   i8: 'int8',
   i32: 'int32',
-  i64: 'int64',
   bool: 'boolean',
   text: 'text',
   enum: 'word',
@@ -26,6 +26,9 @@ const KINDS: Readonly<Record<FieldKind, string>> = {
   sbe: 'SBE message',
 };
 
+/** The introduction says this once. */
+const REQUEST = /^request of a client: /;
+
 export function eventsPage(): string {
   return [INTRODUCTION, ...EVENT_TABLES.map(tableText)].join('\n\n').concat('\n');
 }
@@ -35,7 +38,9 @@ function tableText(table: EventTable): string {
   const words = ['all', ...Object.keys(groups)].map((word) => `\`${word}\``).join(', ');
   const head = `## ${context}\n\nType code ${typeCode}; property \`${property}\`; groups ${words}.`;
   const events = Object.entries(rows).sort(([, a], [, b]) => a.id - b.id);
-  const messages = events.filter(([, row]) => isMessage(row)).map(([name, { id, doc }]) => [id, name, doc]);
+  const messages = events
+    .filter(([, row]) => isMessage(row))
+    .map(([name, { id, doc }]) => [id, name, doc.replace(REQUEST, '')]);
   const others = events.filter(([, row]) => !isMessage(row)).map(cellsOf);
   const ofMessages = [
     'These events have only the field `buffer`, which is the message:',
@@ -53,7 +58,7 @@ function isMessage({ fields, classic }: LogEventRow): boolean {
 }
 
 function cellsOf([name, { id, doc, fields, classic }]: [string, LogEventRow]): (string | number)[] {
-  const kinds = Object.entries(fields).map(([field, kind]) => `${field}: ${KINDS[kind]}`);
+  const kinds = Object.entries(fields).map(([field, kind]) => (kind === 'i64' ? field : `${field}: ${KINDS[kind]}`));
   const older = classic.text === Object.keys(fields).join(' ') ? 'the same' : `\`${classic.text}\``;
   return [id, name, doc, kinds.join(', '), older];
 }

@@ -28,6 +28,8 @@ ${PACKAGES.map(packageSection).join('\n\n')}
 
 ## Methods and constants
 
+Each section begins with the members that have kept their names. A list then names Java's other members, and what takes their place.
+
 ${CLASSES.map(classSection).join('\n\n')}
 `;
 }
@@ -39,12 +41,13 @@ function packageSection({ title, same, other }: PackageMap): string {
 
 function classSection({ java, ours, same, other, differences = [] }: ClassMap): string {
   const opening = `${adviceText(`{${ours}}`)} ${same === '' ? 'takes its place' : `has ${codeList(same)}`}.`;
-  const table = other.length > 0 ? [adviceTable(other)] : [];
+  // Most classes have only a few such members, which need no table with a header of its own.
+  const others = other.map(([names, advice]) => `- ${codeList(names)}: ${adviceText(advice)}`).join('\n');
   const list =
     differences.length > 0
       ? ['It differs from Java in these ways:', differences.map((text) => `- ${text}`).join('\n')]
       : [];
-  return [`### ${withoutPackage(java)}`, opening, ...table, ...list].join('\n\n');
+  return [`### ${withoutPackage(java)}`, opening, ...(others === '' ? [] : [others]), ...list].join('\n\n');
 }
 
 function adviceTable(rows: readonly AdviceRow[]): string {

@@ -13,7 +13,6 @@ import {
   limitLabel,
 } from '../../packages/codecs/src/status/limits.ts';
 import { driverSettings } from '../../packages/driver/src/config/driver-config.ts';
-import { NO_RULES } from '../../packages/thin-client/src/definition/rules.ts';
 import { MAX_LIST_COUNT, MAX_LIST_LENGTH } from '../../packages/thin-client/src/wire/envelope.ts';
 import { RESOURCES } from '../../packages/thin-client/src/wire/resources.ts';
 import { GENERATED, markdownTable } from './markdown.ts';
@@ -51,13 +50,7 @@ At 80 % of that limit, a member logs a warning that names the owner.
 Refused calls count in \`aeron_service_errors_total{code="LIMIT_REACHED"}\`, unless the leader has refused them before the log.
 [SERVICES](SERVICES.md#limits) says which limits you can change, and [CALLS](CALLS.md) says which call makes which resource grow.`;
 
-const { maxWork } = NO_RULES.limits;
 const TYPED_ROWS = [
-  [
-    'work of one handler',
-    `${maxWork} (\`maxWork\`)`,
-    'The call fails. A message begins no more commands after twice as much, and the client sends the rest again.',
-  ],
   ['commands in one message', MAX_LIST_COUNT, 'The message is refused.'],
   [
     'waiting reads of one caller that one entry serves',
@@ -103,7 +96,7 @@ export function limitsPage(): string {
       atLimit,
     ]),
   );
-  return `${INTRODUCTION}\n\n${QUOTAS}\n\n${markdownTable(columns, rows)}\n\n${TYPED}\n\n${resources}\n\nThese limits hold for each single call or consumer:\n\n${typed}\n`;
+  return `${INTRODUCTION}\n\n${QUOTAS}\n\n${markdownTable(columns, rows)}\n\n${TYPED}\n\n${resources}\n\nBesides [\`maxWork\`](SERVICES.md#limits), these limits hold for each single call or consumer:\n\n${typed}\n`;
 }
 
 /** @throws Error if the setting does not exist, or nothing describes its default. */

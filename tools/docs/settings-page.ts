@@ -132,6 +132,7 @@ export function basicSettings(): Record<string, SettingRows> {
 }
 
 export function settingsPage(): string {
+  const described = new Map<string, string>();
   return [
     INTRODUCTION,
     ...Object.entries(basicSettings()).flatMap(([title, rows]) => [`### ${title}`, settingsMarkdown(rows)]),
@@ -139,7 +140,7 @@ export function settingsPage(): string {
     ...PARTS.flatMap(({ title, text, tables }) => [
       `## ${title}`,
       text,
-      ...tables.flatMap(({ groups }) => groups.flatMap(folded)),
+      ...tables.flatMap(({ groups }) => groups.flatMap((group) => folded(group, title, described))),
     ]),
     '## Without effect',
     'These settings of Aeron are accepted, but do nothing here. A component that is given one says so at its start.',
@@ -149,16 +150,32 @@ export function settingsPage(): string {
     .concat('\n');
 }
 
-/** Leaves out the settings that the page describes elsewhere: the basic ones, and those without effect. */
-function folded({ title, rows }: SettingsGroup): string[] {
+/**
+ * Leaves out the settings that the page describes elsewhere: the basic ones, those without effect, and those that an
+ * earlier part has with the same default, bounds and meaning.
+ *
+ * @param described the part that has described each row so far, by the text of that row.
+ */
+function folded({ title, rows }: SettingsGroup, part: string, described: Map<string, string>): string[] {
   const basicRows = Object.values(basicSettings()).flatMap((each) => Object.values(each));
   const effective = Object.entries(rows).filter(([, row]) => row.ignoredBecause === undefined);
-  const basic = effective.filter(([, row]) => basicRows.includes(row)).map(([key]) => `\`${key}\``);
-  const others = effective.filter(([, row]) => !basicRows.includes(row));
+  const places = groupedBy(effective, ([key, row]) => {
+    const text = settingsMarkdown({ [key]: row });
+    const place = basicRows.includes(row) ? 'Basic settings' : (described.get(text) ?? part);
+    described.set(text, place);
+    return place;
+  });
+  const others = places.find(([place]) => place === part)?.[1] ?? [];
+  const elsewhere = places
+    .filter(([place]) => place !== part)
+    .map(([place, same]) => {
+      const link = `[${place}](#${place.toLowerCase().replaceAll(' ', '-')})`;
+      return `See ${link} for ${same.map(([key]) => `\`${key}\``).join(', ')}.`;
+    });
   const table = settingsMarkdown(Object.fromEntries(others));
   return [
     ...(effective.length > 0 ? [`### ${title}`] : []),
-    ...(basic.length > 0 ? [`[Basic settings](#basic-settings): ${basic.join(', ')}.`] : []),
+    ...elsewhere,
     ...(others.length > 0 ? [`<details><summary>Settings (${others.length})</summary>\n\n${table}\n\n</details>`] : []),
   ];
 }
