@@ -101,13 +101,15 @@ export function describePages(topic: keyof typeof TOPICS): void {
 
 function describePage(page: string): void {
   const place = join(folder, page.replaceAll(/\W+/g, '-'));
+  // One block of the tutorial runs a whole test file, which takes over 30 s on a busy machine.
+  const limitMs = page.endsWith('/tutorial.md') ? 3 * LIMIT_MS : LIMIT_MS;
   const runner = new PageRunner(place, {
     // Embedded drivers have their own directories. All others use this one.
     shellVariables: {
       AERON_DIR: join(sharedMemory, page.replaceAll(/\W+/g, '-')),
       PATH: `${page === 'README.md' ? '' : `${quickPrograms}${delimiter}`}${join(root, 'node_modules', '.bin')}${delimiter}${process.env['PATH']}`,
     },
-    limitMs: LIMIT_MS,
+    limitMs,
   });
   writeFileSync(join(place, 'package.json'), JSON.stringify({ name: 'reader', private: true, type: 'module' }));
 
@@ -116,7 +118,7 @@ function describePage(page: string): void {
   for (const block of blocksOf(page)) {
     // The type check needs the files that a page writes.
     const isWeekly = WEEKLY_PAGES.some((start) => page.startsWith(start)) && block.fileName === undefined;
-    it(`${title(block)}${isWeekly ? ' @weekly' : ''}`, () => runner.run(block), 2 * LIMIT_MS);
+    it(`${title(block)}${isWeekly ? ' @weekly' : ''}`, () => runner.run(block), 2 * limitMs);
   }
 }
 
