@@ -94,7 +94,8 @@ export class ResultRecord {
     }
     logger.log(
       'CODE_CHANGED',
-      `this code gives other results for the earlier calls, and the state now has the new results: logPosition=${logPosition}`,
+      `this code gives other results for the earlier calls, and the state now has the new results: logPosition=${logPosition}. ` +
+        'If no code has changed, a handler is not deterministic',
     );
     // The old record has the same position as the next one, so the next start could mistake it for the newer.
     for (const offset of [FIRST_SLOT, SECOND_SLOT]) {
