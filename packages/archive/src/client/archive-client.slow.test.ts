@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { once } from 'node:events';
+import type { AeronError } from '@aeron/core';
 import { variants } from '../../../../tests/support/variants.ts';
 import { ArchiveStage } from '../testing/archive-stage.ts';
 import { AeronArchive } from './aeron-archive.ts';
@@ -107,6 +108,22 @@ describe('an ArchiveClient', () => {
     await stage.startDriver();
     await stage.startArchive();
     expect(await stage.settle(Promise.resolve(listing))).toEqual([]);
+  });
+
+  it('reports an outage of its driver once, and then its end', async () => {
+    const codes: unknown[] = [];
+    const errorHandler = (error: Error): void => void codes.push((error as AeronError).code);
+    const { aeronDirectoryName } = stage.driver;
+    const options = { aeronDirectoryName, platform: stage.platform(), errorHandler };
+    const archive = await stage.settle(ArchiveClient.connect(options));
+    stage.killArchive();
+    await stage.settle(stage.driver.close());
+    await stage.advance(5000);
+    await stage.startDriver();
+    await stage.startArchive();
+    await stage.until(() => archive.isConnected);
+    expect(codes.toSorted()).toEqual(['ARCHIVE_DISCONNECTED', 'ARCHIVE_REACHABLE', 'DRIVER_TIMEOUT']);
+    expect(codes.at(-1)).toBe('ARCHIVE_REACHABLE');
   });
 
   it('keeps the order of requests that wait for the connection', async () => {

@@ -111,8 +111,9 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
       onConnectError: (error) => {
         this.#connectError = error;
         // If the very first attempt fails, `connect` rejects with the error, so the error handler is not told.
-        // A later timeout only says that the archive is still away, and its advice about channels would mislead.
-        if (!this.emit('connectError', error) && this.#hasConnected && !isAeronError(error, 'TIMEOUT')) {
+        // A later timeout only says that the archive or its driver is still away, and its advice would mislead.
+        const isStillAway = isAeronError(error, 'TIMEOUT') || isAeronError(error, 'DRIVER_TIMEOUT');
+        if (!this.emit('connectError', error) && this.#hasConnected && !isStillAway) {
           config.errorHandler(error);
         }
       },
@@ -475,8 +476,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   #reportDisconnected(): void {
-    // A closed Aeron client has already reported why it closed, so a second error would only repeat that.
-    if (!this.aeron.isClosed) {
+    // An Aeron client of the application is not replaced, and has already reported why it closed.
+    if (this.config.aeron?.isClosed !== true) {
       this.#lostAtNs = this.config.platform.clock.nanoTime();
       const text = 'lost the connection to the archive. The client connects again, and repeats its pending queries';
       const details = `controlRequestChannel=${this.config.settings.controlRequestChannel}`;
