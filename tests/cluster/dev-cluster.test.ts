@@ -122,6 +122,7 @@ it.each([
     () => project.output,
   );
   expect(restart).not.toContain('ERROR');
+  expect(project.output).not.toContain('--help');
 });
 
 interface Script {

@@ -112,6 +112,8 @@ void runProgram({
     inspect: '--inspect',
     inspectAddress: '--inspect-address <host:port>',
   },
+  // The help can't mend a mistake in the code of a service.
+  advise: ({ message }) => (message.startsWith("module can't be loaded") ? [] : undefined),
   examples: [
     'aeron-cluster dev --nodes 3 ./service.ts',
     'aeron-cluster dev --nodes 1 --watch --inspect ./service.ts',

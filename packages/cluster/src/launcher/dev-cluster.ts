@@ -175,8 +175,12 @@ function startNode(
       [INSPECT_VARIABLE]: inspectAddress && JSON.stringify(addressAbove(inspectAddress, id * serviceCount)),
     },
   });
-  // `killed` is true only if `close` had to use force. The files of that driver would stay in shared memory.
-  node.once('exit', () => node.killed && rmSync(places['aeron.dir'], { recursive: true, force: true }));
+  node.once('exit', (_code, signal) => {
+    // The files of a killed driver would stay in shared memory, where nobody looks for them.
+    if (signal !== null) {
+      rmSync(places['aeron.dir'], { recursive: true, force: true });
+    }
+  });
   node.on('message', (message) => importsIn(message).forEach((url) => void onImport?.(url)));
   const prefix = options.logger.standardOptions.logFormat === 'json' ? '' : `[${id}] `;
   for (const output of [node.stdout, node.stderr] as const) {
