@@ -340,3 +340,23 @@ it('refreshes the metrics of 1,000 topics only once a second', () =>
     }
     expect(values.size).toBe(4);
   }));
+
+it('lets the lag of a consumer grow while nothing happens, until the consumer is dropped', () =>
+  run(async ({ cluster, client }) => {
+    const topic = await client.topic('trips');
+    await topic.publish('');
+    for await (const _ of topic.consume('journal')) {
+      break;
+    }
+    const counters = (await cluster.awaitLeader()).aeron?.countersReader;
+    const lagNs = (): number => {
+      let value = -1;
+      counters?.forEachMetadata((id, _typeId, _key, label) => {
+        value = label.startsWith('consumer_lag_seconds{') ? counters.getCounterValue(id) : value;
+      });
+      return value;
+    };
+    await cluster.until(() => lagNs() > 10e9, '12s');
+    await topic.dropConsumer('journal');
+    await cluster.until(() => lagNs() === -1);
+  }));

@@ -9,6 +9,7 @@ import { SERVICE_METRIC_TYPE_ID } from '@aeron/cluster/internal';
 import { AeronError, AgentTerminationError } from '@aeron/core';
 import { OpenProblems } from '@aeron/core/internal';
 import {
+  type ConsumerInfo,
   currentTracer,
   hasContext,
   heapProblem,
@@ -25,11 +26,12 @@ import { type Usage, usageText } from '../machine/caller-quotas.ts';
 import type { ServiceState } from '../state/service-state.ts';
 import { shownConsumers, shownTopics } from '../topics/service/topic-usage.ts';
 import { timedInfoOf } from '../topics/store/consumer-waits.ts';
+import type { Consumer, Topic } from '../topics/store/topic.ts';
 import type { Call } from './request-listener.ts';
 import type { Requests } from './requests.ts';
 
 const BUCKET_ENDS_S = [0.0001, 0.001, 0.01, 0.1, 1, Number.POSITIVE_INFINITY];
-/** How often the metrics are refreshed while there is a lag. A lag in seconds grows even while nothing happens. */
+/** How often the metrics of lagging consumers are refreshed. A lag in seconds grows even while nothing happens. */
 const LAG_INTERVAL_MS = 1000;
 /** A refresh of the metrics visits every topic, so its interval grows with their number. */
 const INTERVAL_PER_TOPIC_MS = 1;
@@ -43,6 +45,20 @@ const COUNTER_BATCH_COUNT = 32;
 const WARNING_FRACTION = 0.8;
 const RELIEF_FRACTION = 0.5;
 const HEAP_WARNING = 'heap';
+
+/** The metrics of a consumer that change with time alone. The first two apply to each kind of consumer. */
+const TIMED_METRICS: readonly (readonly [metric: string, measure: (info: ConsumerInfo) => number])[] = [
+  ['consumer_lag_seconds', ({ lagMs }) => 1e6 * lagMs],
+  ['consumer_overdue_seconds', ({ overdueMs }) => 1e6 * overdueMs],
+  ['consumer_retrying_messages', ({ retryingCount }) => retryingCount],
+  ['consumer_delayed_messages', ({ delayedCount }) => delayedCount],
+];
+
+interface ShownConsumer {
+  readonly topic: Topic;
+  readonly consumer: Consumer;
+  readonly timed: readonly { readonly label: string; readonly measure: (info: ConsumerInfo) => number }[];
+}
 
 type Tally = { sumNs: number; readonly buckets: number[]; readonly errors: Map<string, number> };
 
@@ -60,10 +76,8 @@ export class Observer {
   #isMatching = false;
   #timer: unknown;
   #lagTimer: unknown;
-  readonly #onLagTimer = (): void => {
-    this.#lagTimer = undefined;
-    this.onChange();
-  };
+  /** The consumers that had a lag at the last update of all counters. */
+  #lagging: ShownConsumer[] = [];
   /** The rules whose limits were last compared with this member's heap. */
   #checkedRules: Rules | undefined;
 
@@ -170,16 +184,13 @@ export class Observer {
     try {
       samples = new Map(this.#samples());
     } catch (error) {
-      // Computing a lag reads a file. If the file is damaged, the container already knows and restarts the member, so
-      // that error is not reported here.
-      if (!(error instanceof AgentTerminationError)) {
-        this.#onFailure(error as Error);
-      }
+      this.#onSamplingFailure(error as Error);
       return;
     }
     for (const [label, value] of samples) {
       this.#set(label, value);
     }
+    this.#scheduleLags();
     if (this.#isMatching) {
       this.onChange();
     } else {
@@ -187,6 +198,47 @@ export class Observer {
       void this.#matchCounters(samples)
         .catch((error) => this.#onFailure(error))
         .finally(() => (this.#isMatching = false));
+    }
+  }
+
+  #scheduleLags(): void {
+    if (this.#lagging.length > 0) {
+      this.#lagTimer ??= this.#cluster.aeron.platform.scheduler.after(
+        LAG_INTERVAL_MS,
+        () => this.#publishLags(),
+        false,
+      );
+    }
+  }
+
+  /**
+   * Updates only what time has changed. An update of all counters makes megabytes of garbage with 1,000 topics, and V8
+   * shrinks a heap only if it allocates less than 1 MB a second.
+   */
+  #publishLags(): void {
+    this.#lagTimer = undefined;
+    if (this.#timer !== undefined) {
+      return; // the state has changed, so the list may name deleted consumers
+    }
+    const nowMs = this.#cluster.aeron.platform.clock.epochMs();
+    try {
+      for (const { topic, consumer, timed } of this.#lagging) {
+        const info = timedInfoOf(this.#state.topics, topic, consumer, nowMs);
+        for (const { label, measure } of timed) {
+          this.#set(label, measure(info));
+        }
+      }
+      this.#scheduleLags();
+    } catch (error) {
+      this.#onSamplingFailure(error as Error);
+    }
+  }
+
+  /** Computing a lag reads a file. If the file is damaged, the container already knows, and restarts the member. */
+  #onSamplingFailure(error: Error): void {
+    this.#lagging = [];
+    if (!(error instanceof AgentTerminationError)) {
+      this.#onFailure(error);
     }
   }
 
@@ -264,22 +316,22 @@ export class Observer {
       yield [labelOf('topic_bytes', { topic: name }), log.length];
     }
     const nowMs = this.#cluster.aeron.platform.clock.epochMs();
+    this.#lagging = [];
     for (const { topic, consumer } of shownConsumers(topics)) {
       const info = timedInfoOf(topics, topic, consumer, nowMs);
-      const { lagMessages, lagMs, deadLetterCount } = info;
+      const { lagMessages, deadLetterCount } = info;
       const labels = { topic: topic.name, consumer: consumer.name };
+      const metrics = consumer.kind === 'shared' ? TIMED_METRICS : TIMED_METRICS.slice(0, 2);
+      const timed = metrics.map(([metric, measure]) => ({ label: labelOf(metric, labels), measure }));
       yield [labelOf('consumer_lag_messages', labels), lagMessages];
-      yield [labelOf('consumer_lag_seconds', labels), 1e6 * lagMs];
-      yield [labelOf('consumer_overdue_seconds', labels), 1e6 * info.overdueMs];
+      yield* timed.map(({ label, measure }) => [label, measure(info)] as const);
       yield [labelOf('consumer_done_messages', labels), Math.max(0, topic.log.nextOffset - lagMessages)];
       yield [labelOf('consumer_instances', labels), info.instanceCount];
       if (consumer.kind === 'shared') {
-        yield [labelOf('consumer_retrying_messages', labels), info.retryingCount];
-        yield [labelOf('consumer_delayed_messages', labels), info.delayedCount];
         yield [labelOf('consumer_dead_letters', labels), deadLetterCount];
       }
       if (lagMessages > 0) {
-        this.#lagTimer ??= this.#cluster.aeron.platform.scheduler.after(LAG_INTERVAL_MS, this.#onLagTimer, false);
+        this.#lagging.push({ topic, consumer, timed });
       }
     }
   }
