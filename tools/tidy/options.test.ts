@@ -10,7 +10,8 @@ import { readPackages } from '../bootstrap/packages.cjs';
 
 const ROOT = join(__dirname, '..', '..');
 /** Only these folders are followed. All else of a package would read almost any name. */
-const TOOL_CODE = /[\\/](bin|tools?|points)[\\/]|[\\/]tool\.ts$|health-settings|retention-plan|aeron-view\.ts/;
+const TOOL_CODE =
+  /[\\/](bin|tools?|points)[\\/]|[\\/](internal-)?tool\.ts$|health-settings|retention-plan|aeron-view\.ts/;
 /** What holds the values of options. */
 const HOLDER = /settings|options|given|call\b|resolve|config|rules|limits/i;
 /** The names under which a program passes a setting on to its commands. */

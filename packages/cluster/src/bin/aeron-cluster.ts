@@ -112,7 +112,7 @@ void runProgram({
     inspect: '--inspect',
     inspectAddress: '--inspect-address <host:port>',
   },
-  // The help can't mend a mistake in the code of a service.
+  // The help says nothing about a mistake in the code of a service.
   advise: ({ message }) => (message.startsWith("module can't be loaded") ? [] : undefined),
   examples: [
     'aeron-cluster dev --nodes 3 ./service.ts',
