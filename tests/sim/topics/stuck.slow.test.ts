@@ -160,6 +160,21 @@ it.each([-HOUR_MS, HOUR_MS])("aeron-topics takes ages by the cluster's clock, wh
   ),
 );
 
+it("an age counts the time in which the log was idle, and does not follow the leader's wrong clock", () =>
+  run(
+    async ({ client, cluster }) => {
+      const topic = await client.topic('hooks');
+      await topic.publish('old');
+      await cluster.advance(4000);
+      await topic.publish('new');
+      cluster.leader?.stepClock(HOUR_MS);
+      expect(await tool(client, 'tail hooks', { from: '2s', end: 'now' }, false)).toMatch(/^1 .* new$/);
+      await cluster.advance(3000);
+      expect(await tool(client, 'tail hooks', { from: '2s', end: 'now' }, false)).toBe('');
+    },
+    { nodes: 3 },
+  ));
+
 it('a message that is skipped while it hangs does not come again @weekly', () =>
   run(async ({ client, cluster }) => {
     const topic = await client.topic('hooks');

@@ -37,6 +37,7 @@ import type { Replies } from '../machine/replies.ts';
 import { type ServiceState, TIMER_LENGTH } from '../state/service-state.ts';
 import type { TableStore } from '../state/tables.ts';
 import { claimServiceTopics, requireRoomToPublish, serviceRecordOf } from '../topics/service/service-topics.ts';
+import type { TimeEstimate } from '../topics/service/time-estimate.ts';
 import type { PermissionQuestion, TopicHost } from '../topics/service/topic-host.ts';
 import { isTopicFull } from '../topics/store/retention.ts';
 import { type ClusterValues, runDeterministically } from './deterministic-globals.ts';
@@ -74,6 +75,7 @@ export interface ExecutorDependencies {
 }
 
 export interface RequestDependencies extends ExecutorDependencies {
+  readonly time: TimeEstimate;
   /** The executor of the service's current version. */
   executor: Executor;
 }

@@ -29,6 +29,7 @@ import type { Usage } from '../machine/caller-quotas.ts';
 import { Replies } from '../machine/replies.ts';
 import type { ServiceState } from '../state/service-state.ts';
 import { isLeaderEntry, onLeaderEntry } from '../topics/service/leader-entries.ts';
+import { TimeEstimate } from '../topics/service/time-estimate.ts';
 import { setLimit } from './administration.ts';
 import { Commands } from './commands.ts';
 import { Executor, type RequestDependencies } from './executor.ts';
@@ -44,6 +45,7 @@ import { requireRules } from './versions.ts';
 
 export class Requests {
   readonly validation: Validation;
+  readonly time: TimeEstimate;
   readonly #dependencies: RequestDependencies;
   readonly #cluster: Cluster;
   readonly #state: ServiceState;
@@ -65,7 +67,8 @@ export class Requests {
     this.#listener = listener;
     this.#replies = new Replies(cluster);
     const parts = { cluster, state, replies: this.#replies };
-    this.#dependencies = { ...parts, executor: new Executor(parts, rules) };
+    this.time = new TimeEstimate(cluster);
+    this.#dependencies = { ...parts, time: this.time, executor: new Executor(parts, rules) };
     this.#topics = new TopicCalls(this.#dependencies, listener);
     this.#commands = new Commands(this.#dependencies, listener, this.#topics);
     this.#queries = new Queries(this.#dependencies, listener, this.#topics);

@@ -114,6 +114,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
       onLoss: () => planWork(true),
       onChange: () => options.onChange?.(state.tables, state.scalars.version),
       onEntryEnd() {
+        requests.time.onEntry();
         cluster.addToDigest(state.scalars.resultHash);
         options.onEntry?.(state, cluster);
         record.onEntry(state.scalars.resultHash);
@@ -154,6 +155,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
     onTimerEvent: (timerId) => requests.onTimer(Number(timerId)),
     onSessionClose: (session) => requests.onSessionClose(session),
     onNewLeadershipTerm() {
+      requests.time.onEntry();
       requests.onNewTerm();
       requests.onNewLeader();
       if (state.scalars.version === 0) {

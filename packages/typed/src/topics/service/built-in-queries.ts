@@ -67,7 +67,7 @@ const HANDLERS: QueryHandlers = {
 
   'aeron.consumers'({ dependencies, topics, guard }, input) {
     const topic = topics.get(input.topic);
-    const nowMs = nowMsOf(dependencies);
+    const { nowMs } = dependencies.time;
     return pageOf(topic.consumers, input, (each) =>
       guard.maySeeConsumer(topic, each.name) ? timedInfoOf(topics, topic, each, nowMs) : undefined,
     );
@@ -78,7 +78,7 @@ const HANDLERS: QueryHandlers = {
     if (origin.at === 'standby') {
       return rejectConsumer();
     }
-    const nowMs = nowMsOf(dependencies);
+    const { nowMs } = dependencies.time;
     const maxBytes = answerLengthOf(origin.session);
     return inspectConsumer(topics, topic, consumerOf(topic, input.consumer), { nowMs, maxBytes });
   },
@@ -87,7 +87,7 @@ const HANDLERS: QueryHandlers = {
     const topic = topics.get(name);
     const from =
       typeof given === 'object' && 'ageMs' in given
-        ? { timeMs: Math.max(0, Math.floor(nowMsOf(dependencies)) - given.ageMs) }
+        ? { timeMs: Math.max(0, Math.floor(dependencies.time.nowMs) - given.ageMs) }
         : given;
     const isAhead = (placeOf(from)?.offset ?? 0) > topic.log.nextOffset;
     return isAhead && mayCatchUp(origin) ? WAITS : topics.readerOf(topic).locate(from);
@@ -215,11 +215,6 @@ function readAtStandby(
   }
   const result = readNow();
   return mayWait && reader !== null && place?.offset === log.nextOffset ? WAITS : result;
-}
-
-/** The time of the log stands still while the log has no entries, so the clock of this member counts too. */
-function nowMsOf({ cluster, executor }: TopicDependencies): number {
-  return Math.max(executor.moment.nowMs, cluster.aeron.platform.clock.epochMs());
 }
 
 function placeOf(from: Start | 'last'): Place | undefined {

@@ -8,6 +8,7 @@ import type { Execution, Work } from '../../machine/budgets.ts';
 import type { IdempotencyKeys } from '../../machine/idempotency-keys.ts';
 import type { Replies } from '../../machine/replies.ts';
 import type { Topics } from '../store/topics.ts';
+import type { TimeEstimate } from './time-estimate.ts';
 
 /** A question to a permission that the service has declared with `allow`. */
 export interface PermissionQuestion {
@@ -47,6 +48,8 @@ export interface TopicDependencies {
   readonly cluster: Cluster;
   readonly replies: Replies;
   readonly state: TopicState;
+  /** Only for queries, because it differs between the members. */
+  readonly time: TimeEstimate;
   /** The executor of the service's current version. */
   readonly executor: TopicHost;
 }
