@@ -257,6 +257,7 @@ describe('changed code under an unchanged version', () => {
           expect(await client.balance('b')).toBeUndefined(); // with the fee, the transfer was refused
         }
         expect(lines.filter((line) => line.includes('other results'))).toHaveLength(1);
+        expect(lines.join('\n')).toMatch(/this code has other .* than the version had.*accept\.changed\.code/);
       },
     );
   });

@@ -90,11 +90,12 @@ export function requireRules(
         : 'Deploy code that still has this version, and drop it only when all members have a snapshot of a later one';
     throw new AgentTerminationError(`this member lacks the rules of a version in its log: ${details}. ${advice}`);
   }
-  if (schemaHash !== schemaHashOf(rules) && !context.config.acceptsChangedCode) {
-    throw new AgentTerminationError(
-      `this code has other ${schemaHashDifferences(rules, schemaHash).join(' and ')} than the version had when it began: ${details}. ` +
-        'Restore them, and make the change in a new version with upgrade()',
-    );
+  if (schemaHash !== schemaHashOf(rules)) {
+    const change = `this code has other ${schemaHashDifferences(rules, schemaHash).join(' and ')} than the version had when it began: ${details}`;
+    if (!context.config.acceptsChangedCode) {
+      throw new AgentTerminationError(`${change}. Restore them, and make the change in a new version with upgrade()`);
+    }
+    context.logger.log('CODE_CHANGED', `${change}. It runs only because aeron.cluster.accept.changed.code is set`);
   }
   return rules;
 }

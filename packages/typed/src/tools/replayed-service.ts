@@ -164,7 +164,8 @@ export class ReplayedService {
     this.files = new ReplayedFiles(platform.files, `${directory}/service-files`);
     this.cluster.files = this.files.api;
     const config = resolveSettings(containerSettings, sources);
-    this.cluster.context = { config } as Cluster['context'];
+    const logger = { log: (_code: string, message: string) => call.printProgress(message) };
+    this.cluster.context = { config, logger } as Cluster['context'];
     this.#skipPositions = new Set(config.skipPositions.map(Number));
     this.state = new ServiceState(this.files.api);
   }
