@@ -16,6 +16,8 @@ const TEXTS_MAX = 16;
 const WATCHED_PEERS_MAX = 64;
 /** A peer makes 12 attempts in this time, so that a lossy network hardly drops all that are for this driver's key. */
 const SUSPICION_MS = 6000;
+/** Fewer initiations in that time are stray datagrams, and say nothing about the keys of a peer. */
+const MIN_SUSPICIOUS_COUNT = 4;
 
 const SUBJECTS = {
   SECURITY_PLAIN_PEER: 'a peer sends without security. Give it keys, or add security=off to the channel',
@@ -43,6 +45,7 @@ interface WatchedPeer {
   readonly address: string;
   readonly firstMs: number;
   lastMs: number;
+  count: number;
   isCleared: boolean;
 }
 
@@ -88,9 +91,10 @@ export class Explanations {
     const watched = this.#watchedPeers.get(name);
     if (watched !== undefined) {
       watched.lastMs = nowMs;
+      watched.count++;
       watched.isCleared ||= isForOwnKey;
     } else if (this.#watchedPeers.size < WATCHED_PEERS_MAX) {
-      this.#watchedPeers.set(name, { address, firstMs: nowMs, lastMs: nowMs, isCleared: isForOwnKey });
+      this.#watchedPeers.set(name, { address, firstMs: nowMs, lastMs: nowMs, count: 1, isCleared: isForOwnKey });
     }
   }
 
@@ -98,10 +102,10 @@ export class Explanations {
     if (this.#watchedPeers.size === 0) {
       return;
     }
-    for (const [name, { address, firstMs, lastMs, isCleared }] of this.#watchedPeers) {
+    for (const [name, { address, firstMs, lastMs, count, isCleared }] of this.#watchedPeers) {
       if (nowMs - firstMs >= SUSPICION_MS) {
         this.#watchedPeers.delete(name);
-        if (!isCleared && lastMs - firstMs >= SUSPICION_MS / 2) {
+        if (!isCleared && count >= MIN_SUSPICIOUS_COUNT && lastMs - firstMs >= SUSPICION_MS / 2) {
           this.explain('SECURITY_OTHER_KEY', nowMs, `address=${address} ownKey=${own}`);
         }
       }

@@ -4,6 +4,7 @@
 import { decodeKey } from '@aeron/codecs/internal';
 import type { SocketAddress } from '@aeron/core/internal';
 import { type EndOptions, SecureScene, type SeenDatagram } from '../testing/security-harness.ts';
+import { Explanations } from './explanations.ts';
 import { putMac, readCookie } from './handshake-macs.ts';
 import { Peer, TIMESTAMPS_KEPT } from './keyring.ts';
 import { HANDSHAKE_BURST, HANDSHAKE_TIMEOUT_MS, LAST_COUNTER, OPEN_RATE, REKEY_AFTER_DATAGRAMS } from './limits.ts';
@@ -440,6 +441,16 @@ describe('keys', () => {
     tryFor(13_000);
     expect(b.errors.at(-1)).toMatch(/lacks the key of this driver/);
     expect([b.received, sentBy(scene, b.address)]).toEqual([[], []]);
+  });
+
+  it('are not reported as missing for a few stray handshakes that were meant for another driver', () => {
+    const errors: Error[] = [];
+    const explanations = new Explanations((error) => errors.push(error));
+    for (const nowMs of [0, 3400, 5000]) {
+      explanations.noteInitiation('10.0.0.4', 9303, false, nowMs);
+    }
+    explanations.onTick(10_000, {});
+    expect(errors).toEqual([]);
   });
 
   it.each([
