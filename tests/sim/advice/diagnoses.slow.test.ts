@@ -37,6 +37,7 @@ it.each([
   ['a copy that fails is no reason to salvage', 27],
   ['heavy loss is no proof of a wrong clock or MTU', 5],
   ['members with keys that start one after the other log no warning', 16],
+  ['a follower does not warn when its leader gives up after orderly stops of a majority', 1_798_936_312_560],
 ])(
   '%s @weekly',
   async (_, seed) => {

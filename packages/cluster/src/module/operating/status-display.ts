@@ -180,7 +180,9 @@ export class StatusDisplay {
 
   /** Whether the members that this one has relied on have stopped in order: its leader, or else a majority. */
   #isExplainedByStops(): boolean {
-    return this.#inbox.lastContact(this.#leaderId)?.hasStopped ?? this.#inbox.isQuorumStopped(this.#view.voters);
+    const leader = this.#inbox.lastContact(this.#leaderId);
+    // A follower may never have heard the other followers, although they run.
+    return leader?.hasStopped || this.#inbox.isQuorumStopped(this.#view.voters, leader === undefined);
   }
 
   #onElectionStarted({ isPlanned, reason }: ElectionStarted): void {

@@ -275,9 +275,13 @@ export class MemberInbox {
     return this.#contacts.get(memberId);
   }
 
-  /** Whether so many voters have stopped in order, or have not been heard yet, that the rest is no quorum. */
-  isQuorumStopped({ ids, otherIds, quorum }: Voters): boolean {
-    return ids.length - otherIds.filter((id) => this.lastContact(id)?.hasStopped ?? true).length < quorum;
+  /**
+   * Whether so many voters have stopped in order that the rest is no quorum.
+   *
+   * @param countsUnheard whether a voter that has not been heard yet counts as stopped.
+   */
+  isQuorumStopped({ ids, otherIds, quorum }: Voters, countsUnheard = true): boolean {
+    return ids.length - otherIds.filter((id) => this.lastContact(id)?.hasStopped ?? countsUnheard).length < quorum;
   }
 
   /** See `PeerReader.wakes`. */
