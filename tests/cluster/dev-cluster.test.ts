@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `aeron-cluster dev` follows the edits of a service, and lets a debugger stop it. */
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { SourceMap, type SourceMapping } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -10,6 +10,7 @@ import * as v from 'valibot';
 import { WebSocket } from 'ws';
 import { Child } from '../support/child.ts';
 import { freeAddress } from '../support/ports.ts';
+import { itUnless, NOT_POSIX } from '../support/skips.ts';
 import { LONG_TIMEOUT_MS } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
 
@@ -38,6 +39,7 @@ const RETURN_LINE = 8;
 class Project implements AsyncDisposable {
   readonly #folder = mkdtempSync(join(tmpdir(), 'aeron-dev-'));
   #address = '';
+  #args: readonly string[] = [];
   #child!: Child;
   #seenLength = 0;
 
@@ -59,12 +61,14 @@ class Project implements AsyncDisposable {
 
   async start(args: readonly string[], execArgv: readonly string[] = []): Promise<void> {
     this.#address = await freeAddress();
-    const all = ['dev', '--nodes=1', `--base-port=${this.#address.split(':')[1]}`, ...args];
-    this.#child = new Child(PROGRAM, all, {
-      cwd: this.#folder,
-      execArgv,
-      env: { ...process.env, npm_command: 'exec' },
-    });
+    this.#args = ['dev', '--nodes=1', `--base-port=${this.#address.split(':')[1]}`, ...args];
+    this.#child = this.spawn(execArgv);
+  }
+
+  /** Runs the command that `start` was given. */
+  spawn(execArgv: readonly string[] = []): Child {
+    const env = { ...process.env, npm_command: 'exec' };
+    return new Child(PROGRAM, this.#args, { cwd: this.#folder, execArgv, env });
   }
 
   /** Waits for a line, and returns the output from the end of the last wait up to it. */
@@ -124,6 +128,32 @@ it.each([
   expect(restart).not.toContain('ERROR');
   expect(project.output).not.toContain('--help');
 });
+
+itUnless(NOT_POSIX)(
+  "deletes the driver's directory of its own killed node, and never that of a running one",
+  async () => {
+    await using project = new Project();
+    project.save('service.mjs', serviceText('./rules.mjs'));
+    project.save('rules.mjs', 'export const step = 1;');
+    await project.start(['./service.mjs']);
+    const directory = /aeronDirectory=(\S+)/.exec(await project.outputUntil(/member 0 leads/))?.[1] ?? '';
+    const killNode = async (output: () => string): Promise<void> => {
+      const [, pid] = await until(() => /node 0 has started: pid=(\d+)/.exec(output()), 'the node');
+      process.kill(Number(pid), 'SIGKILL');
+    };
+
+    expect((await project.spawn().ended).code).toBe(1);
+    const second = project.spawn();
+    await killNode(() => second.output);
+    await second.ended;
+    expect(await project.add()).toBe(1);
+    expect(existsSync(directory)).toBe(true);
+
+    await killNode(() => project.output);
+    await project.outputUntil(/node 0 has ended/);
+    expect(existsSync(directory)).toBe(false);
+  },
+);
 
 interface Script {
   readonly url: string;

@@ -6,4 +6,4 @@ export * from './config/driver-config.ts';
 export { platformOptions } from './config/driver-config.ts';
 export { securitySettings } from './config/security-settings.ts';
 export { inspectKeys, type KeyInspection } from './resources/inspect-keys.ts';
-export { OwnedDirectory } from './shared/owned-directory.ts';
+export { OwnedDirectory, removeIfAbandoned } from './shared/owned-directory.ts';

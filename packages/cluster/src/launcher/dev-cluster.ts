@@ -4,12 +4,11 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
 import { ComponentLogger, environmentNameOf, nodePlatform, type StandardLogger } from '@aeron/core/internal';
-import type { HostAndPort } from '@aeron/driver/internal';
+import { type HostAndPort, removeIfAbandoned } from '@aeron/driver/internal';
 import { formatClusterMembers, formatIngressEndpoints } from '../config/cluster-members.ts';
 import { planMembers } from './port-plan.ts';
 import { importsIn, WATCH_VARIABLE } from './service-imports.ts';
@@ -43,7 +42,6 @@ const DEFAULTS = {
   'aeron.term.buffer.length': '4m',
   'aeron.term.buffer.sparse.file': 'true',
   'aeron.debug.timeout': '1h', // applies only to a node that accepts a debugger
-  'aeron.dir.delete.on.start': 'true',
   'aeron.dir.delete.on.shutdown': 'true',
   'aeron.cluster.leadership.transfer.on.signal': 'false', // all nodes end together
 } as const;
@@ -178,7 +176,7 @@ function startNode(
   node.once('exit', (_code, signal) => {
     // The files of a killed driver would stay in shared memory, where nobody looks for them.
     if (signal !== null) {
-      rmSync(places['aeron.dir'], { recursive: true, force: true });
+      removeIfAbandoned(nodePlatform().files, places['aeron.dir']);
     }
   });
   node.on('message', (message) => importsIn(message).forEach((url) => void onImport?.(url)));

@@ -157,28 +157,31 @@ export function removeAbandonedDirectories({ files, host }: Pick<Platform, 'file
     const parent = prefix.slice(0, prefix.lastIndexOf('/'));
     for (const path of files.list(parent).map((name) => `${parent}/${name}`)) {
       if (path.startsWith(prefix) && RANDOM_SUFFIX.test(path.slice(prefix.length))) {
-        ignoringErrors(() => removeIfAbandoned(files, path));
+        removeIfAbandoned(files, path);
       }
     }
   });
 }
 
-function removeIfAbandoned(files: Files, path: string): void {
-  const lockPath = `${path}/${LOCK_FILE}`;
-  // Try the lock only if the lock file's length marks the directory as temporary. A driver that is just starting has an
-  // empty lock file, and must not find its lock taken by this check.
-  const isOwn = files.canonical(lockPath) === lockPath && files.isOfOtherUser?.(path) !== true;
-  if (!isOwn || files.length(lockPath) !== TEMPORARY.length) {
-    return;
-  }
-  const lock = files.open(lockPath, 'read-write');
-  try {
-    if (lock.tryLock() === 'locked' && !isRemoved(files, lock)) {
-      deleteDirectory(files, path, lock);
+/** Deletes a temporary directory of this user, unless a driver is using it. */
+export function removeIfAbandoned(files: Files, path: string): void {
+  ignoringErrors(() => {
+    const lockPath = `${path}/${LOCK_FILE}`;
+    // Try the lock only if the lock file's length marks the directory as temporary. A driver that is just starting has
+    // an empty lock file, and must not find its lock taken by this check.
+    const isOwn = files.canonical(lockPath) === lockPath && files.isOfOtherUser?.(path) !== true;
+    if (!isOwn || files.length(lockPath) !== TEMPORARY.length) {
+      return;
     }
-  } finally {
-    lock.close();
-  }
+    const lock = files.open(lockPath, 'read-write');
+    try {
+      if (lock.tryLock() === 'locked' && !isRemoved(files, lock)) {
+        deleteDirectory(files, path, lock);
+      }
+    } finally {
+      lock.close();
+    }
+  });
 }
 
 function deleteContent(files: Files, path: string): void {
