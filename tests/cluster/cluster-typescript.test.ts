@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `aeron-cluster` loads TypeScript that Node can't load, and says why a module fails. */
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, chownSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ClusterNodes } from '../support/cluster-nodes.ts';
+import { itUnless, NOT_ROOT } from '../support/skips.ts';
 
 jest.setTimeout(300_000);
 
@@ -67,6 +68,13 @@ it('runs a service with its tsconfig and the packages of its host, and its stack
   expect((await nodes.stop(0))?.stderr).toMatch(trueLine);
   const errorLog = readFileSync(join(nodes.directory(0, 'cluster'), 'cluster-mark-service-0.dat'), 'latin1');
   expect(trueLine.test(errorLog)).toBe(true);
+});
+
+itUnless(NOT_ROOT)('refuses a tsconfig that another user has put into a public folder', async () => {
+  await using nodes = await planWith("throw new Error('the service was loaded');");
+  chmodSync(nodes.folder, 0o1777);
+  chownSync(join(nodes.folder, 'tsconfig.json'), 65_534, 65_534);
+  expect((await nodes.spawn(0).ended).stderr).toMatch(/tsconfig\.json of another user.*path=.*tsconfig\.json/);
 });
 
 it.each([

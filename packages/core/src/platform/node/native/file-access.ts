@@ -123,6 +123,26 @@ export function refuseForeignLinks(absolute: string, linkCount = 0): void {
   }
 }
 
+/**
+ * Checks a file that a tool looks for in all parent directories of a module, such as its tsconfig.
+ *
+ * @throws AeronError FILE_ACCESS if another user has put such a file into a directory in which all users can write.
+ */
+export function refuseForeignFileAbove(moduleUrl: string, name: string): void {
+  const url = new URL(moduleUrl);
+  // The import of a missing module reports that itself.
+  let directory = fs.existsSync(url) ? fs.realpathSync(url) : path.sep;
+  while (directory !== path.dirname(directory)) {
+    directory = path.dirname(directory);
+    const found = path.join(directory, name);
+    const stats = visibleStats(found);
+    if (stats !== undefined && isOfOtherUser(stats) && (Number(visibleStats(directory)?.mode) & ALL_WRITE) !== 0) {
+      const text = `refusing to use a ${name} of another user, in a directory in which all users can write: path=${found} uid=${stats.uid}`;
+      throw new AeronError('FILE_ACCESS', `${text}. Remove the file, or move the module`);
+    }
+  }
+}
+
 /** Whether a file belongs to neither this user nor root. */
 export function isOfOtherUser({ uid }: fs.BigIntStats): boolean {
   return uid !== 0n && uid !== BigInt(process.geteuid?.() ?? uid);
