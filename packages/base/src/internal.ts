@@ -2,12 +2,14 @@
 /** For other packages of this project. Not a stable API. */
 
 export * from './values/aeron-error.ts';
+export * from './values/arguments.ts';
 export * from './values/batch-framing.ts';
 export * from './values/bytes.ts';
 export * from './values/info-codes.ts';
 export * from './values/log-record.ts';
 export * from './values/loopback.ts';
 export * from './values/names.ts';
+export * from './values/nearest-name.ts';
 export * from './values/node-module.ts';
 export * from './values/quantities.ts';
 export * from './values/replicated-hashes.ts';

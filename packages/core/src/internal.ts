@@ -2,19 +2,24 @@
 /** Entry for the other packages of this project. It can change at any time. */
 
 export {
+  type ArgumentKind,
   assert,
   batchCallCount,
   batchHeaderLength,
   callEnd,
   callKind,
+  checkArgument,
+  checkOptions,
   consoleLogger,
   DeadlineTimer,
   digestBytes,
   digestLong,
   digestWord,
   type Envelope,
+  Expect,
   FNV_OFFSET_BASIS,
   fail,
+  findMisspeltNames,
   fnv1a,
   formatDurationNs,
   formatSize,
@@ -30,7 +35,9 @@ export {
   MAX_LIST_HEADER_LENGTH,
   mix,
   mixText,
+  nearestName,
   nextStride,
+  type OptionKinds,
   onAbort,
   type PendingCall,
   PendingCalls,
@@ -39,11 +46,14 @@ export {
   putBatchHeader,
   type RequestKey,
   type RequestLimits,
+  refuseArgument,
   refuseSecondCopy,
   skipPackedValues,
   TURN_BUDGET_NS,
   Turns,
   toError,
+  WAIT_OPTIONS,
+  waitOptionsOf,
   widenTexts,
 } from '@aeron/base/internal';
 export * from './agent/agent-invoker.ts';
@@ -77,7 +87,6 @@ export * from './concurrent/ring-buffer-descriptor.ts';
 export * from './config/file-access-setting.ts';
 export * from './config/idle-strategy-settings.ts';
 export * from './config/log-settings.ts';
-export * from './config/nearest-name.ts';
 export * from './config/properties.ts';
 export * from './config/resolve-settings.ts';
 export * from './config/setting-kinds.ts';

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands of a program, described as data. The help text and the check of the arguments follow from the rows. */
-import { ConfigurationError } from '@aeron/base/internal';
-import { nearestName } from '../config/nearest-name.ts';
+import { ConfigurationError, nearestName } from '@aeron/base/internal';
 import { wrapWords } from '../config/settings-text.ts';
 
 const DOC_COLUMN = 32;

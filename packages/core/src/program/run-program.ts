@@ -5,9 +5,8 @@
  */
 import { readdirSync } from 'node:fs';
 import { inspect } from 'node:util';
-import { errorRecord, isAeronError, toError } from '@aeron/base/internal';
+import { errorRecord, findMisspeltNames, isAeronError, toError } from '@aeron/base/internal';
 import { logSettings } from '../config/log-settings.ts';
-import { findMisspeltNames } from '../config/nearest-name.ts';
 import { resolveSettings, selectsEvents } from '../config/resolve-settings.ts';
 import { environmentName, environmentNameOf, type SettingsTable } from '../config/settings.ts';
 import { ComponentLogger } from '../log/component-logger.ts';

@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The checks of what an application passes to a public function (docs/internals/transport.md#arguments). JavaScript
+ * has no compiler that would find these mistakes, and a conversion would turn them into a valid request for something
+ * else. So a check refuses, and never converts.
+ */
+import { AeronError } from './aeron-error.ts';
+import { nearestName } from './nearest-name.ts';
+import { DURATION_FORMS, INT32_MAX, parseDurationMs, parseSize, SIZE_FORMS } from './quantities.ts';
+
+/** The values that an argument may have. */
+export interface ArgumentKind {
+  /** Completes the sentence "… must be". */
+  readonly expected: string;
+  accepts(value: unknown): boolean;
+  /** Whether an option of this kind must be given. */
+  readonly isRequired?: boolean;
+  /** Whether an error must leave the value out, because it may be a password. */
+  readonly isSecret?: boolean;
+}
+
+/** The kind of each option. The compiler refuses a table that lacks one. */
+export type OptionKinds<Options> = { readonly [Name in keyof Options]-?: ArgumentKind };
+
+const MAX_SHOWN_LENGTH = 80;
+
+function kind(expected: string, accepts: (value: unknown) => boolean): ArgumentKind {
+  return { expected, accepts };
+}
+
+function integer(min: number, max = Number.MAX_SAFE_INTEGER): ArgumentKind {
+  const upper = max === Number.MAX_SAFE_INTEGER ? '2^53 - 1' : max;
+  return kind(`an integer from ${min} to ${upper}`, (value) => isIntegerIn(value, min, max));
+}
+
+function isIntegerIn(value: unknown, min: number, max: number): boolean {
+  return Number.isInteger(value) && (value as number) >= min && (value as number) <= max;
+}
+
+function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null;
+}
+
+function isDuration(value: unknown, maxMs: number): boolean {
+  return typeof value === 'string'
+    ? parseDurationMs(value) !== undefined
+    : typeof value === 'number' && value >= 0 && value <= maxMs;
+}
+
+/** The kinds of argument, and the functions that make further ones. */
+export const Expect = {
+  boolean: kind('true or false', (value) => typeof value === 'boolean'),
+  function: kind('a function', (value) => typeof value === 'function'),
+  text: kind('a string', (value) => typeof value === 'string'),
+  ascii: kind('a string of ASCII characters', (value) => typeof value === 'string' && !/\P{ASCII}/u.test(value)),
+  bytes: { ...kind('a Uint8Array', (value) => value instanceof Uint8Array), isSecret: true } as ArgumentKind,
+  date: kind('a valid Date', (value) => value instanceof Date && !Number.isNaN(value.getTime())),
+  signal: kind('an AbortSignal', (value) => isObject(value) && 'aborted' in value),
+  /** An object whose properties are data, and can have any name. */
+  record: kind('an object', (value) => isObject(value) && Object.prototype.toString.call(value) === '[object Object]'),
+
+  integer,
+  int32: kind('a signed 32-bit integer', (value) => isIntegerIn(value, -INT32_MAX - 1, INT32_MAX)),
+  /** A larger number may have been rounded. */
+  safeInteger: kind('an integer below 2^53', Number.isSafeInteger),
+  int64: kind('a signed 64-bit integer, and a bigint from 2^53 on', (value) =>
+    typeof value === 'bigint' ? BigInt.asIntN(64, value) === value : Number.isSafeInteger(value),
+  ),
+  /** The most that a call may do. Any huge value means all that there is. */
+  limit: (min: number): ArgumentKind =>
+    kind(
+      `an integer of ${min} or more, or Infinity`,
+      (value) => value === Number.POSITIVE_INFINITY || isIntegerIn(value, min, Number.MAX_VALUE),
+    ),
+  number: (min: number, max: number): ArgumentKind =>
+    kind(`a number from ${min} to ${max}`, (value) => typeof value === 'number' && value >= min && value <= max),
+
+  duration: kind(`0 or more ms, or ${DURATION_FORMS}`, (value) => isDuration(value, Number.MAX_SAFE_INTEGER)),
+  /** A duration for which any huge value means never. */
+  timeout: kind(`0 or more ms, Infinity, or ${DURATION_FORMS}`, (value) => isDuration(value, Number.POSITIVE_INFINITY)),
+  size: (min = 0, max = Number.MAX_SAFE_INTEGER): ArgumentKind =>
+    kind(`${integer(min, max).expected}, or ${SIZE_FORMS}`, (value) =>
+      isIntegerIn(typeof value === 'string' ? parseSize(value) : value, min, max),
+    ),
+
+  oneOf: (...values: readonly unknown[]): ArgumentKind =>
+    kind(values.map(showValue).join(' or '), (value) => values.includes(value)),
+  either: (...kinds: readonly ArgumentKind[]): ArgumentKind =>
+    kind(kinds.map(({ expected }) => expected).join(', or '), (value) => kinds.some((each) => each.accepts(value))),
+  listOf: (element: ArgumentKind): ArgumentKind =>
+    kind(
+      `an array in which each element is ${element.expected}`,
+      (value) => Array.isArray(value) && Array.from(value).every((each) => element.accepts(each)),
+    ),
+  /** An object that has these members. Its class does not matter, so a test may pass a stand-in. */
+  object: (what: string, ...members: readonly string[]): ArgumentKind =>
+    kind(what, (value) => isObject(value) && !(value instanceof Date) && members.every((member) => member in value)),
+  required: (option: ArgumentKind): ArgumentKind => ({ ...option, isRequired: true }),
+} as const;
+
+/** The options of each call that waits. */
+export const WAIT_OPTIONS = { signal: Expect.signal, timeoutMs: Expect.timeout } as const;
+
+/** @throws AeronError INVALID_ARGUMENT unless `value` is of this kind. */
+export function checkArgument(name: string, value: unknown, kind: ArgumentKind): void {
+  if (!kind.accepts(value)) {
+    refuseArgument(name, value, kind);
+  }
+}
+
+/**
+ * Checks an object of options. An option that is undefined counts as not given, and so does the whole object.
+ *
+ * @throws AeronError INVALID_ARGUMENT for an unknown option, a value of another kind, or a missing required option.
+ */
+export function checkOptions<Options extends object>(
+  name: string,
+  options: Options | undefined,
+  kinds: OptionKinds<NoInfer<Options>>,
+): void {
+  const table = kinds as Readonly<Record<string, ArgumentKind>>;
+  const given = (options ?? {}) as Readonly<Record<string, unknown>>;
+  if (options !== undefined) {
+    checkArgument(name, options, Expect.record);
+  }
+  for (const key in given) {
+    if (!Object.hasOwn(table, key)) {
+      throw new AeronError('INVALID_ARGUMENT', unknownOption(key, given[key], Object.keys(table)));
+    }
+  }
+  for (const key in table) {
+    const kind = table[key] as ArgumentKind;
+    if (given[key] !== undefined || kind.isRequired === true) {
+      checkArgument(key, given[key], kind);
+    }
+  }
+}
+
+/** The options of a call without those that only this call knows, to be passed on to another call that waits. */
+export function waitOptionsOf<Timeout>(options: {
+  readonly signal?: AbortSignal | undefined;
+  readonly timeoutMs?: Timeout | undefined;
+}): { signal?: AbortSignal; timeoutMs?: Timeout } {
+  const { signal, timeoutMs } = options;
+  return { ...(signal !== undefined && { signal }), ...(timeoutMs !== undefined && { timeoutMs }) };
+}
+
+/** Describes an unknown option. It shows only a simple value, because a misspelt option may hold a password. */
+export function unknownOption(name: string, value: unknown, known: readonly string[]): string {
+  const nearest = nearestName(name, known) ?? known.find((each) => each.toLowerCase().startsWith(name.toLowerCase()));
+  const advice = nearest === undefined ? '' : `. Did you mean ${nearest}?`;
+  const list = nearest === undefined && known.length <= 12 ? `. The options are ${known.join(', ')}` : '';
+  return `there is no such option: ${name}=${typeof value === 'string' ? 'a string' : showValue(value)}${advice}${list}`;
+}
+
+/**
+ * Throws the error of a bad argument. A hot function tests its argument inline, and calls this only on failure.
+ *
+ * @throws AeronError INVALID_ARGUMENT.
+ */
+export function refuseArgument(name: string, value: unknown, kind: Pick<ArgumentKind, 'expected' | 'isSecret'>): never {
+  const shown = kind.isSecret === true && typeof value === 'string' ? 'a string' : showValue(value);
+  throw new AeronError('INVALID_ARGUMENT', `${name} must be ${kind.expected}: ${name}=${shown}`);
+}
+
+/** A short text for any value. Quotes tell `"7"` from `7`. It runs no code of the value, so it can't throw. */
+function showValue(value: unknown): string {
+  switch (typeof value) {
+    case 'string':
+      return `${JSON.stringify(value.slice(0, MAX_SHOWN_LENGTH))}${value.length > MAX_SHOWN_LENGTH ? '…' : ''}`;
+    case 'bigint':
+      return `${value}n`;
+    case 'function':
+      return '[function]';
+    case 'object':
+      if (value instanceof Date) {
+        return Number.isNaN(value.getTime()) ? 'Invalid Date' : value.toISOString();
+      }
+      return value === null ? 'null' : Object.prototype.toString.call(value);
+    default:
+      return String(value);
+  }
+}
