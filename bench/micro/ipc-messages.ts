@@ -79,7 +79,7 @@ function claiming(length: number): Send {
   return (publication, attempts) => {
     for (let i = 0; i < attempts; i++) {
       if (publication.tryClaim(length, claim) > 0) {
-        claim.buffer.putInt32(claim.offset, i);
+        claim.putInt32(0, i);
         claim.commit();
       }
     }

@@ -16,7 +16,7 @@ await runThroughput({
     return (index) => {
       const result = publication.tryClaim(messageLength, claim);
       if (result > 0) {
-        claim.buffer.putInt32(claim.offset, index);
+        claim.putInt32(0, index);
         claim.commit();
       }
       return result;

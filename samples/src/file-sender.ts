@@ -103,7 +103,7 @@ function fillChunk(
   correlationId: bigint,
   chunk: { readonly position: number; readonly length: number },
 ): void {
-  const { buffer, offset } = claim;
+  const { uncheckedBuffer: buffer, uncheckedOffset: offset } = claim;
   try {
     encodeChunkHead(buffer, offset, correlationId, chunk);
     const content = buffer.subarray(offset + CONTENT_OFFSET, chunk.length);

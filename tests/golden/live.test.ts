@@ -119,7 +119,7 @@ function everyKind(publication: Publication): void {
   publication.offer(message(4, publication.maxPayloadLength));
   const claim = new BufferClaim();
   publication.tryClaim(40, claim);
-  claim.buffer.putUint8Array(claim.offset, message(5, 40));
+  claim.putUint8Array(0, message(5, 40));
   claim.reservedValue = 0x0123456789abcdefn;
   claim.commit();
   publication.tryClaim(60, claim);

@@ -88,7 +88,7 @@ function claims(length: number): Batch {
   return (publication, attempts) => {
     let sent = 0;
     while (sent < attempts && publication.tryClaim(length, claim) > 0) {
-      claim.buffer.putInt32(claim.offset, sent);
+      claim.putInt32(0, sent);
       claim.commit();
       sent++;
     }

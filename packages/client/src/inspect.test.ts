@@ -63,7 +63,7 @@ describe('util.inspect', () => {
     expect(inspect(header)).toMatch(
       /^Header\{frameLength=16909060 flags=0x0 sessionId=0 .* termOffset=0 position=\d+\}$/,
     );
-    expect(inspect(new BufferClaim())).toBe('BufferClaim{isActive=false offset=0 length=0}');
+    expect(inspect(new BufferClaim())).toBe('BufferClaim{isActive=false length=0}');
     expect(inspect(ChannelUri.parse('aeron:udp?endpoint=a:1'))).toBe('aeron:udp?endpoint=a:1');
   });
 });

@@ -23,6 +23,7 @@ export {
   untilConnected,
   type WaitLimits,
 } from './servers/session-runner.ts';
+export { Header } from './subscription/header.ts';
 export { MessageReader, type ReadMode } from './subscription/message-reader.ts';
 export { MAX_RUN_COUNT, MessageRun } from './subscription/message-run.ts';
 export { DriverShutdownError } from './waiting/client-errors.ts';

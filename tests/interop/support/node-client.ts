@@ -121,7 +121,7 @@ export class NodeClient implements InteropClient {
     const bytes = Buffer.from(payload);
     const position = this.publication(name).tryClaim(bytes.length, claim);
     if (position > 0) {
-      claim.buffer.putUint8Array(claim.offset, bytes);
+      claim.putUint8Array(0, bytes);
       claim.reservedValue = 0x0123456789abcdefn;
       claim[end]();
     }

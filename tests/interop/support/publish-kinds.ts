@@ -58,7 +58,7 @@ function claim(publication: Publication, message: AtomicBuffer, length: number):
   const bufferClaim = new BufferClaim();
   const result = publication.tryClaim(length, bufferClaim);
   if (result > 0) {
-    bufferClaim.buffer.putUint8Array(bufferClaim.offset, message.bytes.subarray(0, length));
+    bufferClaim.putUint8Array(0, message.bytes.subarray(0, length));
     bufferClaim.commit();
   }
   return result;

@@ -122,7 +122,7 @@ const killInClaim = publicationAction('kill client in a claim', 0.15, (publisher
     return undefined;
   }
   model.append(result, length, ++simulation.messageCount, 'orphaned');
-  claimHolder.buffer.setMemory(claimHolder.offset - 32, 32, 0);
+  claimHolder.uncheckedBuffer.setMemory(claimHolder.uncheckedOffset - 32, 32, 0);
   client.kill();
   return `length=${length} position=${result}`;
 });

@@ -42,7 +42,7 @@ export class Publisher {
   /** Commits or aborts a claim. */
   finish({ claim, entry }: OpenClaim, commits: boolean): string {
     if (commits) {
-      fillPattern(claim.buffer.bytes, claim.offset, entry.length, entry.messageNumber);
+      fillPattern(claim.uncheckedBuffer.bytes, claim.uncheckedOffset, entry.length, entry.messageNumber);
       claim.reservedValue = BigInt(entry.messageNumber);
       claim.commit();
       entry.state = 'committed';

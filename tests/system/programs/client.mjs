@@ -125,7 +125,7 @@ const operations = {
     const claim = new BufferClaim();
     const position = await untilAccepted(publication, () => publication.tryClaim(length, claim));
     claim.reservedValue = reservedValueOf(publisher, index);
-    claim.buffer.setMemory(claim.offset, length >> 1, 0xee);
+    claim.uncheckedBuffer.setMemory(claim.uncheckedOffset, length >> 1, 0xee);
     claims.push({ claim, publisher, index });
     return position;
   },
@@ -135,13 +135,13 @@ const operations = {
     const { publication } = resources.get(handle);
     const claim = new BufferClaim();
     const position = await untilAccepted(publication, () => publication.tryClaim(length, claim));
-    claim.buffer.setMemory(claim.offset - HEADER_LENGTH, HEADER_LENGTH, 0);
+    claim.uncheckedBuffer.setMemory(claim.uncheckedOffset - HEADER_LENGTH, HEADER_LENGTH, 0);
     return position;
   },
 
   commitClaims: () => {
     for (const { claim, publisher, index } of claims.splice(0)) {
-      fillMessage(claim.buffer.bytes, claim.offset, claim.length, publisher, index);
+      fillMessage(claim.uncheckedBuffer.bytes, claim.uncheckedOffset, claim.length, publisher, index);
       claim.commit();
     }
   },

@@ -57,7 +57,7 @@ async function openAll() {
   const [claim, exclusiveClaim] = [new BufferClaim(), new BufferClaim()];
   publication.tryClaim(100, claim);
   exclusive.tryClaim(100, exclusiveClaim);
-  const bytes = claim.buffer.bytes.subarray(claim.offset, claim.offset + 100);
+  const bytes = claim.uncheckedBuffer.bytes.subarray(claim.uncheckedOffset, claim.uncheckedOffset + 100);
   const reader = aeron.countersReader;
   const values = reader.valuesBuffer;
   const logs = [publication.logBuffers, exclusive.logBuffers, image.logBuffers];

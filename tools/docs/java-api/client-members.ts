@@ -147,8 +147,14 @@ export const CLIENT_CLASSES: readonly ClassMap[] = [
   {
     java: 'io.aeron.logbuffer.BufferClaim',
     ours: 'client:BufferClaim',
-    same: 'buffer offset length headerType flags reservedValue putBytes() commit() abort()',
-    other: [['wrap', '{client:Publication.tryClaim} wraps the claim.']],
+    same: 'length headerType flags reservedValue putBytes() commit() abort()',
+    other: [
+      ['wrap', '{client:Publication.tryClaim} wraps the claim.'],
+      [
+        'buffer offset',
+        'Write with methods such as {putInt32} and {putUtf8}, which check the bounds, and count from the start of the message. {uncheckedBuffer} and {uncheckedOffset} are for encoders. That buffer is the whole term, and not only the frame.',
+      ],
+    ],
   },
   {
     java: 'io.aeron.FragmentAssembler',

@@ -294,6 +294,7 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
         'offer tryClaim',
         'Between two leaders they return `NOT_CONNECTED`, so `CLOSED` is final. An array of parts needs no free slot for the header.',
       ],
+      ['tryClaim', 'The claim begins behind the session header, so do not add {SESSION_HEADER_LENGTH} to an offset.'],
       [
         'sendKeepAlive sendAdminRequestToTakeASnapshot',
         'They return false between two leaders and at the maximum position, where Java may throw.',
@@ -338,6 +339,10 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
         'onStart onTakeSnapshot',
         "A service must not block, so {onStart} iterates over the snapshot's messages, and {onTakeSnapshot} returns them.",
       ],
+      [
+        'onSessionMessage',
+        'It gets copies of the message and of its header, so the session header is not in front of the message.',
+      ],
       ['onNewLeadershipTermEvent', '{onNewLeadershipTerm}'],
     ],
   },
@@ -348,7 +353,7 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
     other: [
       ['getClientSession closeClientSession', '{session}, {closeSession}'],
       ['clientSessions forEachClientSession', '{sessions}'],
-      ['tryClaim', '{claim}'],
+      ['tryClaim', '{claim} lends a buffer with only the message, and copies it when the function has returned.'],
       [
         'idleStrategy',
         'Drop the retry loop. {offer}, {scheduleTimer} and {cancelTimer} queue their work, and return nothing.',

@@ -60,6 +60,8 @@ describe.each<[string, 'concurrent' | 'exclusive', position: number, maxPerCall:
       'a claim',
       () => {
         if (publication.tryClaim(32, claim) > 0) {
+          claim.putBytes(buffer, 0, 16).putInt32(16, 1);
+          claim.putInt64(24, 1);
           claim.commit();
         }
       },

@@ -21,83 +21,180 @@ const NO_CLAIM = AtomicBuffer.allocate(0);
 /**
  * The space for one message that `Publication.tryClaim` has reserved.
  *
- * `buffer` is the whole term, so that claiming allocates nothing. Write only the `length` bytes from `offset` on.
- * `putBytes` checks the range; direct writes to `buffer` are not checked against it.
+ * Write the message with the `put` methods. Their offsets count from the start of the message, need no alignment, and
+ * numbers are little-endian. A write that does not lie within the `length` bytes throws a RangeError and changes
+ * nothing. The claim then stays active, so abort it.
  *
  * @source aeron-client/BufferClaim
  */
 export class BufferClaim {
-  /** The term buffer. An empty buffer when nothing is claimed. */
-  buffer: AtomicBuffer = NO_CLAIM;
-  /** Start of the payload in `buffer`, in bytes. */
-  offset = 0;
-  /** Length of the payload in bytes. */
-  length = 0;
   /** @internal Wakes the consumers of the publication. */
   waitQueue: WaitQueue = NO_WAIT_QUEUE;
+  // A buffer that ends with the claim would check the bounds by itself, but each claim would have to allocate one.
+  #buffer: AtomicBuffer = NO_CLAIM;
+  #frameOffset = 0;
+  #offset = 0;
+  #length = 0;
 
   /** Points the claim to a frame. Called by publications. @internal */
   wrap(buffer: AtomicBuffer, frameOffset: number, frameLength: number): void {
-    this.buffer = buffer;
-    this.offset = frameOffset + HEADER_LENGTH;
-    this.length = frameLength - HEADER_LENGTH;
+    this.#buffer = buffer;
+    this.#frameOffset = frameOffset;
+    this.#offset = frameOffset + HEADER_LENGTH;
+    this.#length = frameLength - HEADER_LENGTH;
+  }
+
+  /** Writes the header of a higher protocol, and leaves only the bytes behind it to the application. @internal */
+  putPrefix(prefix: AtomicBuffer): void {
+    this.putBytes(prefix, 0, prefix.capacity);
+    this.#offset += prefix.capacity;
+    this.#length -= prefix.capacity;
+  }
+
+  /** Length of the message in bytes. 0 when nothing is claimed. */
+  get length(): number {
+    return this.#length;
+  }
+
+  /**
+   * The whole term, for an encoder that needs a buffer. An empty buffer when nothing is claimed.
+   *
+   * **Nothing checks that a write stays within the claim, and one that does not can stop the stream for good.** Write
+   * only the `length` bytes from `uncheckedOffset` on. `uncheckedBuffer.slice(uncheckedOffset, length)` returns a
+   * buffer with those bounds, but allocates.
+   */
+  get uncheckedBuffer(): AtomicBuffer {
+    return this.#buffer;
+  }
+
+  /** Start of the message in `uncheckedBuffer`, in bytes. */
+  get uncheckedOffset(): number {
+    return this.#offset;
   }
 
   /** Whether space is claimed, and neither committed nor aborted yet. */
   get isActive(): boolean {
-    return this.buffer !== NO_CLAIM;
+    return this.#buffer !== NO_CLAIM;
   }
 
   /** Fragment flags: 0x80 begins a message, 0x40 ends it. A message in one frame has both. */
   get flags(): number {
-    return this.buffer.getUint8(this.offset - HEADER_LENGTH + FLAGS_OFFSET);
+    return this.#buffer.getUint8(this.#frameOffset + FLAGS_OFFSET);
   }
 
   /** Replaces the initial flags, 0xC0. */
   set flags(value: number) {
-    this.buffer.putUint8(this.offset - HEADER_LENGTH + FLAGS_OFFSET, value);
+    this.#buffer.putUint8(this.#frameOffset + FLAGS_OFFSET, value);
   }
 
   /** Frame type; 1 for data. */
   get headerType(): number {
-    return this.buffer.getUint16(this.offset - HEADER_LENGTH + TYPE_OFFSET);
+    return this.#buffer.getUint16(this.#frameOffset + TYPE_OFFSET);
   }
 
   /** Replaces the frame type. 0 makes the frame padding, which subscribers skip. */
   set headerType(value: number) {
-    this.buffer.putUint16(this.offset - HEADER_LENGTH + TYPE_OFFSET, value);
+    this.#buffer.putUint16(this.#frameOffset + TYPE_OFFSET, value);
   }
 
   /** A 64-bit value that subscribers find in the frame's header. 0 unless set. */
   get reservedValue(): bigint {
-    return this.buffer.getBigInt64(this.offset - HEADER_LENGTH + RESERVED_VALUE_OFFSET);
+    return this.#buffer.getBigInt64(this.#frameOffset + RESERVED_VALUE_OFFSET);
   }
 
   /** Sets the reserved value. */
   set reservedValue(value: bigint) {
-    this.buffer.putBigInt64(this.offset - HEADER_LENGTH + RESERVED_VALUE_OFFSET, value);
+    this.#buffer.putBigInt64(this.#frameOffset + RESERVED_VALUE_OFFSET, value);
   }
 
-  /** Copies bytes to the start of the payload. @throws RangeError when `length` exceeds the claim. */
+  /** Writes the low 8 bits of `value`. */
+  putUint8(offset: number, value: number): void {
+    this.#buffer.view.setUint8(this.#locate(offset, 1), value);
+  }
+
+  /** Writes the low 8 bits of `value`. */
+  putInt8(offset: number, value: number): void {
+    this.#buffer.view.setInt8(this.#locate(offset, 1), value);
+  }
+
+  /** Writes the low 16 bits of `value`. */
+  putUint16(offset: number, value: number): void {
+    this.#buffer.view.setUint16(this.#locate(offset, 2), value, true);
+  }
+
+  /** Writes the low 16 bits of `value`. */
+  putInt16(offset: number, value: number): void {
+    this.#buffer.view.setInt16(this.#locate(offset, 2), value, true);
+  }
+
+  /** Writes the low 32 bits of `value`. */
+  putUint32(offset: number, value: number): void {
+    this.#buffer.view.setUint32(this.#locate(offset, 4), value, true);
+  }
+
+  /** Writes the low 32 bits of `value`. */
+  putInt32(offset: number, value: number): void {
+    this.#buffer.view.setInt32(this.#locate(offset, 4), value, true);
+  }
+
+  /** Writes a 32-bit floating-point number. */
+  putFloat32(offset: number, value: number): void {
+    this.#buffer.view.setFloat32(this.#locate(offset, 4), value, true);
+  }
+
+  /** Writes a 64-bit floating-point number. */
+  putFloat64(offset: number, value: number): void {
+    this.#buffer.view.setFloat64(this.#locate(offset, 8), value, true);
+  }
+
+  /** Writes an integer as an int64, exact up to 2^53. */
+  putInt64(offset: number, value: number): void {
+    this.#buffer.putInt64Unaligned(this.#locate(offset, 8), value);
+  }
+
+  /** Writes all 64 bits of an integer. */
+  putBigInt64(offset: number, value: bigint): void {
+    this.#buffer.putBigInt64(this.#locate(offset, 8), value);
+  }
+
+  /** Writes a string as ASCII, with `?` for other characters. @returns the number of bytes written. */
+  putAscii(offset: number, value: string): number {
+    return this.#buffer.putAscii(this.#locate(offset, value.length), value);
+  }
+
+  /**
+   * Writes a string as UTF-8, which takes `Buffer.byteLength(value)` bytes. It allocates.
+   *
+   * @returns the number of bytes written.
+   * @cold
+   */
+  putUtf8(offset: number, value: string): number {
+    const bytes = new TextEncoder().encode(value);
+    this.putUint8Array(offset, bytes);
+    return bytes.length;
+  }
+
+  /** Copies bytes from a Uint8Array or Buffer. */
+  putUint8Array(offset: number, source: Uint8Array, sourceOffset = 0, length = source.length - sourceOffset): void {
+    this.#buffer.putUint8Array(this.#locate(offset, length), source, sourceOffset, length);
+  }
+
+  /** Copies bytes to the start of the message. */
   putBytes(source: AtomicBuffer | Uint8Array, sourceOffset: number, length: number): this {
-    if (!(length <= this.length)) {
-      throwTooLong(length, this.length);
-    }
     if (source instanceof AtomicBuffer) {
-      source.boundsCheck(sourceOffset, length);
-      this.buffer.putBytes(this.offset, source, sourceOffset, length);
+      this.#buffer.putBytes(this.#locate(0, length), source, sourceOffset, length);
     } else {
-      this.buffer.putUint8Array(this.offset, source, sourceOffset, length);
+      this.#buffer.putUint8Array(this.#locate(0, length), source, sourceOffset, length);
     }
     return this;
   }
 
-  /** Publishes the message and ends the claim. */
+  /** Publishes the message and ends the claim. @throws AeronError INVALID_ARGUMENT if the claim is not active. */
   commit(): void {
     this.#finish();
   }
 
-  /** Drops the message and ends the claim. Subscribers skip its space in the stream. */
+  /** Drops the message and ends the claim. Subscribers skip its space in the stream. @throws as `commit`. */
   abort(): void {
     if (this.isActive) {
       this.headerType = PADDING_TYPE;
@@ -107,7 +204,7 @@ export class BufferClaim {
 
   /** Text for logs, without the payload. @cold */
   toString(): string {
-    return `BufferClaim{isActive=${this.isActive} offset=${this.offset} length=${this.length}}`;
+    return `BufferClaim{isActive=${this.isActive} length=${this.#length}}`;
   }
 
   /** Text for `console.log`. @cold */
@@ -115,20 +212,30 @@ export class BufferClaim {
     return this.toString();
   }
 
+  /** Returns the offset in the term of a range of the message. Each write passes here. */
+  #locate(offset: number, length: number): number {
+    if (
+      !((offset | 0) === offset && (length | 0) === length && (offset | length) >= 0 && offset + length <= this.#length)
+    ) {
+      throwOutsideClaim(offset, length, this.#length);
+    }
+    return this.#offset + offset;
+  }
+
   #finish(): void {
     if (!this.isActive) {
       throwNotActive();
     }
-    storeInt32Release(this.buffer.int32, (this.offset - HEADER_LENGTH) >> 2, this.length + HEADER_LENGTH);
-    this.buffer = NO_CLAIM;
-    this.offset = 0;
-    this.length = 0;
+    storeInt32Release(this.#buffer.int32, this.#frameOffset >> 2, this.#offset + this.#length - this.#frameOffset);
+    this.#buffer = NO_CLAIM;
+    this.#offset = 0;
+    this.#length = 0;
     this.waitQueue.signal();
   }
 }
 
-function throwTooLong(length: number, claimed: number): never {
-  throw new RangeError(`message is longer than its claim: length=${length} claimed=${claimed}`);
+function throwOutsideClaim(offset: number, length: number, claimed: number): never {
+  throw new RangeError(`the write is not within its claim: offset=${offset} length=${length} claimed=${claimed}`);
 }
 
 function throwNotActive(): never {

@@ -299,7 +299,7 @@ describe.each<Kind>(['concurrent', 'exclusive'])('a %s publication', (kind) => {
       const claim = new BufferClaim();
       expect(publication.tryClaim(10, claim)).toBe(64);
       expect(claim).toMatchObject({ length: 10, isActive: true, flags: 0xc0, headerType: 1 });
-      claim.buffer.putAscii(claim.offset, '0123456789');
+      claim.putAscii(0, '0123456789');
       expect(fixture.read()).toEqual([]);
       claim.reservedValue = 3n - 2n ** 63n;
       expect(claim.reservedValue).toBe(3n - 2n ** 63n);
@@ -337,7 +337,7 @@ describe.each<Kind>(['concurrent', 'exclusive'])('a %s publication', (kind) => {
       claim.commit();
       expect(() => claim.commit()).toThrow(expect.objectContaining({ code: 'INVALID_ARGUMENT' }));
       expect(() => claim.abort()).toThrow('no active claim');
-      expect(() => claim.buffer.putInt32(claim.offset, 1)).toThrow(RangeError);
+      expect(() => claim.uncheckedBuffer.putInt32(claim.uncheckedOffset, 1)).toThrow(RangeError);
     });
 
     it('accepts length 0, and returns ADMIN_ACTION at the end of a term', () => {

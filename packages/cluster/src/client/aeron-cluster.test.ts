@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What Java's documentation and tests expect of a class with this name. */
 import { AERON_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
-import { CLOSED, MAX_POSITION_EXCEEDED, NOT_CONNECTED } from '@aeron/client';
+import { BufferClaim, CLOSED, MAX_POSITION_EXCEEDED, NOT_CONNECTED } from '@aeron/client';
 import { ScriptedMember } from '../testing/scripted-peers.ts';
 import { AeronCluster } from './aeron-cluster.ts';
 import type { EgressListener } from './egress-stream.ts';
@@ -35,6 +35,19 @@ async function connected(listener: Partial<EgressListener> = {}, isAeronSupplied
 }
 
 describe('an AeronCluster', () => {
+  it('lets a claim reach only the message, and leaves no claim open after a bad length', async () => {
+    const { stage, member, cluster } = await connected();
+    const claim = new BufferClaim();
+    expect(() => cluster.tryClaim(-1, claim)).toThrow('length=-1');
+    await stage.until(() => cluster.tryClaim(5, claim) > 0);
+    expect(() => claim.putUtf8(0, 'Grüße')).toThrow('length=7 claimed=5');
+    expect(() => claim.putInt32(-4, 0)).toThrow(RangeError);
+    claim.putAscii(0, 'hello');
+    claim.commit();
+    await stage.until(() => member.texts.length > 0);
+    expect(member.texts).toEqual(['hello']);
+  });
+
   it.each([false, true])(
     'ends with its session, and so does its own client: isAeronSupplied=%s',
     async (isSupplied) => {

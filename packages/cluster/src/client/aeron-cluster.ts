@@ -31,7 +31,8 @@ import {
   SessionCloseRequestFlyweight,
   SessionKeepAliveFlyweight,
 } from '@aeron/codecs/internal-cluster';
-import { AeronError, AtomicBuffer, StateMachine } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, checkArgument, StateMachine } from '@aeron/core/internal';
+import { CLAIM_LENGTH } from '../protocol/bounded-buffers.ts';
 import { checkLength, type MemberRequest, memberRequestFields } from '../protocol/member-request.ts';
 import { MessageWriter } from '../protocol/message-writer.ts';
 import { newSessionHeader, offerWithHeader, QUERY_MARK, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
@@ -110,7 +111,7 @@ function siblingsOf(aeron: Aeron, { channels, settings }: ClusterClientConfig): 
  * @source aeron-cluster/AeronCluster
  */
 export class AeronCluster {
-  /** The bytes in front of each message. After `tryClaim`, write the message behind them. */
+  /** The bytes that the client puts in front of each message. */
   static readonly SESSION_HEADER_LENGTH = SESSION_HEADER_LENGTH;
 
   readonly aeron: Aeron;
@@ -271,19 +272,21 @@ export class AeronCluster {
   }
 
   /**
-   * Claims space for a message.
+   * Claims space for a message. The claim covers only the message, and not the session's header in front of it.
    *
-   * @param length of the message in bytes. Write it from `claim.offset + SESSION_HEADER_LENGTH` on.
+   * @param length of the message in bytes. Together with the header, it must fit into one frame.
    * @returns as `offer`.
+   * @throws AeronError INVALID_ARGUMENT for a length out of bounds.
    */
   tryClaim(length: number, claim: BufferClaim): number {
     if (this.config.settings.readsStandby) {
       throw onlyQueries();
     }
+    checkArgument('length', length, CLAIM_LENGTH);
     return this.#offer((publication) => {
       const result = publication.tryClaim(SESSION_HEADER_LENGTH + length, claim);
       if (result > 0) {
-        claim.putBytes(this.#header.buffer, 0, SESSION_HEADER_LENGTH);
+        claim.putPrefix(this.#header.buffer);
       }
       return result;
     });

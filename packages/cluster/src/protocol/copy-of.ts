@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { MessageBytes, MessageParts } from '@aeron/client';
 import { DirectBufferVector } from '@aeron/client/low-level';
+import { checkMessageRange } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, refuseSecondCopy } from '@aeron/core/internal';
 
 /** Copies a message that has to wait, because its owner may change the bytes meanwhile. */
 export function copyOf(message: MessageBytes | MessageParts, offset = 0, length?: number): Uint8Array {
   const bytes = viewOf(message);
+  checkMessageRange(bytes, offset, length ?? bytes.length - offset);
   // `slice` is avoided, because on a Buffer it shares the memory instead of copying it.
   return new Uint8Array(bytes.subarray(offset, length === undefined ? undefined : offset + length));
 }
@@ -17,14 +19,17 @@ export function copyOf(message: MessageBytes | MessageParts, offset = 0, length?
  */
 export function viewOf(message: MessageBytes | MessageParts): Uint8Array {
   return Array.isArray(message)
-    ? Buffer.concat((message as MessageParts).map(copyOfPart))
+    ? Buffer.concat((message as MessageParts).map(bytesOfPart))
     : bytesOf(message as MessageBytes);
 }
 
-function copyOfPart(part: MessageParts[number]): Uint8Array {
-  return part instanceof DirectBufferVector
-    ? bytesOf(part.buffer).slice(part.offset, part.offset + part.length)
-    : bytesOf(part);
+function bytesOfPart(part: MessageParts[number]): Uint8Array {
+  if (!(part instanceof DirectBufferVector)) {
+    return bytesOf(part);
+  }
+  const bytes = bytesOf(part.buffer);
+  checkMessageRange(bytes, part.offset, part.length);
+  return bytes.subarray(part.offset, part.offset + part.length);
 }
 
 function bytesOf(message: MessageBytes): Uint8Array {

@@ -7,7 +7,7 @@ import { CLUSTER_SCHEMA, SessionMessageHeaderFlyweight } from '@aeron/codecs/int
 import { AtomicBuffer } from '@aeron/core/internal';
 import { copyOf } from './copy-of.ts';
 
-/** Bytes that precede each application message. After `tryClaim`, write the message after them. */
+/** Bytes that precede each application message. */
 export const SESSION_HEADER_LENGTH: number = SessionMessageHeaderFlyweight.computeLength();
 
 /** The bytes that a message takes in the log in addition to its payload. */

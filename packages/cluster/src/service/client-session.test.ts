@@ -16,7 +16,6 @@ function usedLength(): number {
 function dependenciesOf(more: Partial<EgressDependencies>): EgressDependencies {
   return {
     state: { leadershipTermId: 0, time: Date.now() },
-    claims: { checkNotWriting() {} },
     tap: { onOutput() {} },
     hold: { failedPosition: -1 },
     maxWaitingLength: Number.POSITIVE_INFINITY,

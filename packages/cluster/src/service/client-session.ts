@@ -50,7 +50,7 @@ export class ClientSession {
     this.id = info.clusterSessionId;
     this.responseStreamId = info.responseStreamId;
     this.responseChannel = info.responseChannel;
-    this.encodedPrincipal = info.encodedPrincipal;
+    this.encodedPrincipal = new Uint8Array(info.encodedPrincipal); // a copy, because the original goes into snapshots
     this.#egress = egress;
   }
 
@@ -97,9 +97,11 @@ export class ClientSession {
   }
 
   /**
-   * Like `send`, but `write` puts the `length` bytes of the message in place. This is Java Aeron's `tryClaim`, and
-   * it never needs a retry. `write` is called once on every member. The message is copied only if it has to wait, or is
-   * longer than a frame.
+   * Like `send`, but `write` puts the `length` bytes of the message into a buffer that the container lends. This is
+   * Java Aeron's `tryClaim`, and it never needs a retry. `write` is called once on every member.
+   *
+   * @throws what `write` throws; AeronError INVALID_ARGUMENT for a length beyond 16 MiB, CLUSTER_CALL_NOT_ALLOWED
+   * inside another claim.
    */
   claim(length: number, write: ClaimWriter): void {
     this.#egress.claim(length, write);
@@ -283,8 +285,7 @@ export class SessionEgress {
   }
 
   send(message: MessageBytes | MessageParts, offset = 0, length?: number): void {
-    const { claims, tap } = this.#dependencies;
-    claims.checkNotWriting();
+    const { tap } = this.#dependencies;
     const isBuffer = message instanceof AtomicBuffer;
     const bytes = isBuffer ? message.bytes : viewOf(message);
     tap.onOutput('send', this.#info.clusterSessionId, bytes, offset, length);
@@ -387,16 +388,7 @@ export class SessionEgress {
   }
 
   claim(length: number, write: ClaimWriter): void {
-    const { claims, tap, state } = this.#dependencies;
-    claims.checkNotWriting();
-    this.#sendBatch();
-    const maySend = this.#waiting.length === 0 && !this.#dependencies.hold.isHolding;
-    this.#setTermIdAndTimestamp(state.leadershipTermId, state.timeExact ?? state.time);
-    const tapped = tap.claimWriter('send', this.#info.clusterSessionId, length, write);
-    const unsent = claims.write(maySend ? this.#publication : undefined, this.#header, length, tapped);
-    if (unsent !== undefined && this.#isLeader) {
-      this.#deliver(unsent.bytes, 0, length);
-    }
+    this.send(this.#dependencies.claims.write(length, write), 0, length);
   }
 
   /** Sends queued messages until the client applies back pressure. @returns the work count. */

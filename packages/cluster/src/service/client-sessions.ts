@@ -13,6 +13,8 @@ import type { ModuleLink } from './module-link.ts';
 const UNBATCHED_COUNT = 4;
 
 interface Entry {
+  /** The container relies only on these fields, because the service can change those of `session`. */
+  readonly info: ClientSessionInfo;
   readonly session: ClientSession;
   readonly egress: SessionEgress;
 }
@@ -66,7 +68,7 @@ export class ClientSessions {
    * session are gathered, until `endRun`. So they never wait for the entry of another session.
    */
   continueRun(clusterSessionId: number): ClientSession | undefined {
-    if (this.#run?.session.id !== clusterSessionId) {
+    if (this.#run?.info.clusterSessionId !== clusterSessionId) {
       this.endRun();
       this.#run = this.#entries.get(clusterSessionId);
     } else if (++this.#runCount === UNBATCHED_COUNT) {
@@ -83,15 +85,25 @@ export class ClientSessions {
     this.#runCount = 0;
   }
 
-  /** Yields the sessions in the order of their ids. They are sorted only here, so that opening one stays cheap. */
+  /** Yields the sessions in the order of their ids. */
   *values(): Generator<ClientSession, void> {
+    for (const { session } of this.#sorted()) {
+      yield session;
+    }
+  }
+
+  /** Returns what the log says about each session, in the order of their ids. */
+  infos(): ClientSessionInfo[] {
+    return Array.from(this.#sorted(), ({ info }) => info);
+  }
+
+  /** The sessions are sorted only here, so that opening one stays cheap. */
+  #sorted(): Iterable<Entry> {
     if (!this.#isSorted) {
       this.#entries = new Map([...this.#entries].sort(([a], [b]) => a - b));
       this.#isSorted = true;
     }
-    for (const { session } of this.#entries.values()) {
-      yield session;
-    }
+    return this.#entries.values();
   }
 
   /** @throws AeronError if there is a session with this id. */
@@ -103,7 +115,7 @@ export class ClientSessions {
     const gateway = this.#entries.get(gatewayIdOf(info) ?? NULL_VALUE);
     const egress = new SessionEgress(this.#egressDependencies, info, gateway?.egress);
     const session = new ClientSession(info, egress);
-    this.#entries.set(clusterSessionId, { session, egress });
+    this.#entries.set(clusterSessionId, { info, session, egress });
     this.#isSorted &&= clusterSessionId > this.#highestId;
     this.#highestId = Math.max(this.#highestId, clusterSessionId);
     return session;

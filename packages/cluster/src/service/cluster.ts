@@ -199,12 +199,14 @@ export class Cluster {
   }
 
   /**
-   * Like `offer`, but `write` puts the `length` bytes of the message in place. This is Java Aeron's `tryClaim`, and
-   * it never needs a retry.
+   * Like `offer`, but `write` puts the `length` bytes of the message into a buffer that the container lends. This is
+   * Java Aeron's `tryClaim`, and it never needs a retry.
+   *
+   * @throws as `offer`, and what `write` throws; AeronError CLUSTER_CALL_NOT_ALLOWED inside another claim.
    */
   claim(length: number, write: ClaimWriter): void {
     this.#callbacks.requireEntry('claim');
-    this.#link.claim(length, this.#tap.claimWriter('offer', -1, length, write));
+    this.offer(this.#link.claims.write(length, write), 0, length);
   }
 
   /**

@@ -101,7 +101,9 @@ export interface ClusteredService {
    *
    * @param session undefined for a message that a service has sent by `cluster.offer`.
    * @param timestamp when the leader has received the message, in the unit `cluster.timeUnit`.
-   * @param buffer valid only during the call, from `offset` on for `length` bytes.
+   * @param buffer a copy of the message, which has `length` bytes from `offset` on. It is valid only during the call.
+   * An access beyond the message throws a RangeError.
+   * @param header a copy of the frame's header, without a `context`.
    */
   onSessionMessage(
     session: ClientSession | undefined,

@@ -29,6 +29,7 @@ import {
   toError,
 } from '@aeron/core/internal';
 import { type AppVersionRule, acceptsAppVersion, hasOtherRules } from '../config/versions.ts';
+import { BoundedBuffers } from '../protocol/bounded-buffers.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { isSessionMessage, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import type { LogState } from '../state/service-log-state.ts';
@@ -66,6 +67,7 @@ export class LogEntries {
   snapshotRequest: SnapshotRequest | undefined;
   readonly versions: VersionWatch;
   readonly #dependencies: LogEntriesDependencies;
+  readonly #buffers = new BoundedBuffers();
   readonly #message = new SessionMessageHeaderFlyweight();
   readonly #router: SbeRouter<typeof CLUSTER_SCHEMA.messages, Header>;
 
@@ -114,14 +116,15 @@ export class LogEntries {
     // An entry of a typed service is already a batch of calls, with one answer.
     const session =
       service.hasTypedCalls === true ? sessions.get(clusterSessionId) : sessions.continueRun(clusterSessionId);
-    const payloadOffset = offset + SESSION_HEADER_LENGTH;
     const payloadLength = length - SESSION_HEADER_LENGTH;
+    const payload = this.#buffers.copyOf(buffer, offset + SESSION_HEADER_LENGTH, payloadLength);
+    const headerCopy = this.#buffers.copyOfHeader(header);
     meter.onMessage(session, payloadLength);
-    tap.onEntry('onSessionMessage', session?.id ?? -1, buffer.bytes, payloadOffset, payloadLength);
+    tap.onEntry('onSessionMessage', session?.id ?? -1, payload.bytes, 0, payloadLength);
     callbacks.applyTapped(
       'onSessionMessage',
-      () => service.onSessionMessage(session, timestamp, buffer, payloadOffset, payloadLength, header),
-      () => service.onSkippedMessage?.(session, buffer, payloadOffset, payloadLength),
+      () => service.onSessionMessage(session, timestamp, payload, 0, payloadLength, headerCopy),
+      () => service.onSkippedMessage?.(session, payload, 0, payloadLength),
     );
   }
 

@@ -21,7 +21,7 @@ import { AnswerHold } from '../divergence/answer-hold.ts';
 import type { ServiceDigest } from '../divergence/service-digest.ts';
 import { copyOf } from '../protocol/copy-of.ts';
 import { newSessionHeader, offerWithHeader, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
-import { Claims, type ClaimWriter } from './claims.ts';
+import { Claims } from './claims.ts';
 
 /** The buffer length that is enough for any request. The longest request is a cost report for 256 sessions. */
 const REQUEST_LENGTH = 8192;
@@ -67,7 +67,6 @@ export class ModuleLink {
 
   /** Sends a message of the service to the log. The consensus module adds leadership term and time. */
   offer(bytes: Uint8Array, offset: number, length: number): void {
-    this.claims.checkNotWriting();
     const { maxMessageLength } = this;
     if (length > maxMessageLength) {
       throw new AeronError(
@@ -78,14 +77,6 @@ export class ModuleLink {
     if (!(this.isFlushed && this.#isTaken(offerWithHeader(this.#header, this.#publication, bytes, offset, length)))) {
       const copy = copyOf(bytes, offset, length);
       this.#waiting.push(() => offerWithHeader(this.#header, this.#publication, copy));
-    }
-  }
-
-  claim(length: number, write: ClaimWriter): void {
-    const maySend = this.isFlushed && SESSION_HEADER_LENGTH + length <= this.maxLogMessageLength;
-    const unsent = this.claims.write(maySend ? this.#publication : undefined, this.#header, length, write);
-    if (unsent !== undefined) {
-      this.offer(unsent.bytes, 0, length);
     }
   }
 

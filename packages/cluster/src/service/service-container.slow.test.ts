@@ -234,7 +234,7 @@ describe('a service container', () => {
         service.cluster?.claim(5, (buffer, offset) => buffer.bytes.set(Buffer.from('claim'), offset));
         service.cluster?.offer('x'.repeat(5000));
         expect(() => service.cluster?.offer(new Uint8Array(20_000))).toThrow('maxMessageLength');
-        expect(() => service.cluster?.claim(1, () => service.cluster?.offer('inner'))).toThrow(
+        expect(() => service.cluster?.claim(1, () => service.cluster?.claim(1, () => {}))).toThrow(
           expect.objectContaining({
             code: 'CLUSTER_CALL_NOT_ALLOWED',
             message: expect.stringContaining('inside a claim'),
@@ -253,7 +253,7 @@ describe('a service container', () => {
     module.openSession(3, 'aeron:ipc');
     service.onText = (text) => {
       const session = service.cluster?.session(3);
-      expect(() => session?.claim(8, () => session.send('inner'))).toThrow(
+      expect(() => session?.claim(8, () => session.claim(1, () => {}))).toThrow(
         expect.objectContaining({
           code: 'CLUSTER_CALL_NOT_ALLOWED',
           message: expect.stringContaining('inside a claim'),

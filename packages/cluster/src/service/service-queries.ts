@@ -9,6 +9,7 @@ import {
   ValidationResultFlyweight,
 } from '@aeron/codecs/internal-cluster';
 import { AtomicBuffer } from '@aeron/core/internal';
+import { BoundedBuffers } from '../protocol/bounded-buffers.ts';
 import type { LogEntriesDependencies } from './log-entries.ts';
 
 export type QueryDependencies = Pick<LogEntriesDependencies, 'service' | 'callbacks' | 'meter' | 'sessions' | 'state'>;
@@ -22,6 +23,7 @@ export type QueryDependencies = Pick<LogEntriesDependencies, 'service' | 'callba
  */
 export class ServiceQueries {
   readonly #dependencies: QueryDependencies & Pick<LogEntriesDependencies, 'link'>;
+  readonly #buffers = new BoundedBuffers();
   readonly #chunks: Uint8Array[] = [];
 
   constructor(dependencies: QueryDependencies & Pick<LogEntriesDependencies, 'link'>) {
@@ -40,7 +42,9 @@ export class ServiceQueries {
     const session = sessions.get(query.clusterSessionId);
     meter.onQuery(session, query.queryId, payloadLength);
     if (session !== undefined) {
-      callbacks.attempt('onQuery', () => service.onQuery?.(session, buffer, payloadOffset, payloadLength));
+      callbacks.attempt('onQuery', () =>
+        service.onQuery?.(session, this.#buffers.copyOf(buffer, payloadOffset, payloadLength), 0, payloadLength),
+      );
     }
     return true;
   }

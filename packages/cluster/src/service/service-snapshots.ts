@@ -207,10 +207,7 @@ export class ServiceSnapshots {
    */
   #head(): Omit<NewSnapshot, 'bodyLengths' | 'writeBody'> {
     const { config, files, sessions, state } = this.#dependencies;
-    const entries = Array.from(sessions.values(), (session): SnapshotEntry => {
-      const { id: clusterSessionId, responseStreamId, responseChannel, encodedPrincipal } = session;
-      return ['ClientSession', { clusterSessionId, responseStreamId, responseChannel, encodedPrincipal }];
-    });
+    const entries = sessions.infos().map((info): SnapshotEntry => ['ClientSession', info]);
     return {
       owner: 'service',
       channel: config.snapshotChannel,

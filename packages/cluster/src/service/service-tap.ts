@@ -4,7 +4,6 @@ import type { MessageBytes, MessageParts } from '@aeron/client';
 import { AeronError } from '@aeron/core/internal';
 import { viewOf } from '../protocol/copy-of.ts';
 import type { LogState } from '../state/service-log-state.ts';
-import type { ClaimWriter } from './claims.ts';
 import type { DigestBuilder } from './digest-builder.ts';
 import type { CallbackName, OutputKind, ServiceObserver } from './service-observer.ts';
 
@@ -68,17 +67,6 @@ export class ServiceTap {
       this.digests?.onOutput(kind, id, bytes, offset, length);
       this.#observer?.onOutput(kind, id, bytes.subarray(offset, offset + length));
     }
-  }
-
-  /**
-   * Wraps the writer of a claimed message. After the message is written, the wrapper records it as an output, directly
-   * from the claimed buffer.
-   */
-  claimWriter(kind: OutputKind, id: number, length: number, write: ClaimWriter): ClaimWriter {
-    return (buffer, offset) => {
-      write(buffer, offset);
-      this.onOutput(kind, id, buffer.bytes, offset, length);
-    };
   }
 
   /** @returns whether the members vote on the failure. */

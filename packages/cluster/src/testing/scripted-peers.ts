@@ -178,7 +178,7 @@ export class ScriptedModule {
     return this.append('SessionMessageHeader', { leadershipTermId: 0, clusterSessionId, timestamp: ++this.time }, text);
   }
 
-  openSession(clusterSessionId: number, responseChannel = 'aeron:ipc'): number {
+  openSession(clusterSessionId: number, responseChannel = 'aeron:ipc', encodedPrincipal = new Uint8Array(0)): number {
     return this.append('SessionOpenEvent', {
       leadershipTermId: 0,
       correlationId: 1,
@@ -186,7 +186,7 @@ export class ScriptedModule {
       timestamp: ++this.time,
       responseStreamId: 102,
       responseChannel,
-      encodedPrincipal: new Uint8Array(0),
+      encodedPrincipal,
     });
   }
 

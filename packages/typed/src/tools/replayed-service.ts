@@ -239,7 +239,7 @@ export class ReplayedService {
   }
 
   #open(info: ClientSessionInfo): void {
-    const session = new ClientSession({ ...info, encodedPrincipal: info.encodedPrincipal.slice() }, NO_EGRESS);
+    const session = new ClientSession(info, NO_EGRESS);
     this.#sessions.set(session.id, session);
   }
 }

@@ -83,7 +83,7 @@ export class ControlLink {
       } as never);
       const claim = new BufferClaim();
       expect(this.#requests.tryClaim(encodedLength, claim)).toBeGreaterThan(0);
-      claim.buffer.putBytes(claim.offset, this.#buffer, 0, encodedLength);
+      claim.putBytes(this.#buffer, 0, encodedLength);
       return claim;
     });
     for (const claim of claims.reverse()) {

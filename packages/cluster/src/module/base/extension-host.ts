@@ -28,6 +28,7 @@ import type { ConsensusModuleConfig } from '../../config/consensus-module-config
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Effect } from '../../consensus/effects.ts';
 import type { Input } from '../../consensus/inputs.ts';
+import { BoundedBuffers } from '../../protocol/bounded-buffers.ts';
 import { enumNames } from '../../protocol/enum-names.ts';
 import type { ConsensusModuleControl, ConsensusModuleExtension } from './consensus-module-extension.ts';
 import { isForeignMessage } from './consensus-module-extension.ts';
@@ -73,10 +74,11 @@ export class ExtensionHost {
         }
       },
     });
+    const buffers = new BoundedBuffers();
     this.onLogFragment = new ImageFragmentAssembler((buffer, offset, length, header) => {
       try {
         if (isForeignMessage(buffer, offset, length)) {
-          extension.onLogMessage(buffer, offset, length, header);
+          extension.onLogMessage(buffers.copyOf(buffer, offset, length), 0, length, buffers.copyOfHeader(header));
         } else {
           router.route(buffer, offset, length, header.position);
         }

@@ -109,7 +109,9 @@ export class LogPublisher {
   appendTimer(fields: ClusterMessageFields<'TimerEvent'>): number | undefined {
     const position = this.#tryClaim(TimerEventFlyweight.computeLength());
     if (position !== undefined) {
-      new TimerEventFlyweight().wrapAndApplyHeader(this.#claim.buffer, this.#claim.offset).set(fields);
+      new TimerEventFlyweight()
+        .wrapAndApplyHeader(this.#claim.uncheckedBuffer, this.#claim.uncheckedOffset)
+        .set(fields);
       this.#claim.commit();
     }
     return position;
@@ -123,7 +125,10 @@ export class LogPublisher {
   }): number | undefined {
     const logPosition = this.#tryClaim(ClusterActionRequestFlyweight.computeLength());
     if (logPosition !== undefined) {
-      const message = new ClusterActionRequestFlyweight().wrapAndApplyHeader(this.#claim.buffer, this.#claim.offset);
+      const message = new ClusterActionRequestFlyweight().wrapAndApplyHeader(
+        this.#claim.uncheckedBuffer,
+        this.#claim.uncheckedOffset,
+      );
       message.set({ ...fields, logPosition, action: ClusterAction[fields.action] });
       this.#claim.commit();
     }
@@ -133,7 +138,10 @@ export class LogPublisher {
   appendNewTerm(fields: NewTermEntry): number | undefined {
     const logPosition = this.#tryClaim(NewLeadershipTermEventFlyweight.computeLength());
     if (logPosition !== undefined && this.publication !== undefined) {
-      const message = new NewLeadershipTermEventFlyweight().wrapAndApplyHeader(this.#claim.buffer, this.#claim.offset);
+      const message = new NewLeadershipTermEventFlyweight().wrapAndApplyHeader(
+        this.#claim.uncheckedBuffer,
+        this.#claim.uncheckedOffset,
+      );
       const logSessionId = this.publication.sessionId;
       message.set({ ...fields, logPosition, logSessionId, timeUnit: ClusterTimeUnit[fields.timeUnit] });
       this.#claim.commit();

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The buffers that the code of an application gets in a member. Each covers exactly one message, and none is the memory
+ * of a stream. So no write can damage a log: not one beyond the message, and not one after the call has returned.
+ */
+import { Header } from '@aeron/client/internal';
+import { computeMaxMessageLength, DATA_HEADER_BLOCK_LENGTH, TERM_MAX_LENGTH } from '@aeron/codecs/internal';
+import { AtomicBuffer, Expect } from '@aeron/core/internal';
+
+/**
+ * The buffers up to this length are kept, so that short messages allocate nothing. For a longer message, a new view
+ * costs little beside the work on its bytes.
+ */
+const MAX_KEPT_LENGTH = 2048;
+
+/** The lengths of message that a stream can take. */
+export const CLAIM_LENGTH = Expect.integer(0, computeMaxMessageLength(TERM_MAX_LENGTH));
+
+/** All buffers of one instance share their memory, so each is valid until the next one is taken. */
+export class BoundedBuffers {
+  #memory = new ArrayBuffer(MAX_KEPT_LENGTH);
+  #memoryLength = MAX_KEPT_LENGTH;
+  readonly #byLength = new Map<number, AtomicBuffer>();
+  readonly #header = new Header(0, 0);
+  #headerBuffer = AtomicBuffer.allocate(DATA_HEADER_BLOCK_LENGTH);
+
+  /** Returns a buffer of `length` zeros. */
+  zeros(length: number): AtomicBuffer {
+    const buffer = this.#take(length);
+    buffer.bytes.fill(0);
+    return buffer;
+  }
+
+  /** Returns a buffer with a copy of the range. */
+  copyOf(source: AtomicBuffer, offset: number, length: number): AtomicBuffer {
+    const buffer = this.#take(length);
+    buffer.putBytes(0, source, offset, length);
+    return buffer;
+  }
+
+  /** Returns a header with the same values, which leads neither to the term nor to the image. */
+  copyOfHeader(header: Header): Header {
+    if (this.#headerBuffer.bytes.length === 0) {
+      this.#headerBuffer = AtomicBuffer.allocate(DATA_HEADER_BLOCK_LENGTH); // see `#take`
+    }
+    this.#headerBuffer.putBytes(0, header.buffer, header.offset, DATA_HEADER_BLOCK_LENGTH);
+    const copy = this.#header;
+    copy.buffer = this.#headerBuffer;
+    copy.offset = 0;
+    copy.initialTermId = header.initialTermId;
+    copy.positionBitsToShift = header.positionBitsToShift;
+    copy.fragmentedFrameLength = header.fragmentedFrameLength;
+    return copy;
+  }
+
+  #take(length: number): AtomicBuffer {
+    // The memory is empty if the application has transferred it to another thread.
+    if (length > this.#memoryLength || this.#memory.byteLength === 0) {
+      this.#memoryLength = Math.max(this.#memoryLength, length + (length >> 2));
+      this.#memory = new ArrayBuffer(this.#memoryLength);
+      this.#byLength.clear();
+    }
+    let buffer = this.#byLength.get(length);
+    if (buffer === undefined) {
+      buffer = new AtomicBuffer(this.#memory, 0, length);
+      if (length <= MAX_KEPT_LENGTH) {
+        this.#byLength.set(length, buffer);
+      }
+    }
+    return buffer;
+  }
+}
