@@ -5,6 +5,7 @@ export * from './values/aeron-error.ts';
 export * from './values/arguments.ts';
 export * from './values/batch-framing.ts';
 export * from './values/bytes.ts';
+export * from './values/callback-results.ts';
 export * from './values/info-codes.ts';
 export * from './values/log-record.ts';
 export * from './values/loopback.ts';

@@ -8,6 +8,7 @@ export * from './low-level.ts';
 export { vectorOf } from './publication/message-parts.ts';
 export { MessageText } from './publication/message-text.ts';
 export { OfferQueue } from './publication/offer-queue.ts';
+export { checkCredentialsSupplier } from './servers/authenticator.ts';
 export * from './servers/authorisation-service.ts';
 export { resolveConnectOptions } from './servers/connect-dependencies.ts';
 export { CounterWatch } from './servers/counter-watch.ts';

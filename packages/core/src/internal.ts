@@ -10,6 +10,7 @@ export {
   callKind,
   checkArgument,
   checkOptions,
+  checkSynchronous,
   consoleLogger,
   DeadlineTimer,
   digestBytes,
@@ -29,6 +30,7 @@ export {
   isLoopbackEndpoint,
   isName,
   isPowerOfTwo,
+  isPromiseLike,
   kindOf,
   type LogCode,
   loggerOf,
@@ -49,12 +51,14 @@ export {
   refuseArgument,
   refuseSecondCopy,
   skipPackedValues,
+  synchronous,
   TURN_BUDGET_NS,
   Turns,
   toError,
   WAIT_OPTIONS,
   waitOptionsOf,
   widenTexts,
+  workCountOf,
 } from '@aeron/base/internal';
 export * from './agent/agent-invoker.ts';
 export * from './agent/agent-queue.ts';

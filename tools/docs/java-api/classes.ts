@@ -237,7 +237,7 @@ export const PACKAGES: readonly PackageMap[] = [
       ['ControlledEgressAdapter EgressAdapter EgressPoller', '{cluster/low-level:AeronCluster.pollEgress}'],
       [
         'ControlledEgressListener',
-        '{cluster/low-level:EgressListener.onMessage} may return a {client/low-level:ControlledAction}.',
+        '{cluster/low-level:EgressListener.onMessage} may return a {client/low-level:ControlledAction} to {cluster/low-level:AeronCluster.controlledPollEgress}.',
       ],
       [
         'ControlledEgressListenerExtension EgressListenerExtension',

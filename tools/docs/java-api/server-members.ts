@@ -266,7 +266,7 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
     ours: 'cluster/low-level:AeronCluster',
     same: `SESSION_HEADER_LENGTH connect() close() isClosed clusterSessionId leadershipTermId leaderMemberId
       ingressPublication egressSubscription tryClaim() offer() sendKeepAlive()
-      sendAdminRequestToTakeASnapshot() pollEgress() pollStateChanges() onNewLeader()
+      sendAdminRequestToTakeASnapshot() pollEgress() controlledPollEgress() pollStateChanges() onNewLeader()
       trackIngressPublicationResult()`,
     other: [
       [
@@ -280,7 +280,7 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
       ],
       [
         'controlledPollEgress',
-        '{pollEgress} does both, because its listener may return a {client/low-level:ControlledAction}.',
+        'It calls the same listener as {pollEgress}. Only this method takes the result for a {client/low-level:ControlledAction}.',
       ],
       [
         'egressListenerExtension controlledEgressListenerExtension',
@@ -351,8 +351,12 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
     ours: 'cluster:Cluster',
     same: 'memberId role logPosition aeron context time timeUnit scheduleTimer() cancelTimer() offer()',
     other: [
-      ['getClientSession closeClientSession', '{session}, {closeSession}'],
-      ['clientSessions forEachClientSession', '{sessions}'],
+      ['getClientSession', '{session}'],
+      ['closeClientSession', '{closeSession} does nothing for a session that has gone, where Java throws.'],
+      [
+        'clientSessions forEachClientSession',
+        '{sessions} can be iterated any number of times. Its size is {sessionCount}.',
+      ],
       ['tryClaim', '{claim} lends a buffer with only the message, and copies it when the function has returned.'],
       [
         'idleStrategy',

@@ -6,6 +6,7 @@ import { archiveEvents, missingAgentNotices } from '@aeron/codecs/internal';
 import { ConfigurationError, type ErrorHandler, type ServerDependencies } from '@aeron/core';
 import {
   ComponentLogger,
+  checkSynchronous,
   ignoredSettingNotices,
   isModulePresent,
   nodePlatform,
@@ -139,6 +140,7 @@ function refuseUnusable({ threadingMode }: ArchiveConfig, dependencies: ArchiveD
     const advice = 'set callingThread, or threadingMode=INVOKER';
     throw new ConfigurationError(`${unusable} can't be passed to the archive's thread: ${advice}`);
   }
+  checkSynchronous('checksum', dependencies.checksum);
   if (dependencies.checksum !== undefined && threadingMode === 'DEDICATED') {
     const advice = 'name its module in recordChecksum and replayChecksum, or set threadingMode=SHARED';
     throw new ConfigurationError(`checksum can't be passed to the threads of recorder and replayer: ${advice}`);

@@ -4,8 +4,10 @@
  * answer settles one request. This file is in the base package, because both `ClusterClient` and the thin client use
  * it.
  */
+
 import { AeronError, toError } from '../values/aeron-error.ts';
 import type { Bytes } from '../values/bytes.ts';
+import { synchronous } from '../values/callback-results.ts';
 import { AnswerProgress } from './answer-progress.ts';
 import { type PendingCall, PendingCalls } from './pending-calls.ts';
 import { type NanoClock, NS_PER_MS } from './time.ts';
@@ -344,7 +346,7 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
     }
     try {
       this.envelope?.unpack(message.data, this.#onAnswer);
-      const key = this.#dependencies.keyOf?.(message);
+      const key = synchronous('keyOf', this.#dependencies.keyOf?.(message));
       return key === undefined ? undefined : this.#calls.get(comparable(key));
     } catch (error) {
       this.#dependencies.onError(toError(error));
@@ -357,7 +359,7 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
     while (request !== undefined) {
       const { match, next } = request;
       try {
-        if (typeof match === 'function' && match(message as never)) {
+        if (typeof match === 'function' && synchronous('match', match(message as never))) {
           return request;
         }
       } catch (error) {

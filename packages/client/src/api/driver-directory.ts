@@ -27,6 +27,7 @@ import {
   nodePlatform,
   type Platform,
   saveErrorText,
+  synchronous,
 } from '@aeron/core/internal';
 
 /** Options of a {@link DriverDirectory}. */
@@ -136,7 +137,9 @@ export class DriverDirectory {
 
   /** Reads the counters. The reader is valid only during the call of `read`. @throws AeronError as `driverInfo`. */
   readCounters<T>(read: (counters: CountersReader) => T): T {
-    return this.#withCnc((cnc) => read(new CountersReader(cnc.countersMetadata, cnc.countersValues)));
+    return this.#withCnc((cnc) =>
+      synchronous('read', read(new CountersReader(cnc.countersMetadata, cnc.countersValues))),
+    );
   }
 
   /** The driver's error log as text. @throws AeronError as `driverInfo`. */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Authentication with an archive or a cluster: the server's side, the client's side, and a simple authenticator. */
+import { checkSynchronous } from '@aeron/core/internal';
 
 // The server's side of authentication, for archives and clusters.
 
@@ -78,6 +79,12 @@ export interface CredentialsSupplier {
   encodedCredentials(): Uint8Array;
   /** Credentials that answer a challenge of the server. */
   onChallenge(encodedChallenge: Uint8Array): Uint8Array;
+}
+
+/** @throws AeronError INVALID_ARGUMENT if a method is async. */
+export function checkCredentialsSupplier(supplier: CredentialsSupplier | undefined): void {
+  checkSynchronous('encodedCredentials', supplier?.encodedCredentials);
+  checkSynchronous('onChallenge', supplier?.onChallenge);
 }
 
 const NO_CREDENTIALS = new Uint8Array(0);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Decides what an authenticated client may do with an archive or a cluster. */
 import { type Identity, keyNameOf } from '@aeron/codecs/internal';
-import { AeronError, type ErrorHandler, isApproved, toError } from '@aeron/core/internal';
+import { AeronError, type ErrorHandler, isApproved, isPromiseLike, toError } from '@aeron/core/internal';
 import type { Authenticator, SessionProxy } from './authenticator.ts';
 
 /** What a request to an archive is about. A field is undefined if the request does not name it. */
@@ -215,7 +215,7 @@ export class Authentication {
     const { authenticator, platform } = this.#dependencies;
     try {
       const result: unknown = Reflect.apply(authenticator[method], authenticator, [...given, platform.clock.epochMs()]);
-      if (typeof (result as Partial<PromiseLike<unknown>> | undefined)?.then === 'function') {
+      if (isPromiseLike(result)) {
         this.#pendingCallCount++;
         Promise.resolve(result).then(
           (value) => {

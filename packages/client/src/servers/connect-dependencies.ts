@@ -16,7 +16,7 @@ import {
   type SettingsTable,
 } from '@aeron/core/internal';
 import { Aeron } from '../api/aeron.ts';
-import { type CredentialsSupplier, NULL_CREDENTIALS } from './authenticator.ts';
+import { type CredentialsSupplier, checkCredentialsSupplier, NULL_CREDENTIALS } from './authenticator.ts';
 
 /** The options of a client of an archive or a cluster that are objects, not data. */
 export interface ConnectDependencies {
@@ -78,6 +78,7 @@ export function resolveConnectOptions<Table extends SettingsTable>(
     ...rest
   } = options as ConnectDependencies;
   refuseSecondCopy(aeron, Aeron);
+  checkCredentialsSupplier(credentialsSupplier);
   const { platform = aeron?.platform ?? nodePlatform(), ...data } = rest;
   const { host } = platform;
   const sources = { options: data as SettingsOptions<Table>, environment: host.environment, host, properties };

@@ -5,8 +5,10 @@
  *
  * @hot
  */
+
 import { DATA_HEADER_BEGIN_FLAG, UNFRAGMENTED } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core';
+import { checkSynchronous } from '@aeron/core/internal';
 import { beginMessage, continueMessage } from './assembly.ts';
 import { BufferBuilder } from './buffer-builder.ts';
 import { ControlledAction, type ControlledFragmentHandler, type FragmentHandler } from './handlers.ts';
@@ -33,6 +35,7 @@ export class FragmentAssembler {
    * @param initialBufferLength initial size of the buffer for each session, in bytes. It grows as needed.
    */
   constructor(delegate: FragmentHandler, initialBufferLength = 0) {
+    checkSynchronous('delegate', delegate);
     this.delegate = delegate;
     this.#builders = new SessionBuilders(initialBufferLength);
     this.onFragment = (buffer, offset, length, header) => this.#onFragment(buffer, offset, length, header);
@@ -82,6 +85,7 @@ export class ControlledFragmentAssembler {
    * @param initialBufferLength initial size of the buffer for each session, in bytes. It grows as needed.
    */
   constructor(delegate: ControlledFragmentHandler, initialBufferLength = 0) {
+    checkSynchronous('delegate', delegate);
     this.delegate = delegate;
     this.#builders = new SessionBuilders(initialBufferLength);
     this.onFragment = (buffer, offset, length, header) => this.#onFragment(buffer, offset, length, header);
@@ -139,6 +143,7 @@ export class ImageFragmentAssembler {
    * @param initialBufferLength initial size of the buffer in bytes. It grows as needed.
    */
   constructor(delegate: FragmentHandler, initialBufferLength = 0) {
+    checkSynchronous('delegate', delegate);
     this.delegate = delegate;
     this.#builder = new BufferBuilder(initialBufferLength);
     this.onFragment = (buffer, offset, length, header) => this.#onFragment(buffer, offset, length, header);
@@ -188,6 +193,7 @@ export class ImageControlledFragmentAssembler {
    * @param initialBufferLength initial size of the buffer in bytes. It grows as needed.
    */
   constructor(delegate: ControlledFragmentHandler, initialBufferLength = 0) {
+    checkSynchronous('delegate', delegate);
     this.delegate = delegate;
     this.#builder = new BufferBuilder(initialBufferLength);
     this.onFragment = (buffer, offset, length, header) => this.#onFragment(buffer, offset, length, header);

@@ -22,7 +22,7 @@ import {
   scanTermBlock,
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, type ErrorHandler } from '@aeron/core';
-import { loadInt32Acquire, storeInt32Release, toError } from '@aeron/core/internal';
+import { checkSynchronous, loadInt32Acquire, storeInt32Release, toError } from '@aeron/core/internal';
 import type { BlockHandler, ControlledFragmentHandler, FragmentHandler, RawBlockHandler } from './handlers.ts';
 import { ControlledAction } from './handlers.ts';
 import { Header } from './header.ts';
@@ -126,6 +126,7 @@ export class Image extends ImageState {
    * @returns the number of bytes read.
    */
   blockPoll(handler: BlockHandler, blockLengthLimit: number): number {
+    checkSynchronous('handler', handler);
     const offset = this.#unreadOffset();
     const length = offset < 0 ? 0 : this.#blockLength(offset, blockLengthLimit);
     if (length > 0) {
@@ -144,6 +145,7 @@ export class Image extends ImageState {
 
   /** As `blockPoll`, and also passes the location of the block in the log file. @returns the number of bytes read. */
   rawPoll(handler: RawBlockHandler, blockLengthLimit: number): number {
+    checkSynchronous('handler', handler);
     const offset = this.#unreadOffset();
     const length = offset < 0 ? 0 : this.#blockLength(offset, blockLengthLimit);
     if (length > 0) {
@@ -235,6 +237,7 @@ export class Image extends ImageState {
   }
 
   #readFragments(handler: FragmentHandler, offsetLimit: number, fragmentLimit: number): number {
+    checkSynchronous('handler', handler);
     const initialOffset = this.#unreadOffset() | 0;
     if (initialOffset < 0) {
       return 0;
@@ -284,6 +287,7 @@ export class Image extends ImageState {
     fragmentLimit: number,
     hasRuns: boolean,
   ): number {
+    checkSynchronous('handler', handler);
     let publishedOffset = this.#unreadOffset() | 0;
     if (publishedOffset < 0) {
       return 0;

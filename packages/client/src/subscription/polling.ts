@@ -4,7 +4,7 @@
  * event loop.
  */
 import type { IdleStrategy } from '@aeron/core/internal';
-import { onAbort } from '@aeron/core/internal';
+import { checkSynchronous, onAbort } from '@aeron/core/internal';
 import type { ResourceConductor } from '../waiting/resource-conductor.ts';
 import type { WakeSource } from '../waiting/wait-schedule.ts';
 import { Waiter } from '../waiting/waiter.ts';
@@ -60,6 +60,7 @@ export class Polling {
     handler: FragmentHandler,
     options: PollingOptions = {},
   ) {
+    checkSynchronous('handler', handler);
     this.#pollable = pollable;
     this.#conductor = conductor;
     this.#handler = handler;

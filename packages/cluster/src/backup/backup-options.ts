@@ -2,6 +2,7 @@
 /** The options of `ClusterBackup.launch`: the settings, plus options whose values are objects or functions. */
 
 import type { ArchiveClientOptions } from '@aeron/archive';
+import { checkCredentialsSupplier } from '@aeron/client/internal';
 import { type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client/low-level';
 import { ChannelUri, defaultAeronDirectory } from '@aeron/codecs/internal';
 import type { ServerDependencies } from '@aeron/core';
@@ -56,6 +57,7 @@ export function planBackup(options: ClusterBackupOptions) {
     platform = nodePlatform(),
     ...data
   } = options;
+  checkCredentialsSupplier(credentialsSupplier);
   const { files, host } = platform;
   const settings = resolveSettings(clusterBackupSettings, { options: data, properties, environment: host.environment });
   const catchupEndpoint = checkEndpoints(settings.clusterConsensusEndpoints, settings.catchupEndpoint);

@@ -44,7 +44,7 @@ import {
   resolveClusterClientOptions,
 } from './cluster-client-options.ts';
 import type { ClusterSessionEvent, EgressListener, NewLeader, RelayListener } from './egress-stream.ts';
-import { EgressStream } from './egress-stream.ts';
+import { checkListener, EgressStream } from './egress-stream.ts';
 import { parseEndpoints } from './ingress-endpoints.ts';
 import { IngressMembers } from './ingress-members.ts';
 import type { KnownCluster } from './known-cluster.ts';
@@ -143,6 +143,7 @@ export class AeronCluster {
    * `AeronCluster.connect` instead of this constructor.
    */
   constructor(aeron: Aeron, config: ClusterClientConfig, listener: EgressListener, session: OpenedSession) {
+    checkListener(listener);
     const { clusterSessionId, leadershipTermId, leaderHeartbeatTimeoutNs } = session;
     this.aeron = aeron;
     this.config = config;
@@ -183,6 +184,7 @@ export class AeronCluster {
     listener: EgressListener,
     options: ClusterClientOptions & { readonly signal?: AbortSignal | undefined } = {},
   ): Promise<AeronCluster> {
+    checkListener(listener);
     const { signal, ...others } = options;
     const config = resolveClusterClientOptions(others);
     const aeron =
@@ -361,16 +363,25 @@ export class AeronCluster {
   }
 
   /**
-   * Passes messages from the cluster to the listener, and follows the leader.
+   * Passes messages from the cluster to the listener, and follows the leader. The listener's results are ignored.
    *
    * @returns the work count.
    * @throws what the listener throws. If you have supplied the Aeron client, its subscriber error handler decides.
    */
   pollEgress(): number {
+    return this.#poll(false);
+  }
+
+  /** As `pollEgress`, but the listener's `onMessage` and `onForeignMessage` may return a `ControlledAction`. */
+  controlledPollEgress(): number {
+    return this.#poll(true);
+  }
+
+  #poll(isControlled: boolean): number {
     if (this.isClosed) {
       return 0;
     }
-    let workCount = this.#egress.poll();
+    let workCount = this.#egress.poll(isControlled);
     if (this.#earlyClose !== undefined && !this.isClosed) {
       this.#pollEarlyClose(this.#earlyClose);
     }

@@ -142,7 +142,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     }
     let workCount = 0;
     for (let i = 0; i < POLLS_PER_TURN && !session.aeron.isClosed; i++) {
-      const polled = session.pollEgress();
+      const polled = session.controlledPollEgress();
       workCount += polled;
       if (polled === 0) {
         break;

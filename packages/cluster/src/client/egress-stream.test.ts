@@ -18,6 +18,6 @@ it.each([
   const senders: string[] = [];
   const onMessage = (...given: unknown[]) =>
     void senders.push((given[5] as { context: typeof member }).context.identity);
-  new EgressStream({ images: [{ pollRuns }] } as never, 7, { onMessage }, {} as never, readsStandby).poll();
+  new EgressStream({ images: [{ pollRuns }] } as never, 7, { onMessage }, {} as never, readsStandby).poll(false);
   expect(senders).toEqual(expected);
 });

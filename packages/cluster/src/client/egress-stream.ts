@@ -17,7 +17,7 @@ import {
   SessionMessageHeaderFlyweight,
 } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { AeronError, type AtomicBuffer } from '@aeron/core/internal';
+import { AeronError, type AtomicBuffer, checkSynchronous } from '@aeron/core/internal';
 import { enumNames } from '../protocol/enum-names.ts';
 import { isSessionMessage, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 
@@ -46,6 +46,7 @@ export class EgressStream {
   readonly #readsStandby: boolean;
   /** The last image whose sender passed the identity check, so that the check need not run for each message. */
   #admitted: unknown;
+  #isControlled = false;
   readonly #assembler: ControlledFragmentAssembler;
   readonly #formerImages = new Set<Image>();
   readonly #message = new SessionMessageHeaderFlyweight();
@@ -92,8 +93,12 @@ export class EgressStream {
     });
   }
 
-  /** @returns the number of fragments read. */
-  poll(): number {
+  /**
+   * @param isControlled whether the results of the listener control the poll.
+   * @returns the number of fragments read.
+   */
+  poll(isControlled: boolean): number {
+    this.#isControlled = isControlled;
     const { images } = this.subscription;
     let count = 0;
     for (let i = 0; i < images.length; i++) {
@@ -134,25 +139,37 @@ export class EgressStream {
       }
       const { timestamp } = message;
       const messageLength = length - SESSION_HEADER_LENGTH;
-      return this.#listener.onMessage(
+      const result = this.#listener.onMessage(
         this.#clusterSessionId,
         timestamp,
         buffer,
         offset + SESSION_HEADER_LENGTH,
         messageLength,
         header,
-      ) as ControlledAction;
+      );
+      return this.#actionOf(result);
     }
     if (length >= sbe.length && sbe.schemaId(buffer, offset) !== id) {
       if (this.#listener.onForeignMessage === undefined) {
         const details = `schemaId=${sbe.schemaId(buffer, offset)} expected=${id}`;
         throw new AeronError('CLUSTER', `a message of another schema needs the listener onForeignMessage: ${details}`);
       }
-      return this.#listener.onForeignMessage(buffer, offset, length, header) as ControlledAction;
+      return this.#actionOf(this.#listener.onForeignMessage(buffer, offset, length, header));
     }
     this.#router.route(buffer, offset, length, header.context as Image);
     return ControlledAction.CONTINUE;
   }
+
+  /** An arrow function often returns a number by accident, such as the result of `push`. */
+  #actionOf(result: unknown): ControlledAction {
+    return this.#isControlled ? (result as ControlledAction) : ControlledAction.CONTINUE;
+  }
+}
+
+/** @throws AeronError INVALID_ARGUMENT if a method that borrows a buffer is async. */
+export function checkListener(listener: EgressListener): void {
+  checkSynchronous('onMessage', listener.onMessage);
+  checkSynchronous('onForeignMessage', listener.onForeignMessage);
 }
 
 /** Copies the fields of a session event out of its flyweight. */
@@ -237,8 +254,9 @@ export interface ClusterAdminResponse {
 }
 
 /**
- * Receives what the cluster sends to a session. Buffers are valid only during the call. A call that returns a
- * `ControlledAction` controls the poll: with ABORT the same message comes again.
+ * Receives what the cluster sends to a session. Buffers are valid only during the call. So `onMessage` and
+ * `onForeignMessage` must not be async. `pollEgress` ignores what they return. `controlledPollEgress` takes it for a
+ * `ControlledAction`: with ABORT the same message comes again.
  *
  * @source aeron-cluster/EgressListener, aeron-cluster/ControlledEgressListener, aeron-cluster/EgressListenerExtension
  */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The versions that members and clients compare: the application version and the protocol versions. */
 import { majorVersion } from '@aeron/codecs/internal';
-import { createConfigured } from '@aeron/core/internal';
+import { createConfigured, synchronous } from '@aeron/core/internal';
 
 // The compatibility of application versions.
 
@@ -23,7 +23,7 @@ export function acceptsAppVersion(
   { appVersion, appVersionValidator = haveSameMajor }: AppVersionRule,
   foundVersion: number,
 ): boolean {
-  return appVersionValidator(appVersion, foundVersion) === true;
+  return synchronous('appVersionValidator', appVersionValidator(appVersion, foundVersion)) === true;
 }
 
 /**

@@ -24,6 +24,7 @@ import {
   startWithMarkFile,
   type Task,
   toError,
+  workCountOf,
 } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 import {
@@ -441,7 +442,7 @@ class ServiceAgent implements Agent {
     if (result === undefined) {
       this.#backgroundAtNs = nowNs + FAILURE_PAUSE_NS;
     }
-    return typeof result === 'number' ? result : 0;
+    return workCountOf('doBackgroundWork', result);
   }
 
   #tick(nowNs: number): number {

@@ -128,11 +128,12 @@ export class ClientSessions {
     return entry?.session;
   }
 
-  /** Asks the consensus module for the end of a session. */
-  requestClose(session: ClientSession): void {
-    if (!session.isClosing) {
-      session.isClosing = true;
-      this.#entries.get(session.id)?.egress.close();
+  /** Asks the consensus module for the end of a session, unless that is closing or has gone. */
+  requestClose(clusterSessionId: number): void {
+    const entry = this.#entries.get(clusterSessionId);
+    if (entry !== undefined && !entry.session.isClosing) {
+      entry.session.isClosing = true;
+      entry.egress.close();
     }
   }
 

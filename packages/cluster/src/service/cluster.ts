@@ -2,7 +2,7 @@
 /** The cluster as a service sees it. */
 import type { Aeron, MessageBytes, MessageParts } from '@aeron/client';
 import { CancelTimerFlyweight } from '@aeron/codecs/internal-cluster';
-import { AeronError, type ComponentLogger, type ErrorHandler } from '@aeron/core/internal';
+import { type ComponentLogger, checkArgument, type ErrorHandler, Expect } from '@aeron/core/internal';
 import { readCopies } from '../files/member-record.ts';
 import { CLUSTER_TOGGLE } from '../module/base/control-toggle.ts';
 import { viewOf } from '../protocol/copy-of.ts';
@@ -140,9 +140,9 @@ export class Cluster {
     return this.#state.timeUnit;
   }
 
-  /** The clients, in the order of their ids. */
+  /** The clients, in the order of their ids. Each iteration sees the sessions that are open then. */
   get sessions(): Iterable<ClientSession> {
-    return this.#sessions.values();
+    return { [Symbol.iterator]: () => this.#sessions.values() };
   }
 
   /** The number of open sessions. */
@@ -234,18 +234,15 @@ export class Cluster {
   /**
    * Closes the session of a client. The messages that this service has already sent to the client go out first.
    * `onSessionClose` follows, through the log. Until then the client's messages still arrive: see
-   * `ClientSession.isClosing`. Idempotent.
+   * `ClientSession.isClosing`. It does nothing if the session is closing or has gone.
    *
-   * @throws AeronError INVALID_ARGUMENT if there is no such session; otherwise as `scheduleTimer`.
+   * @throws as `scheduleTimer`.
    */
   closeSession(clusterSessionId: number): void {
     this.#callbacks.requireEntry('closeSession');
+    checkArgument('clusterSessionId', clusterSessionId, Expect.safeInteger);
     this.#tap.onOutput('closeSession', clusterSessionId);
-    const session = this.session(clusterSessionId);
-    if (session === undefined) {
-      throw new AeronError('INVALID_ARGUMENT', `no session has this id: clusterSessionId=${clusterSessionId}`);
-    }
-    this.#sessions.requestClose(session);
+    this.#sessions.requestClose(clusterSessionId);
   }
 
   /**
@@ -253,7 +250,8 @@ export class Cluster {
    * cycle runs one step, so the member stays responsive. The steps may do all that the callback may do. Later entries
    * and queries wait until the steps have ended.
    *
-   * @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside the callbacks for entries, and if the entry has steps already.
+   * @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside the callbacks for entries, and if the entry has steps already;
+   * INVALID_ARGUMENT for an async generator. A step that yields a promise fails.
    */
   continueEntry(steps: Iterator<unknown>): void {
     this.#callbacks.continueEntry(steps);

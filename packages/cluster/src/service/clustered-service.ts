@@ -21,7 +21,7 @@ export interface LeadershipTerm {
   readonly appVersion: number;
 }
 
-/** The state of a service as messages, in the order in which they were written. */
+/** The state of a service as messages, in the order in which they were written. They can be read once. */
 export type SnapshotMessages = AsyncIterable<Message>;
 
 /**
@@ -73,8 +73,8 @@ export interface StandbyQuery {
  * numbers that are the same on all members.
  *
  * An error in a callback is logged and counted. The service then continues, and keeps the changes that it made before
- * the error. An error in `onTakeSnapshot` cancels the snapshot. An error in `onStart` ends the node, as does an
- * `AgentTerminationError`.
+ * the error. A promise counts as an error, except from `onStart`. An error in `onTakeSnapshot` cancels the snapshot. An
+ * error in `onStart` ends the node, as does an `AgentTerminationError`.
  *
  * @source aeron-cluster/ClusteredService
  */

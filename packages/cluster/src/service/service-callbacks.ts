@@ -3,7 +3,14 @@
  * Tracks which callback of the service is running. Only a callback for a log entry may change the replicated state,
  * because only those run alike on all members.
  */
-import { AeronError, AgentTerminationError, isAeronError } from '@aeron/core/internal';
+import {
+  AeronError,
+  AgentTerminationError,
+  type ArgumentKind,
+  checkArgument,
+  isAeronError,
+  synchronous,
+} from '@aeron/core/internal';
 import type { LogState } from '../state/service-log-state.ts';
 import type { EntryProgress, ServiceFailures } from './service-failures.ts';
 import { type CallbackName, HANDLES_ENTRY } from './service-observer.ts';
@@ -13,6 +20,18 @@ const ALLOWED_PLACES = Object.entries(HANDLES_ENTRY)
   .filter(([, handlesEntry]) => handlesEntry)
   .map(([name]) => name)
   .join(', ');
+
+const STEPS: ArgumentKind = {
+  expected: 'a synchronous iterator, such as the result of a function*',
+  accepts: (value) => typeof Object(value).next === 'function' && !(Symbol.asyncIterator in Object(value)),
+};
+
+/** Runs one step. @returns whether there are further ones. */
+function hasMore(steps: Iterator<unknown>): boolean {
+  const { done, value } = synchronous('a step', steps.next());
+  synchronous('a step', value);
+  return !done;
+}
 
 interface CallbackDependencies {
   readonly tap: ServiceTap;
@@ -68,10 +87,7 @@ export class ServiceCallbacks {
       if (this.#tap.termination !== undefined) {
         throw this.#tap.termination;
       }
-      if (result instanceof Promise) {
-        this.#onPromise(name, result);
-      }
-      return result;
+      return synchronous(name, result, (error) => this.#failures.report(name, error));
     } catch (error) {
       if (isAeronError(error, 'TERMINATED')) {
         throw error;
@@ -122,10 +138,11 @@ export class ServiceCallbacks {
   /**
    * Registers further steps of the current entry.
    * @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside a callback for a log entry, or if the entry already has further
-   * steps.
+   * steps; INVALID_ARGUMENT unless `steps` is a synchronous iterator.
    */
   continueEntry(steps: Iterator<unknown>): void {
     this.requireEntry('continueEntry');
+    checkArgument('steps', steps, STEPS);
     if (this.#rest !== undefined) {
       throw new AeronError(
         'CLUSTER_CALL_NOT_ALLOWED',
@@ -140,7 +157,7 @@ export class ServiceCallbacks {
     const rest = this.#rest;
     if (rest !== undefined) {
       this.#dependencies.progress.onStep();
-      this.#rest = this.attempt(rest.name, () => !rest.steps.next().done) ? rest : undefined;
+      this.#rest = this.attempt(rest.name, () => hasMore(rest.steps)) ? rest : undefined;
       this.#endEntry();
     }
   }
@@ -154,16 +171,6 @@ export class ServiceCallbacks {
 
   failure(name: CallbackName, cause: unknown): AeronError {
     return new AgentTerminationError(this.#failures.describe(name, cause), { cause });
-  }
-
-  #onPromise(name: CallbackName, promise: Promise<unknown>): void {
-    promise.catch((error) => this.#failures.report(name, error));
-    if (HANDLES_ENTRY[name]) {
-      this.#failures.report(
-        name,
-        'it must not return a promise: the state would change at another time on each member',
-      );
-    }
   }
 
   /** @throws AeronError CLUSTER_CALL_NOT_ALLOWED unless the service handles an entry of the log. */

@@ -375,6 +375,29 @@ describe('a service container', () => {
     expect(errors.join().includes('has not read the whole snapshot')).toBe(!isRead);
   });
 
+  it.each<[string, ClusteredService['onStart']]>([
+    [
+      'can be read only once',
+      async (cluster, snapshot) => {
+        await new ListService().onStart(cluster, snapshot);
+        await new ListService().onStart(cluster, snapshot);
+      },
+    ],
+    ['onStart must be synchronous', async function* () {} as never],
+  ])('does not start with a state that is empty by mistake, and says: %s', async (text, onStart) => {
+    const service = Object.assign(new ListService(), { onTakeSnapshot: () => 'state' });
+    const module = await joined(service);
+    module.commit(module.requestSnapshot());
+    const { relevantId, logPosition } = await module.awaitAck(2);
+    await module.close();
+    await stage.until(() => service.events.includes('terminate'));
+    const recovery = { leadershipTermId: 0, logPosition, timestamp: 1, snapshotRecordingIds: [relevantId] };
+    const nextModule = await ScriptedModule.open(stage, recovery);
+    await launch(Object.assign(new ListService(), { onStart }));
+    expect(await nextModule.awaitAck(0)).toMatchObject({ relevantId: -1 });
+    expect(errors.join()).toContain(text);
+  });
+
   it('ends if the leader runs an incompatible version', async () => {
     const module = await joined(new ListService());
     const term = { leadershipTermId: 1, termBaseLogPosition: 0, logPosition: 0, leaderMemberId: 0, logSessionId: 0 };
@@ -417,7 +440,7 @@ describe('a service container', () => {
     const module = await joined({ onSessionMessage: () => Promise.reject(new Error('too late')) });
     module.commit(module.message(1, 'one'));
     await module.until(() => errors.length === 2);
-    expect(errors.join()).toMatch(/must not return a promise.*onSessionMessage: too late/);
+    expect(errors.join()).toMatch(/must be synchronous.*onSessionMessage: too late/);
   });
 
   it('closes a session whose last messages nobody reads, after a while', async () => {

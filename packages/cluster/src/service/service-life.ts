@@ -25,7 +25,9 @@ import {
   AeronError,
   type GuardedCounter,
   isAeronError,
+  isPromiseLike,
   settledPromise,
+  synchronous,
   type Task,
   toError,
   until,
@@ -162,7 +164,10 @@ export class ServiceLife {
   *#start(snapshot: SnapshotMessages | undefined): Task<void> {
     const { service, callbacks, cluster, tap } = this.#dependencies;
     tap.onStart();
-    const started = callbacks.run('onStart', () => service.onStart?.(cluster, snapshot));
+    const started = callbacks.run('onStart', () => {
+      const result = service.onStart?.(cluster, snapshot);
+      return isPromiseLike(result) ? Promise.resolve(result) : synchronous('onStart', result);
+    });
     if (started instanceof Promise) {
       try {
         yield* settledPromise('START_SERVICE', started);

@@ -418,13 +418,23 @@ export function* loadSnapshot(archive: ArchiveSession, place: ReplayPlace & AppV
     },
   );
   const { recordingId, stopPosition } = range;
-  const read = { position: replay.image.position };
+  const read = { position: replay.image.position, hasEnded: false };
+  const messages = messagesOf(replay, recordingId, stopPosition, read);
   return {
     sessions,
     files,
     timeUnit: timeUnitName(label.timeUnit) ?? 'MILLIS',
     appVersion: label.appVersion,
-    messages: messagesOf(replay, recordingId, stopPosition, read),
+    messages: {
+      [Symbol.asyncIterator]: () => {
+        if (read.hasEnded) {
+          // A second loop would find no message, and the service would take that for an empty state.
+          const text = `a snapshot is a stream, and can be read only once: recordingId=${recordingId}`;
+          throw new AeronError('CLUSTER_CALL_NOT_ALLOWED', text);
+        }
+        return messages;
+      },
+    },
     checkRead: () => {
       if (read.position < stopPosition) {
         const details = `recordingId=${recordingId} unreadLength=${stopPosition - read.position}`;
@@ -453,7 +463,7 @@ async function* messagesOf(
   replay: Replay,
   recordingId: number,
   stopPosition: number,
-  read: { position: number },
+  read: { position: number; hasEnded: boolean },
 ): AsyncGenerator<Message, void> {
   // Don't iterate over a snapshot without a body. Its image may be gone by now, and the iterator would wait for another
   // image.
@@ -467,4 +477,5 @@ async function* messagesOf(
     throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot ends early: ${details}`);
   }
   read.position = stopPosition;
+  read.hasEnded = true;
 }

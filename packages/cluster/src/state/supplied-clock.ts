@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Cluster time from a clock that the application supplies. */
-import { AeronError, ConfigurationError, type ErrorHandler, toError } from '@aeron/core/internal';
+import { AeronError, ConfigurationError, type ErrorHandler, synchronous, toError } from '@aeron/core/internal';
 import { type ClusterTime, UNITS_PER_MS } from './cluster-clock.ts';
 
 /**
@@ -74,7 +74,7 @@ export class SuppliedClock implements ClusterTime {
 }
 
 function readTime(clock: ClusterClock): number {
-  const given = clock.time();
+  const given = synchronous('time', clock.time());
   const time = Math.floor(Number(given));
   if (!(time >= 0 && time < MAX_TIME)) {
     throw new RangeError(`a time must be a number from 0 to 2^63: time=${given}`);

@@ -5,7 +5,7 @@
  */
 
 import { type CountersReader, isAeronError, NULL_COUNTER_ID } from '@aeron/core';
-import { readCounter } from '@aeron/core/internal';
+import { readCounter, synchronous } from '@aeron/core/internal';
 import { DRIVER_TIMEOUT_MS } from '../cnc/driver-activity.ts';
 import { readArchiveId, readRecordingCounterKey } from '../status/archive-counters.ts';
 import {
@@ -82,7 +82,8 @@ export function readSamples(source: CountersSource, own: OwnFamilies, filter?: C
     }
     const read = (counters: CountersReader): CounterSample[] => samplesOf(counters, own);
     const samples = 'countersReader' in source ? read(source.countersReader) : source.readCounters(read);
-    return [statusSample(UP_FAMILY, 1), ...age, ...(filter === undefined ? samples : samples.filter(filter))];
+    const kept = filter === undefined ? samples : samples.filter((sample) => synchronous('filter', filter(sample)));
+    return [statusSample(UP_FAMILY, 1), ...age, ...kept];
   } catch (error) {
     if (isAeronError(error) && NO_DRIVER.has(error.code)) {
       return [statusSample(UP_FAMILY, 0)];

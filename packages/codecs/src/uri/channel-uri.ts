@@ -7,6 +7,7 @@
  * ```
  */
 
+import { synchronous } from '@aeron/core/internal';
 import { FRAME_ALIGNMENT } from '../logbuffer/frame-descriptor.ts';
 import { isTermLength } from '../logbuffer/log-buffer-descriptor.ts';
 import { computeTermIdFromPosition, computeTermOffsetFromPosition } from '../logbuffer/position.ts';
@@ -98,7 +99,7 @@ export class ChannelUri {
   /** Returns the channel with another alias. Removes the alias if `transform` returns nothing. */
   static transformAlias(channel: string, transform: (alias: string | undefined) => string | undefined): string {
     const uri = ChannelUri.parse(channel);
-    const alias = transform(uri.get('alias'));
+    const alias = synchronous('transform', transform(uri.get('alias')));
     if (alias === undefined || alias === '') {
       uri.remove('alias');
     } else {

@@ -5,7 +5,7 @@
  *
  * @source agrona/AgentInvoker
  */
-import { isAeronError, toError } from '@aeron/base/internal';
+import { isAeronError, synchronous, toError, workCountOf } from '@aeron/base/internal';
 import type { Agent, ErrorHandler } from './agent.ts';
 
 export interface AgentInvokerOptions {
@@ -46,7 +46,7 @@ export class AgentInvoker {
     }
     this.#isStarted = true;
     try {
-      this.agent.onStart?.();
+      synchronous('onStart', this.agent.onStart?.());
       this.#isRunning = true;
     } catch (error) {
       try {
@@ -67,7 +67,7 @@ export class AgentInvoker {
       return 0;
     }
     try {
-      return this.agent.doWork();
+      return workCountOf('doWork', this.agent.doWork());
     } catch (error) {
       this.#onWorkError(error);
       return 0;
@@ -82,7 +82,7 @@ export class AgentInvoker {
     this.#isRunning = false;
     this.#isClosed = true;
     try {
-      this.agent.onClose?.();
+      synchronous('onClose', this.agent.onClose?.());
     } catch (error) {
       this.#errorHandler(toError(error));
     }

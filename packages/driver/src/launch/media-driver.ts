@@ -16,7 +16,7 @@ import { type AgentInvoker, ConfigurationError, describeSettings, type ThreadUse
 import { type DriverConfig, driverSettings } from '../config/driver-config.ts';
 import { probeSocketBuffers } from '../config/socket-buffer-limits.ts';
 import { checkKeyFiles } from '../resources/driver-security.ts';
-import { loadSuppliers } from '../shared/driver-suppliers.ts';
+import { checkSuppliers, loadSuppliers } from '../shared/driver-suppliers.ts';
 import type { OwnedDirectory } from '../shared/owned-directory.ts';
 import { prepareDirectory } from '../shared/prepare-directory.ts';
 import { DriverDiagnostics } from '../status/driver-diagnostics.ts';
@@ -76,6 +76,7 @@ export class MediaDriver implements AsyncDisposable {
     checkKeyFiles(plan.platform.files, plan.config);
     const socketBufferLimits = await probeSocketBuffers(plan.config, { ...plan.platform, logger });
     const suppliers = { ...(await loadSuppliers(plan.config)), ...plan.dependencies.suppliers };
+    checkSuppliers(suppliers);
     // Prepare the directory only after all settings were checked, so that a launch with invalid settings neither
     // deletes nor creates a directory.
     const directory = await prepareDirectory(plan.platform, plan.config, { logger, signal });

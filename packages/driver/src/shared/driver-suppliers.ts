@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The application code that a driver calls: hooks, and suppliers that replace parts of the driver. */
-import { type ComponentLogger, ConfigurationError, type ErrorHandler, importConfigured } from '@aeron/core/internal';
+import {
+  type ComponentLogger,
+  ConfigurationError,
+  checkSynchronous,
+  type ErrorHandler,
+  importConfigured,
+} from '@aeron/core/internal';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import type { DriverConfig } from '../config/driver-config.ts';
 import type { NameResolverSupplier } from '../naming/create-name-resolver.ts';
@@ -27,6 +33,13 @@ export interface DriverSuppliers {
   /** Simulated loss of a receive channel endpoint. */
   readonly receiveEndpointLoss?: (channel: UdpChannel) => EndpointLoss;
   readonly validateTermination?: TerminationValidator;
+}
+
+/** @throws AeronError INVALID_ARGUMENT if a supplier is async. */
+export function checkSuppliers(suppliers: DriverSuppliers): void {
+  for (const [name, supplier] of Object.entries(suppliers)) {
+    checkSynchronous(name, supplier);
+  }
 }
 
 const NONE: DriverSuppliers = {};

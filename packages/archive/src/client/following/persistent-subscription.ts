@@ -21,7 +21,7 @@ import {
   ChannelUri,
   findEvents,
 } from '@aeron/codecs/internal';
-import { AeronError, ConfigurationError, type Task, toError } from '@aeron/core/internal';
+import { AeronError, ConfigurationError, checkSynchronous, type Task, toError } from '@aeron/core/internal';
 import type { ArchiveEvents } from '../../common/archive-events.ts';
 import {
   type ArchiveClientConfig,
@@ -157,6 +157,7 @@ export class PersistentSubscription {
 
   /** Advances the state, and delivers whole messages. @returns the number of fragments read. */
   poll(handler: FragmentHandler, fragmentLimit: number): number {
+    checkSynchronous('handler', handler);
     return this.controlledPoll((buffer, offset, length, header) => {
       handler(buffer, offset, length, header);
       return ControlledAction.CONTINUE;
@@ -165,6 +166,7 @@ export class PersistentSubscription {
 
   /** Like `poll`, with a handler that controls the poll. */
   controlledPoll(handler: ControlledFragmentHandler, fragmentLimit: number): number {
+    checkSynchronous('handler', handler);
     if (this.hasFailed || this.#isClosed) {
       return 0;
     }

@@ -20,9 +20,11 @@ import {
   type ErrorHandler,
   type Platform,
   settledPromise,
+  synchronous,
   type Task,
   toError,
   until,
+  workCountOf,
 } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
@@ -64,10 +66,15 @@ export class ExtensionHost {
     this.#extension = extension;
     this.#dependencies = dependencies;
     const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, number>(CLUSTER_SCHEMA, {
-      SessionOpenEvent: ({ clusterSessionId }) => extension.onSessionOpened?.(clusterSessionId),
+      SessionOpenEvent: ({ clusterSessionId }) =>
+        synchronous('onSessionOpened', extension.onSessionOpened?.(clusterSessionId)),
       SessionCloseEvent: ({ clusterSessionId, closeReason }) =>
-        extension.onSessionClosed?.(clusterSessionId, closeReasonName(closeReason) ?? 'SERVICE_ACTION'),
-      NewLeadershipTermEvent: ({ leadershipTermId }) => extension.onNewLeadershipTerm?.(leadershipTermId),
+        synchronous(
+          'onSessionClosed',
+          extension.onSessionClosed?.(clusterSessionId, closeReasonName(closeReason) ?? 'SERVICE_ACTION'),
+        ),
+      NewLeadershipTermEvent: ({ leadershipTermId }) =>
+        synchronous('onNewLeadershipTerm', extension.onNewLeadershipTerm?.(leadershipTermId)),
       ClusterActionRequest: ({ action, flags }, position) => {
         if (action === ClusterAction.SNAPSHOT && flags === 0) {
           this.#ackPosition = position;
@@ -78,7 +85,10 @@ export class ExtensionHost {
     this.onLogFragment = new ImageFragmentAssembler((buffer, offset, length, header) => {
       try {
         if (isForeignMessage(buffer, offset, length)) {
-          extension.onLogMessage(buffers.copyOf(buffer, offset, length), 0, length, buffers.copyOfHeader(header));
+          synchronous(
+            'onLogMessage',
+            extension.onLogMessage(buffers.copyOf(buffer, offset, length), 0, length, buffers.copyOfHeader(header)),
+          );
         } else {
           router.route(buffer, offset, length, header.position);
         }
@@ -111,7 +121,7 @@ export class ExtensionHost {
 
   start(control: Omit<ConsensusModuleControl, 'archive'>): void {
     assert(this.#archive !== undefined, 'the extension has no archive client');
-    this.#extension.onStart?.({ ...control, archive: this.#archive }, this.loadedSnapshot);
+    synchronous('onStart', this.#extension.onStart?.({ ...control, archive: this.#archive }, this.loadedSnapshot));
     this.loadedSnapshot = undefined;
   }
 
@@ -134,7 +144,7 @@ export class ExtensionHost {
   /** Call it before the effect is carried out. */
   onEffect(effect: Effect): void {
     if (effect.type === 'electionCompleted') {
-      this.#extension.onElectionComplete?.(effect.role);
+      synchronous('onElectionComplete', this.#extension.onElectionComplete?.(effect.role));
     } else if (effect.type === 'terminateServices') {
       this.#ackPosition = effect.logPosition;
     } else if (effect.type === 'closeLog') {
@@ -149,7 +159,7 @@ export class ExtensionHost {
       this.#subscription?.cancel();
       this.#subscription = undefined;
       this.#ownLog = undefined;
-      this.#extension.onPrepareForNewLeadership?.();
+      synchronous('onPrepareForNewLeadership', this.#extension.onPrepareForNewLeadership?.());
     }
   }
 
@@ -159,7 +169,7 @@ export class ExtensionHost {
    */
   onIngressMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
     try {
-      return this.#extension.onIngressMessage(buffer, offset, length, header) === false
+      return synchronous('onIngressMessage', this.#extension.onIngressMessage(buffer, offset, length, header)) === false
         ? ControlledAction.ABORT
         : ControlledAction.CONTINUE;
     } catch (error) {
@@ -177,8 +187,9 @@ export class ExtensionHost {
       submit({ type: 'servicesAcknowledged', logPosition, snapshotRecordingIds: [] });
     }
     try {
-      const consensusCount = view.electionState === 'CLOSED' ? this.#extension.consensusWork?.(nowNs) : 0;
-      return fragments + (consensusCount ?? 0) + (this.#extension.doWork?.(nowNs) ?? 0);
+      const consensusCount =
+        view.electionState === 'CLOSED' ? workCountOf('consensusWork', this.#extension.consensusWork?.(nowNs)) : 0;
+      return fragments + consensusCount + workCountOf('doWork', this.#extension.doWork?.(nowNs));
     } catch (error) {
       throw failure(error);
     }
@@ -186,19 +197,19 @@ export class ExtensionHost {
 
   slowWork(nowNs: number): void {
     try {
-      this.#extension.slowTickWork?.(nowNs);
+      synchronous('slowTickWork', this.#extension.slowTickWork?.(nowNs));
     } catch (error) {
       throw failure(error);
     }
   }
 
   takeSnapshot(): Iterable<Uint8Array> {
-    return this.#extension.onTakeSnapshot?.() ?? [];
+    return synchronous('onTakeSnapshot', this.#extension.onTakeSnapshot?.()) ?? [];
   }
 
   close(): void {
     try {
-      this.#extension.close?.();
+      synchronous('close', this.#extension.close?.());
     } finally {
       this.#archive?.close().catch(this.#dependencies.onError);
     }
