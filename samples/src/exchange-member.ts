@@ -11,6 +11,6 @@ program.option('--http <host:port>', 'the page', 'localhost:8080').option('--hea
 program.option('--directory <path>', 'log and snapshots', 'exchange-data').option('--v1', 'run version 1');
 const { http, v1: isOld, directory, ...options } = program.parse().opts();
 const member = await serve(isOld ? v1 : v2, { ...options, directory });
-process.once('SIGINT', member.close).once('SIGTERM', member.close);
+process.on('SIGINT', member.close).on('SIGTERM', member.close);
 void member.closed.then(() => process.exit());
 serveSite(await member.connect({ connectTimeoutMs: Number.POSITIVE_INFINITY }), http);

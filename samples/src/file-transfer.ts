@@ -109,13 +109,13 @@ async function runOnce(job: Job, stopping: AbortController): Promise<boolean> {
 }
 
 /**
- * SIGINT and SIGTERM stop the transfer cleanly, so that no files remain in shared memory. The second signal exits at
- * once.
+ * SIGINT and SIGTERM stop the transfer cleanly, so that no files remain in shared memory. The listeners stay, because
+ * under npm one Ctrl-C can arrive twice.
  */
 function abortWhenInterrupted(stopping: AbortController): void {
   const interrupt = (): void => stopping.abort(new Interruption());
-  process.once('SIGINT', interrupt);
-  process.once('SIGTERM', interrupt);
+  process.on('SIGINT', interrupt);
+  process.on('SIGTERM', interrupt);
   process.stdout.on('error', interrupt); // for example when piped into `head`
 }
 

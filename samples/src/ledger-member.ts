@@ -12,7 +12,7 @@ program.option('--http <host:port>', 'API and page', 'localhost:8080').option('-
 program.option('--directory <path>', 'log and snapshots', 'ledger-data').option('--v1', 'run version 1');
 const { self, peers, join, http, health, directory, v1: isOld } = program.parse().opts();
 const member = await serve(isOld ? v1 : v2, { self, peers: peers?.split(','), join, directory, health });
-process.once('SIGINT', member.close).once('SIGTERM', member.close);
+process.on('SIGINT', member.close).on('SIGTERM', member.close);
 void member.closed.then(() => process.exit());
 
 const { fetch } = createApi(await member.connect({ connectTimeoutMs: Number.POSITIVE_INFINITY }));

@@ -28,7 +28,7 @@ program
     const shard = clusters().findIndex((peers) => peers.includes(self));
     const peers = clusters()[shard] ?? program.error(`--shards does not list this member: self=${self}`);
     const member = await serve(defineShard(shard, clusters().length), { self, peers, directory });
-    process.once('SIGINT', member.close).once('SIGTERM', member.close);
+    process.on('SIGINT', member.close).on('SIGTERM', member.close);
     await member.closed;
   });
 program

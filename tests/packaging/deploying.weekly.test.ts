@@ -63,7 +63,7 @@ describe('a deployed program', () => {
       const koffi = [`koffi-linux-${process.arch}/index.js`, `linux_${process.arch}/koffi.node`];
       const threads = ['driver', 'agent', 'archive', 'archive-agent', 'node'].map((name) => `/${name}-thread.js`);
       const allCases = [
-        ['older-nft', 'client.cjs', koffi],
+        ['older-nft', 'client.cjs', [...koffi, 'client/dist/index.js', 'core/dist/internal.js']],
         ['older-nft', 'client.mjs', koffi],
         ['older-nft', 'topics.mjs', [...koffi, ...threads, 'cluster/dist/health-thread.js', 'crc32/index.js']],
         ['@vercel/nft', 'bundle.mjs', koffi],

@@ -5,7 +5,14 @@ import { buildSync } from 'esbuild';
 import { variants } from '../support/variants.ts';
 import { entriesOf, MINUTE_MS, PACKAGES, packedPackages, programs, temporaryFolder } from './support/packages.ts';
 import { Project } from './support/project.ts';
-import { entriesProgram, LIFE_CJS, LIFE_ESM, LIFE_ESM_IN_FUNCTION, LIFE_OUTPUT } from './support/user-programs.ts';
+import {
+  entriesProgram,
+  LIFE_CJS,
+  LIFE_ESM,
+  LIFE_ESM_IN_FUNCTION,
+  LIFE_OUTPUT,
+  WITHOUT_REQUIRE_OF_ESM,
+} from './support/user-programs.ts';
 
 describe('packed packages', () => {
   const folder = temporaryFolder();
@@ -23,7 +30,10 @@ describe('packed packages', () => {
     () => {
       expect(together.run('esm.mjs', LIFE_ESM)).toBe(LIFE_OUTPUT);
       expect(together.run('cjs.cjs', LIFE_CJS)).toBe(LIFE_OUTPUT);
-      expect(together.run('entries.mjs', entriesProgram(PACKAGES.flatMap(entriesOf)))).toBe('all entries');
+      expect(together.run('cjs.cjs', LIFE_CJS, WITHOUT_REQUIRE_OF_ESM)).toBe(LIFE_OUTPUT);
+      const entries = entriesProgram(PACKAGES.flatMap(entriesOf));
+      expect(together.run('entries.mjs', entries)).toBe('all entries');
+      expect(together.run('entries.mjs', entries, WITHOUT_REQUIRE_OF_ESM)).toBe('all entries');
     },
     3 * MINUTE_MS,
   );

@@ -29,13 +29,13 @@ beforeAll(() => {
 afterAll(() => rmSync(project, { recursive: true, force: true }));
 
 /** Runs a program that has a driver and a client, and returns its `results`. */
-async function resultsOf(body: string): Promise<unknown> {
+async function resultsOf(body: string, execArgv: readonly string[] = []): Promise<unknown> {
   const path = join(project, 'main.mjs');
   writeFileSync(
     path,
     `${PRELUDE}${body}\nawait aeron.close(); await driver.close(); console.log(JSON.stringify(results));`,
   );
-  const child = new Child(path, [], { cwd: project });
+  const child = new Child(path, [], { cwd: project, execArgv });
   const ended = await child.ended;
   expect(ended).toMatchObject({ code: 0 });
   return JSON.parse(ended.stdout);
@@ -71,8 +71,16 @@ describeUnless(NOT_POSIX)('a project', () => {
     expect(results).toEqual(Object.fromEntries(names.map((name) => [name, 'found'])));
   });
 
+  it('gets one copy from require and import', async () => {
+    const results = await resultsOf(
+      `results.isSame = createRequire(import.meta.url)('@aeron/client').Aeron === Aeron;`,
+    );
+    expect(results).toEqual({ isSame: true });
+  });
+
   it('is told when it passes an object from a second copy of a package', async () => {
-    const results = await resultsOf(`
+    const results = await resultsOf(
+      `
       const second = createRequire(import.meta.url);
       const buffer = second('@aeron/core').AtomicBuffer.allocate(8);
       const vector = new (second('@aeron/client/low-level').DirectBufferVector)(new Uint8Array(8));
@@ -96,7 +104,9 @@ describeUnless(NOT_POSIX)('a project', () => {
         } catch (error) {
           results[name] = error.code + ' ' + /second copy.*class=(\\w+)/.exec(error.message)?.[1];
         }
-      }`);
+      }`,
+      ['--no-experimental-require-module'],
+    );
     const [buffer, aeron] = ['INVALID_ARGUMENT AtomicBuffer', 'INVALID_ARGUMENT Aeron'];
     expect(results).toEqual({
       ...Object.fromEntries(['message', 'range', 'pair', 'part', 'packed', 'key'].map((name) => [name, buffer])),

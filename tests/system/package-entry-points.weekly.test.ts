@@ -20,7 +20,7 @@ const ENTRY_POINTS = readPackages(ROOT).flatMap(({ name, entryPoints }) =>
 describe.each(ENTRY_POINTS)('%s', (specifier, source) => {
   const promised = Object.keys(require(join(ROOT, 'packages', source))).sort();
 
-  it('exports as CommonJS what its source exports', () => {
+  it('exports to require what its source exports', () => {
     expect(Object.keys(require(specifier)).sort()).toEqual(promised);
   });
 

@@ -4,7 +4,7 @@
  * those import. A bundler must not see these files as imports, and a tracer must find them all the same. So they are
  * named in a function that never runs (ADR 247).
  */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
 /** In place of any text in a pattern. */
@@ -106,6 +106,17 @@ export function writeTracedFiles(format: 'esm' | 'cjs', threads: readonly string
     : `const { nameTracedFiles } = require("./${file}");`;
   for (const loader of loaders) {
     writeFileSync(loader, `${readFileSync(loader, 'utf8')}${imported}\n${CALL}\n`);
+  }
+}
+
+/**
+ * Makes each CommonJS entry name its ES module. For `require`, Node loads that module (`module-sync`), but a tracer may
+ * not know this condition, and find only the CommonJS file.
+ */
+export function nameModuleOfEntries(entries: readonly string[]): void {
+  for (const name of entries) {
+    const call = `if (globalThis.AERON_NEVER_SET) globalThis.AERON_NEVER_SET(__dirname + "/${basename(name)}.js");`;
+    appendFileSync(join('dist', `${name}.cjs`), `${call}\n`);
   }
 }
 

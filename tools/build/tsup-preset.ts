@@ -10,7 +10,7 @@ import type { Options } from 'tsup';
 import { writeBundledLicences } from './bundled-licences.ts';
 import { compactCommonJs } from './compact-commonjs.ts';
 import { withConstants } from './constants.ts';
-import { loadsFiles, writeTracedFiles } from './traced-files.ts';
+import { loadsFiles, nameModuleOfEntries, writeTracedFiles } from './traced-files.ts';
 
 /**
  * The options for a folder of programs that nobody imports, such as the samples.
@@ -103,6 +103,9 @@ function finishing(entry: Record<string, string>): NonNullable<Options['plugins'
       const paths = writtenFiles.map(({ name }) => name);
       const loaders = paths.filter((path) => loadsFiles(path, readFileSync(path, 'utf8')));
       await Promise.all(paths.filter((path) => path.endsWith('.cjs')).map(compactCommonJs));
+      if (this.format === 'cjs') {
+        nameModuleOfEntries(Object.keys(withoutPrograms(entry)));
+      }
       const threads = Object.keys(entry).filter((name) => /^[^/]+-thread$/.test(name));
       writeTracedFiles(this.format === 'cjs' ? 'cjs' : 'esm', threads, loaders);
     },

@@ -8,14 +8,14 @@ const STOP_SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 export const INTERRUPTED = 'interrupted';
 
 /**
- * Runs `main`. SIGINT and SIGTERM abort `stopping`; a second signal exits the process at once. The exit status is also
- * 0 after an interruption.
+ * Runs `main`. SIGINT and SIGTERM abort `stopping`. A second signal does nothing, because under npm one Ctrl-C can
+ * arrive twice. The exit status is also 0 after an interruption.
  */
 export async function runProgram(name: string, main: (stopping: AbortSignal) => Promise<void>): Promise<void> {
   const controller = new AbortController();
   const stop = (): void => controller.abort(INTERRUPTED);
   for (const signal of STOP_SIGNALS) {
-    process.once(signal, stop);
+    process.on(signal, stop);
   }
   try {
     await main(controller.signal);

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Finds out which packages and source files an import of a built package really loads. */
+
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { root, temporaryFolder } from './packages.ts';
+import { WITHOUT_REQUIRE_OF_ESM } from './user-programs.ts';
 
 export type ModuleFormat = 'module' | 'commonjs';
 
@@ -22,7 +24,12 @@ const DECLARED_NAME = /(?<=\bfunction[\s*]+)\w{4,}|\b\w{4,}(?=\s*=\s*(?:\(\s*_cl
 
 /** Runs a program in a process of its own. @returns what it has printed. */
 export function runProgram(format: ModuleFormat, program: string, env = process.env): string {
-  const args = [`--input-type=${format}`, '--eval', program];
+  const args = [
+    ...(format === 'commonjs' ? [WITHOUT_REQUIRE_OF_ESM] : []),
+    `--input-type=${format}`,
+    '--eval',
+    program,
+  ];
   return execFileSync(process.execPath, args, { cwd: root, env, encoding: 'utf8' }).trim();
 }
 

@@ -35,6 +35,9 @@ export const LIFE_CJS = `const { Aeron } = require('@aeron/client');
 const { MediaDriver } = require('@aeron/driver');
 (async () => {${LIFE}})();`;
 
+/** With this option of Node, `require` loads our CommonJS files, as Jest and bundlers do. */
+export const WITHOUT_REQUIRE_OF_ESM = '--no-experimental-require-module';
+
 /** Options of Node that log an event of any driver in the program. */
 export const LOGGING = [
   ...['--import', 'data:text/javascript,process.env.AERON_EVENT_LOG="CMD_IN_ADD_PUBLICATION"'],
@@ -43,7 +46,10 @@ export const LOGGING = [
 /** The log of the program above. */
 export const LOGGED = /^\[\d+\.\d{9}\] DRIVER: CMD_IN_ADD_PUBLICATION buffer=streamId=1 .* channel=aeron:ipc$/m;
 
-/** A program that loads each entry point in both formats and compares the exported names. */
+/**
+ * A program that loads each entry point in both formats and compares the exported names. Where `require` can load an ES
+ * module, both must give one copy.
+ */
 export function entriesProgram(entries: readonly string[]): string {
   return `
 import assert from 'node:assert';
@@ -60,6 +66,8 @@ for (const entry of ${JSON.stringify(entries)}) {
   // Node adds this name to a CommonJS module.
   const names = (keys) => keys.filter((key) => key !== 'module.exports' && key !== 'default').sort();
   assert.deepStrictEqual(names(esm), names(cjs), entry);
+  const isOneCopy = (await import(entry))[esm[0]] === require(entry)[esm[0]];
+  assert.ok(isOneCopy || !process.features.require_module, entry);
 }
 console.log('all entries');
 `;

@@ -4,6 +4,7 @@
  * docs/internals/typed-services.md#consumers.
  */
 
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { type Definition, defineService, table } from '@aeron/typed';
 import { type ServiceSimulation, simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
@@ -158,6 +159,22 @@ it('a refused message is done, and one that the command cannot take stops the si
     await orders.dropConsumer('intake');
     expect(await sinking).toBe('UNKNOWN_CONSUMER');
     await expect(orders.sink('other', (order) => client.place(order))).rejects.toThrow('without a function around it');
+  }));
+
+it('each call of onRefused begins in the async context in which sink was called', () =>
+  run(1, async (simulation) => {
+    const { client, orders, publish, isDone } = await program(simulation);
+    const storage = new AsyncLocalStorage<string>();
+    const seen: unknown[] = [];
+    const onRefused = (): void => {
+      seen.push(storage.getStore());
+      storage.enterWith('an earlier message');
+    };
+    await publish([-1, -2]);
+    void storage.run('own', () => orders.sink('intake', client.place, { onRefused })).catch(() => undefined);
+    await simulation.cluster.poll(isDone);
+    storage.disable();
+    expect(seen).toEqual(['own', 'own']);
   }));
 
 it('a sink and a timer wait while a limit is reached, and lose nothing', () =>

@@ -3,6 +3,7 @@
  * Workers and consumers whose handlers block, hang, crash and publish. See docs/internals/typed-services.md#workers and
  * docs/internals/typed-services.md#consumers.
  */
+import { AsyncLocalStorage } from 'node:async_hooks';
 import type { SimulatedPlatform } from '@aeron/core/internal-testing';
 import type { Topic, TopicClient, WorkMessage } from '@aeron/topics';
 import * as v from 'valibot';
@@ -36,6 +37,27 @@ function computerOf({ cluster }: Stage, client: TopicClient): (durationMs: numbe
     return last;
   };
 }
+
+it('each call of a handler and of onError begins in the async context in which work was called', () =>
+  run(async (stage) => {
+    const storage = new AsyncLocalStorage<string>();
+    const topic = await stage.client.topic('t');
+    const seen: unknown[] = [];
+    const enter = (): void => {
+      seen.push(storage.getStore());
+      storage.enterWith('an earlier message');
+    };
+    void storage.run('own', () =>
+      topic.work('w', { maxDeliveries: 1, onError: enter }, async ({ offset }) => {
+        enter();
+        await (offset % 2 === 0 ? Promise.resolve() : Promise.reject(new Error('odd')));
+      }),
+    );
+    await Promise.all(range(6).map((n) => storage.run('a request', () => topic.publish(`${n}`))));
+    await drained(stage, topic);
+    storage.disable();
+    expect(seen).toEqual(Array(6 + 3).fill('own'));
+  }, ONE));
 
 describe('finished work counts', () => {
   it.each([

@@ -360,7 +360,7 @@ export const PACKAGES: readonly PackageMap[] = [
         'Use `Date.now()` and `process.hrtime.bigint()`. A clustered service reads {cluster:Cluster.time}.',
       ],
       ['DeadlineTimerWheel', 'Use `setTimeout`. A clustered service calls {cluster:Cluster.scheduleTimer}.'],
-      ['ShutdownSignalBarrier', "Use {client:Aeron.run}, or `process.once('SIGINT', …)`."],
+      ['ShutdownSignalBarrier', "Use {client:Aeron.run}, or `process.on('SIGINT', …)`."],
       ['CloseHelper', 'Write `await using`.'],
       ['SystemUtil', '{core:parseSize}, {core:parseDurationNs}'],
       ['IoUtil', 'Use `node:fs`.'],

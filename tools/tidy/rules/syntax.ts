@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Rules on single expressions and classes: needless spreads, lists of packages, field initializers that break in the
- * build, calls of `stat`, and classes with too many fields.
+ * build, calls of `stat`, timers that a test can fake, and classes with too many fields.
  */
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
@@ -53,6 +53,12 @@ const CHECKS: readonly Check[] = [
     isViolated: isStatWithoutBigint,
   },
   {
+    rule: 'real-time',
+    message: "use realTime of @aeron/base, because an application's test may fake the timers and clocks of its thread",
+    alsoInTests: false,
+    isViolated: usesGlobalTime,
+  },
+  {
     rule: 'fields',
     message: `the class has more than ${FIELDS_MAX} fields; give one of its responsibilities to a class that owns that state and its rules`,
     alsoInTests: true,
@@ -90,6 +96,21 @@ function isStatWithoutBigint(node: ts.Node): boolean {
     node.getSourceFile().fileName.startsWith('packages/') &&
     !/\bbigint:/.test(node.arguments[1]?.getText() ?? '')
   );
+}
+
+/** Programs and gateways have processes or threads of their own, as the page of aeron-view has. */
+const OWN_THREAD = /\/(bin|gateway|testing|conformance)\/|^packages\/view\/|\/(health-server|real-time)\.ts$/;
+const GLOBAL_TIMER = /^(globalThis\.)?((set|clear)(Timeout|Interval|Immediate)|queueMicrotask)$/;
+const GLOBAL_CLOCK = /^(Date\.now|performance\.(now|timeOrigin)|process\.(hrtime|nextTick))$/;
+
+function usesGlobalTime(node: ts.Node): boolean {
+  const isUse =
+    (ts.isCallExpression(node) && GLOBAL_TIMER.test(node.expression.getText())) ||
+    (ts.isPropertyAccessExpression(node) && GLOBAL_CLOCK.test(node.getText())) ||
+    (ts.isNewExpression(node) && node.getText() === 'new Date()') ||
+    (ts.isImportDeclaration(node) && node.moduleSpecifier.getText().includes('node:timers'));
+  const { fileName } = node.getSourceFile();
+  return isUse && /^packages\/[^/]+\/src\//.test(fileName) && !OWN_THREAD.test(fileName);
 }
 
 function listsPackages(node: ts.Node): boolean {

@@ -16,7 +16,7 @@ export function refuseSecondCopy(value: unknown, ...classes: readonly { readonly
     throw new AeronError(
       'INVALID_ARGUMENT',
       `the object comes from a second copy of an @aeron package: class=${name}. ` +
-        'Install each package only once (npm dedupe), and load all of them either with import or with require',
+        'Install each package only once (npm dedupe), and do not bundle only some of them',
     );
   }
 }

@@ -10,6 +10,7 @@ import type { Bytes } from '../values/bytes.ts';
 import { synchronous } from '../values/callback-results.ts';
 import { AnswerProgress } from './answer-progress.ts';
 import { type PendingCall, PendingCalls } from './pending-calls.ts';
+import { realTime } from './real-time.ts';
 import { type NanoClock, NS_PER_MS } from './time.ts';
 
 /** A request fails once the service has closed this many sessions instead of answering it. */
@@ -183,7 +184,7 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
         this.send();
       } else if (this.#unsent.size === 1) {
         this.#isCollecting = true;
-        queueMicrotask(this.send);
+        realTime.queueMicrotask(this.send);
       }
     });
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The server side of requests and responses: see request-channels.ts for how both are connected. */
 import { AeronError, isAeronError } from '@aeron/core';
-import { type Duration, millisecondsOf, toError } from '@aeron/core/internal';
+import { captureAsyncContext, type Duration, millisecondsOf, realTime, toError } from '@aeron/core/internal';
 import type { ClientConductor } from '../conductor/client-conductor.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { AwaitableMessage } from '../publication/offer-queue.ts';
@@ -50,6 +50,7 @@ export class Responder {
   readonly #channels: RequestChannels;
   readonly #subscription: Subscription;
   readonly #handler: RequestHandler;
+  readonly #inContext = captureAsyncContext();
   readonly #options: ResponderOptions;
   readonly #requests: MessageIterator;
   readonly #ending = new AbortController();
@@ -103,7 +104,7 @@ export class Responder {
     const subscription = await aeron.addSubscription(channels.requestChannel, channels.requestStreamId, {
       ...options,
       // Client calls are not allowed inside this handler, so the publication is closed afterwards, in a microtask.
-      unavailableImageHandler: (image) => queueMicrotask(() => created.responder?.closePublication(image)),
+      unavailableImageHandler: (image) => realTime.queueMicrotask(() => created.responder?.closePublication(image)),
     });
     created.responder = new Responder(aeron, conductor, channels, subscription, handler, options);
     return created.responder;
@@ -192,7 +193,7 @@ export class Responder {
   #respond(request: Message): Promise<void> | undefined {
     let result: ReturnType<RequestHandler>;
     try {
-      result = this.#handler(request, this.#ending.signal);
+      result = this.#inContext(() => this.#handler(request, this.#ending.signal));
     } catch (error) {
       this.#sendFailure(request, error);
       return undefined;

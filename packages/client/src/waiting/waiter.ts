@@ -15,6 +15,7 @@ import {
   NS_PER_MS,
   nextStride,
   onAbort,
+  realTime,
   Spin,
   TURN_BUDGET_NS,
 } from '@aeron/core/internal';
@@ -377,7 +378,7 @@ export function waitUntil<T>(
           if (waiter.idled(attempt)) {
             // Probe again in a microtask, and not directly. A repeated probe may run the client's duty cycle, and the
             // caller may be inside one of the client's handlers.
-            queueMicrotask(attempt);
+            realTime.queueMicrotask(attempt);
           }
         }
       } catch (error) {

@@ -31,7 +31,7 @@ import {
   SessionCloseRequestFlyweight,
   SessionKeepAliveFlyweight,
 } from '@aeron/codecs/internal-cluster';
-import { AeronError, AtomicBuffer, checkArgument, StateMachine } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, checkArgument, realTime, StateMachine } from '@aeron/core/internal';
 import { CLAIM_LENGTH } from '../protocol/bounded-buffers.ts';
 import { checkLength, type MemberRequest, memberRequestFields } from '../protocol/member-request.ts';
 import { MessageWriter } from '../protocol/message-writer.ts';
@@ -606,7 +606,7 @@ export class AeronCluster {
       this.#release();
       if (this.#ownsAeron) {
         // This may run inside a poll, whose buffers must stay mapped until it returns.
-        queueMicrotask(() => this.aeron.close().catch(this.config.errorHandler));
+        realTime.queueMicrotask(() => this.aeron.close().catch(this.config.errorHandler));
       }
     }
   }

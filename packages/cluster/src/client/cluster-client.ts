@@ -17,6 +17,7 @@ import {
   NS_PER_MS,
   parseDurationMs,
   type RequestKey,
+  realTime,
 } from '@aeron/core/internal';
 import type { ClusterMemberInfo, MemberRequest } from '../protocol/member-request.ts';
 import { ClientHooks } from './client-hooks.ts';
@@ -57,7 +58,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     this.hooks = new ClientHooks(this.#poller);
     // A `message` listener keeps the process alive, so the poller must notice new listeners. The wake-up is deferred,
     // because `newListener` fires before the listener is added.
-    (this as EventEmitter).on('newListener', () => queueMicrotask(() => this.#poller.wake()));
+    (this as EventEmitter).on('newListener', () => realTime.queueMicrotask(() => this.#poller.wake()));
   }
 
   /**

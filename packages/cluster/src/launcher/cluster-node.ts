@@ -7,7 +7,6 @@
  * @source aeron-cluster/ClusteredMediaDriver
  */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Archive } from '@aeron/archive';
 import { archiveSettings } from '@aeron/archive/internal';
 import { type Agent, ConfigurationError, type ErrorHandler } from '@aeron/core';
@@ -20,6 +19,7 @@ import {
   nodePlatform,
   type Platform,
   preferArenas,
+  realTime,
   resolveSettings,
   runAgent,
   Schedule,
@@ -184,7 +184,7 @@ class NodeLauncher {
     }
     const mapper = this.#invokesDriver ? sharedLogMapper(platform) : platform.mapper;
     this.#platform = threadPlatform({ ...platform, mapper });
-    alignTimers(this.#platform, performance.timeOrigin + performance.now());
+    alignTimers(this.#platform, realTime.originMs + realTime.nowMs());
     this.#agent = new NodeAgent(this.#platform);
   }
 
@@ -222,7 +222,7 @@ class NodeLauncher {
     const module = this.#module;
     if (module?.isLeader === true && module.config.leadershipTransferOnSignal && module.hasTransferee) {
       return module.transferLeadership().then(
-        () => sleep(FOLLOW_AFTER_TRANSFER_MS),
+        () => realTime.sleep(FOLLOW_AFTER_TRANSFER_MS),
         (error: Error) =>
           this.#options.logger.log('STOPPING', `the leader stops without a successor: ${error.message}`),
       );

@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
-import { ComponentLogger, environmentNameOf, nodePlatform, type StandardLogger } from '@aeron/core/internal';
+import { ComponentLogger, environmentNameOf, nodePlatform, realTime, type StandardLogger } from '@aeron/core/internal';
 import { type HostAndPort, removeIfAbandoned } from '@aeron/driver/internal';
 import { formatClusterMembers, formatIngressEndpoints } from '../config/cluster-members.ts';
 import { planMembers } from './port-plan.ts';
@@ -106,9 +106,12 @@ export class DevCluster {
     for (const node of this.#nodes) {
       node.send('close', () => undefined); // fails only if the node is ending already
     }
-    const timer = setTimeout(() => this.#nodes.forEach((node) => void node.kill('SIGKILL')), this.#killAfterMs);
+    const timer = realTime.setTimeout(
+      () => this.#nodes.forEach((node) => void node.kill('SIGKILL')),
+      this.#killAfterMs,
+    );
     await this.ended;
-    clearTimeout(timer);
+    realTime.clearTimeout(timer);
   }
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Returns the memory that V8 and byte arrays have freed, once the process is idle. glibc would keep it. */
-import { trimMalloc } from '@aeron/core/internal';
+import { realTime, trimMalloc } from '@aeron/core/internal';
 
 /** A process counts as idle if it has used less processor time than this between two checks. */
 const IDLE_CPU_US = 100_000;
@@ -18,15 +18,17 @@ export function trimWhenIdle(): void {
   isChecking = true;
   let cpuUs = 0;
   let trimmedLength = 0;
-  setInterval(() => {
-    const { user, system } = process.cpuUsage();
-    const isIdle = user + system - cpuUs < IDLE_CPU_US;
-    const residentLength = process.memoryUsage.rss();
-    cpuUs = user + system;
-    if (isIdle && Math.abs(residentLength - trimmedLength) >= TRIM_STEP_FRACTION * residentLength) {
-      // A process that has shrunk has collected garbage, which frees memory of the C library too.
-      trimMalloc();
-      trimmedLength = process.memoryUsage.rss();
-    }
-  }, CHECK_INTERVAL_MS).unref();
+  realTime
+    .setInterval(() => {
+      const { user, system } = process.cpuUsage();
+      const isIdle = user + system - cpuUs < IDLE_CPU_US;
+      const residentLength = process.memoryUsage.rss();
+      cpuUs = user + system;
+      if (isIdle && Math.abs(residentLength - trimmedLength) >= TRIM_STEP_FRACTION * residentLength) {
+        // A process that has shrunk has collected garbage, which frees memory of the C library too.
+        trimMalloc();
+        trimmedLength = process.memoryUsage.rss();
+      }
+    }, CHECK_INTERVAL_MS)
+    .unref();
 }

@@ -3,9 +3,8 @@
 import { execFile } from 'node:child_process';
 import { statSync } from 'node:fs';
 import { relative } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { ComponentLogger, ConfigurationError, NS_PER_MS } from '@aeron/core/internal';
+import { ComponentLogger, ConfigurationError, NS_PER_MS, realTime } from '@aeron/core/internal';
 import { DevCluster, type DevClusterOptions } from './dev-cluster.ts';
 
 /**
@@ -56,7 +55,7 @@ export class WatchedCluster {
     this.#logger.log('SETTINGS', 'the nodes restart when a service or one of its imports changes');
     this.#start();
     while (!this.#isClosing) {
-      await sleep(POLL_INTERVAL_MS);
+      await realTime.sleep(POLL_INTERVAL_MS);
       const changed = [...this.#files].find(([path, timeMs]) => changeTimeMsOf(path) !== timeMs)?.[0];
       if (changed !== undefined) {
         this.#logger.log(
@@ -75,7 +74,7 @@ export class WatchedCluster {
     if (this.#isClosing) {
       return;
     }
-    const startMs = Date.now();
+    const startMs = realTime.epochMs();
     const before = new Map([...this.#services, ...this.#files.keys()].map((path) => [path, changeTimeMsOf(path)]));
     const watch = (path: string): void => {
       if (!this.#files.has(path)) {

@@ -4,7 +4,9 @@
  * the registry is scraped, and each driver is read once per scrape. Any number of drivers can share a registry: their
  * samples differ in their labels.
  */
+
 import { AeronError } from '@aeron/core';
+import { realTime } from '@aeron/core/internal';
 import { COUNTER_FAMILIES, type CounterFamily, type OwnMetric, ownFamilies } from './counter-families.ts';
 import {
   type CounterFilter,
@@ -134,7 +136,7 @@ function sharedSnapshot(read: () => readonly CounterSample[]): Driver['samplesOf
   return (family) => {
     if (current === undefined) {
       current = byFamily(read());
-      queueMicrotask(() => {
+      realTime.queueMicrotask(() => {
         current = undefined;
       });
     }

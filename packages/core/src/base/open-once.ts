@@ -3,7 +3,7 @@
  * Clients and drivers that belong to the process instead of a module, so that a hot reload does not open them again.
  * See docs/internals/transport.md#waiting-in-a-client.
  */
-import { AeronError, consoleLogger, errorRecord, passRecord, toError } from '@aeron/base/internal';
+import { AeronError, consoleLogger, errorRecord, passRecord, realTime, toError } from '@aeron/base/internal';
 
 /** A client, a driver or anything else that {@link openOnce} can close. */
 export type OpenResource = AsyncDisposable & { readonly isClosed?: boolean };
@@ -145,5 +145,5 @@ async function closeAll(resources: OpenResource[]): Promise<void> {
 
 /** Prints an error from closing resources. It is not thrown, because the caller must get the result of opening. */
 function report(error: unknown): void {
-  passRecord(consoleLogger(), errorRecord(toError(error), 'client', Date.now()));
+  passRecord(consoleLogger(), errorRecord(toError(error), 'client', realTime.epochMs()));
 }

@@ -13,6 +13,7 @@ import {
   type LogRecord,
   loggerOf,
   passRecord,
+  realTime,
   WARNING_CODES,
 } from '@aeron/base/internal';
 import { VERSION } from '../base/version.ts';
@@ -22,7 +23,7 @@ export const LOG_LEVELS = ['info', 'warn', 'error'] as const satisfies readonly 
 
 type LogClock = Pick<Clock, 'epochMs' | 'nanoTime'>;
 
-const SYSTEM_CLOCK: LogClock = { epochMs: () => Date.now(), nanoTime: () => performance.now() * 1e6 };
+const SYSTEM_CLOCK: LogClock = { epochMs: realTime.epochMs, nanoTime: () => realTime.nowMs() * 1e6 };
 
 export function levelOf(code: LogCode): LogLevel {
   return code in INFO_CODES ? 'info' : code in WARNING_CODES ? 'warn' : 'error';

@@ -3,7 +3,7 @@
  * The logger of our programs, and the default of all servers. It is not pino, whose destination retries without end
  * when it flushes into a blocked pipe, so that the process can't exit.
  */
-import { type Logger, type LogLevel, type LogRecord, loggerOf, recordText } from '@aeron/base/internal';
+import { type Logger, type LogLevel, type LogRecord, loggerOf, realTime, recordText } from '@aeron/base/internal';
 import { standardOutput } from '../platform/node/line-output.ts';
 import { droppedRecord, LOG_LEVELS } from './component-logger.ts';
 
@@ -23,7 +23,7 @@ export interface StandardLogger extends Logger {
 
 export function standardLogger(options: StandardLogOptions): StandardLogger {
   const format = options.logFormat === 'json' ? recordJson : recordText;
-  const describeLoss = (count: number): string => format(droppedRecord(count, Date.now()));
+  const describeLoss = (count: number): string => format(droppedRecord(count, realTime.epochMs()));
   const writeLine = (line: string, level: LogLevel = 'info'): void =>
     standardOutput(level === 'info' && options.usesStandardOutput ? 1 : 2).write(line, describeLoss);
   const logger = loggerOf((record) => {

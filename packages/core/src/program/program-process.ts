@@ -1,33 +1,51 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Signals and output of the process of a program. */
+
 import { once } from 'node:events';
 import * as os from 'node:os';
+import { realTime } from '@aeron/base/internal';
 import { EXIT_BY_SIGNAL, EXIT_FAILURE, EXIT_SUCCESS } from './exit-status.ts';
 
 const PARENT_CHECK_INTERVAL_MS = 500;
 const OUTPUT_WAIT_MS = 2000;
+/**
+ * A terminal sends Ctrl-C to a whole process group. A parent such as npx or `node --watch` passes it on as well, so it
+ * arrives twice.
+ */
+const SAME_REQUEST_MS = 1000;
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 
 /** Text to print, in chunks of any length. */
 export type ProgramText = AsyncIterable<string> | Iterable<string>;
 
 /**
- * Handles SIGINT and SIGTERM. The first signal aborts `stopping`, so that the program shuts down cleanly. The second
- * signal ends the process at once. Windows has no graceful SIGTERM, so a parent process with an IPC channel can send
- * the message 'close' instead.
+ * Handles SIGINT and SIGTERM. The first signal aborts `stopping`, so that the program shuts down cleanly. A further
+ * signal ends the process at once, unless it follows within a second. Windows has no graceful SIGTERM, so a parent
+ * process with an IPC channel can send the message 'close' instead.
  *
  * @param onSignal gets the exit status of a command that this signal has interrupted.
  */
 export function stopOnSignals(stopping: AbortController, onSignal: (status: number) => void): void {
+  let isRepeatUrgent = false;
+  const acceptRepeat = (): void => {
+    isRepeatUrgent = true;
+  };
+  // If the shutdown blocks the event loop, the timer fires before the waiting signals are read. An immediate comes
+  // after them.
+  stopping.signal.addEventListener('abort', () =>
+    realTime.setTimeout(() => realTime.setImmediate(acceptRepeat), SAME_REQUEST_MS).unref(),
+  );
   // The listeners are never removed, because the library log-update ends the process itself if a signal has no other
   // listener.
   for (const signal of SIGNALS) {
     process.on(signal, () => {
-      if (stopping.signal.aborted) {
+      if (isRepeatUrgent) {
         process.exit(EXIT_BY_SIGNAL + os.constants.signals[signal]);
       }
-      onSignal(EXIT_BY_SIGNAL + os.constants.signals[signal]);
-      stop(stopping, `it has received signal=${signal}`);
+      if (!stopping.signal.aborted) {
+        onSignal(EXIT_BY_SIGNAL + os.constants.signals[signal]);
+        stop(stopping, `it has received signal=${signal}`);
+      }
     });
   }
   process.on('message', (message) => message === 'close' && stop(stopping, 'its parent process has asked for that'));
@@ -43,9 +61,9 @@ export function stopWithNpx(stopping: AbortController): void {
     return;
   }
   const { ppid } = process;
-  const timer = setInterval(() => {
+  const timer = realTime.setInterval(() => {
     if (process.ppid !== ppid) {
-      clearInterval(timer);
+      realTime.clearInterval(timer);
       stop(stopping, 'its parent process has ended');
     }
   }, PARENT_CHECK_INTERVAL_MS);
@@ -59,7 +77,7 @@ function stop(stopping: AbortController, reason: string): void {
 /** Call it when a server has done its work. Text that a service has printed into a blocked pipe would keep it alive. */
 export function exitDespiteBlockedOutput(): void {
   const isBlocked = (): boolean => process.stdout.writableLength + process.stderr.writableLength > 0;
-  setInterval(() => isBlocked() && process.exit(), OUTPUT_WAIT_MS).unref();
+  realTime.setInterval(() => isBlocked() && process.exit(), OUTPUT_WAIT_MS).unref();
 }
 
 /** Prints no faster than standard output is read, so that a long text does not pile up in memory. */

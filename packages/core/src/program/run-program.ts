@@ -5,7 +5,7 @@
  */
 import { readdirSync } from 'node:fs';
 import { inspect } from 'node:util';
-import { errorRecord, findMisspeltNames, isAeronError, toError } from '@aeron/base/internal';
+import { errorRecord, findMisspeltNames, isAeronError, realTime, toError } from '@aeron/base/internal';
 import { logSettings } from '../config/log-settings.ts';
 import { resolveSettings, selectsEvents } from '../config/resolve-settings.ts';
 import { environmentName, environmentNameOf, type SettingsTable } from '../config/settings.ts';
@@ -139,7 +139,7 @@ function reportEnd(
   { hasStarted, wantsStack }: { readonly hasStarted: boolean; readonly wantsStack: boolean },
 ): number {
   const text = errorLines(error, advise?.(error), wantsStack).join('\n');
-  const record = { ...errorRecord(error, name, Date.now()), level: 'error', message: text } as const;
+  const record = { ...errorRecord(error, name, realTime.epochMs()), level: 'error', message: text } as const;
   if (call?.logger.standardOptions.logFormat === 'json') {
     call.programLogger.write(record);
   } else if (call !== undefined && hasStarted) {

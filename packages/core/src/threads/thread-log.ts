@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sends the log records of a worker thread to its owner, in whose thread the logger runs. */
-import { AeronError, type Logger, type LogRecord, loggerOf, passRecord } from '@aeron/base/internal';
+import { AeronError, type Logger, type LogRecord, loggerOf, passRecord, realTime } from '@aeron/base/internal';
 import type { FromThread } from './thread-messages.ts';
 
 /** Bounds the memory of the records that a blocked owner has not taken. */
@@ -32,7 +32,9 @@ export class ThreadLog {
     const count = ++this.#sentCount;
     this.#post({ kind: 'log', record, takenCount });
     if (fallback !== undefined) {
-      setTimeout(() => Atomics.load(takenCount, 0) < count && passRecord(fallback, record), OVERDUE_MS).unref();
+      realTime
+        .setTimeout(() => Atomics.load(takenCount, 0) < count && passRecord(fallback, record), OVERDUE_MS)
+        .unref();
     }
   }
 }

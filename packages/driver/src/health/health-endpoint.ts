@@ -12,6 +12,7 @@ import {
   isModulePresent,
   nodePlatform,
   nodeThreadContext,
+  realTime,
   settingsTable,
   text,
   toError,
@@ -73,13 +74,13 @@ export async function answerProbes<Info>(
   const heartbeatNs = new BigInt64Array(new SharedArrayBuffer(BigInt64Array.BYTES_PER_ELEMENT));
   const beat = (): void => void Atomics.store(heartbeatNs, 0, BigInt(elapsedNs()));
   beat();
-  const timer = setInterval(beat, HEARTBEAT_INTERVAL_MS).unref();
+  const timer = realTime.setInterval(beat, HEARTBEAT_INTERVAL_MS).unref();
   const thread = nodePlatform().threads.spawn('aeron-health', module, {
     ...plan,
     heartbeatNs,
   } satisfies ThreadData<Info>);
   const close = async (): Promise<void> => {
-    clearInterval(timer);
+    realTime.clearInterval(timer);
     thread.holdProcess(true);
     thread.post('close');
     await thread.exited;

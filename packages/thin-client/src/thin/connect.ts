@@ -8,6 +8,7 @@ import {
   type Logger,
   millisecondsOf,
   passRecord,
+  realTime,
 } from '@aeron/base/internal';
 import { type ClientBase, createClient, type ServiceCalls } from '../client/service-client.ts';
 import { NO_RULES } from '../definition/rules.ts';
@@ -146,6 +147,6 @@ function checkOptions(options: UrlConnectOptions | undefined): void {
 }
 
 function loggingTo(logger = consoleLogger()): (error: Error) => void {
-  const log = async (error: Error) => passRecord(logger, errorRecord(error, 'cluster-client', Date.now()));
+  const log = async (error: Error) => passRecord(logger, errorRecord(error, 'cluster-client', realTime.epochMs()));
   return (error) => void log(error).catch(() => undefined); // a logger that fails costs only the record
 }

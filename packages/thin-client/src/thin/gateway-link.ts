@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Keeps a connection to a gateway: it presents and renews the token, notices silence, and connects again. */
-import { AeronError, toError } from '@aeron/base/internal';
+import { AeronError, realTime, toError } from '@aeron/base/internal';
 import type { ClientHost } from '../session/call-transport.ts';
 import { BYTES } from '../wire/bytes.ts';
 import { messageOf } from '../wire/call-error.ts';
@@ -153,7 +153,7 @@ export class GatewayLink {
       });
       attempt.silentTickCount = 0;
       attempt.socket = this.#plan.open({
-        onOpen: () => (attempt.socket === undefined ? queueMicrotask(onOpen) : onOpen()),
+        onOpen: () => (attempt.socket === undefined ? realTime.queueMicrotask(onOpen) : onOpen()),
         onFrame: ifCurrent((frame: Uint8Array) => this.#onFrame(attempt, frame)),
         onProgress: () => {
           attempt.silentTickCount = 0;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Implements `ClientHost` (time, randomness and the event loop) with APIs that Node, Bun and browsers all have. */
-import { NS_PER_MS, nodeModule, Turns } from '@aeron/base/internal';
+import { NS_PER_MS, nodeModule, realTime, Turns } from '@aeron/base/internal';
 import type { ClientHost } from '../session/call-transport.ts';
 
 /** Timers overflow beyond this. */
@@ -12,32 +12,32 @@ let shared: Omit<ClientHost, 'report'> | undefined;
 /** @param report receives the errors and warnings that belong to no pending call. */
 export function portableHost(report: (error: Error) => void): ClientHost {
   shared ??= {
-    nowMs: () => performance.now(),
-    epochMs: () => Date.now(),
+    nowMs: realTime.nowMs,
+    epochMs: realTime.epochMs,
     randomInt32: () => crypto.getRandomValues(new Int32Array(1))[0] as number,
     hostName: nodeModule<{ hostname(): string }>('node:os')?.hostname() ?? 'browser',
     pid: globalThis.process?.pid ?? 0,
     after,
-    turns: new Turns({ clock: { nanoTime: () => performance.now() * NS_PER_MS }, scheduler: { soon } }),
+    turns: new Turns({ clock: { nanoTime: () => realTime.nowMs() * NS_PER_MS }, scheduler: { soon } }),
   };
   return { ...shared, report };
 }
 
 function after(delayMs: number, run: () => void, keepsProcessAlive = false): () => void {
-  const timer = setTimeout(run, Math.min(delayMs, LONGEST_TIMER_MS));
+  const timer = realTime.setTimeout(run, Math.min(delayMs, LONGEST_TIMER_MS));
   if (!keepsProcessAlive) {
     timer.unref?.(); // in a browser, a timer is a number and has no `unref`
   }
-  return () => clearTimeout(timer);
+  return () => realTime.clearTimeout(timer);
 }
 
 function soon(run: () => void): void {
-  if (globalThis.setImmediate !== undefined) {
-    globalThis.setImmediate(run);
+  if (realTime.setImmediate !== undefined) {
+    realTime.setImmediate(run);
     return;
   }
   if (globalThis.MessageChannel === undefined) {
-    setTimeout(run); // some edge runtimes have only timers
+    realTime.setTimeout(run); // some edge runtimes have only timers
     return;
   }
   // A browser has no `setImmediate`. A MessageChannel is used instead of a timer, because browsers delay timers by 4

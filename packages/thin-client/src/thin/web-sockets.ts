@@ -4,7 +4,7 @@
  * WebSocket.
  */
 import type { IncomingMessage } from 'node:http';
-import { AeronError, ConfigurationError, fail, nodeModule } from '@aeron/base/internal';
+import { AeronError, ConfigurationError, fail, nodeModule, realTime } from '@aeron/base/internal';
 import type { ClientOptions, WebSocket as NodeWebSocket } from 'ws';
 import { DROPPED_UPGRADE, GATEWAY_PROTOCOL } from '../wire/gateway-frames.ts';
 import { isPlainLoopback } from '../wire/plain-loopback.ts';
@@ -155,10 +155,12 @@ async function nodeSockets(urls: readonly URL[]): Promise<CreateSocket | undefin
     }
     const close = (): void => {
       socket.close(NORMAL_CLOSURE);
-      setTimeout(() => {
-        socket.terminate();
-        ending.abort();
-      }, CLOSE_LINGER_MS).unref();
+      realTime
+        .setTimeout(() => {
+          socket.terminate();
+          ending.abort();
+        }, CLOSE_LINGER_MS)
+        .unref();
     };
     return { socket, needsParts: false, close };
   };

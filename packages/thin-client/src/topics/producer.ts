@@ -4,7 +4,7 @@
  * it is applied once, whatever happens to the leader.
  */
 
-import { type Bytes, fail } from '@aeron/base/internal';
+import { type Bytes, fail, realTime } from '@aeron/base/internal';
 import {
   type CallOptions,
   DEFAULT_TIMEOUT_MS,
@@ -116,7 +116,7 @@ export class Producer {
     if (!this.#isWaiting) {
       this.#isWaiting = true;
       this.#link.beforeClose.add(this.#drain);
-      queueMicrotask(this.#resume); // calls that are made together share a batch
+      realTime.queueMicrotask(this.#resume); // calls that are made together share a batch
     }
   }
 

@@ -7,7 +7,7 @@
  * commands that are still in flight, and tells the client where to continue. See
  * docs/internals/typed-services.md#consumers.
  */
-import { AeronError, fail } from '@aeron/base/internal';
+import { AeronError, captureAsyncContext, fail } from '@aeron/base/internal';
 import type { Schema } from '../definition/shape.ts';
 import { invalid } from '../session/calls.ts';
 import { CallError, isRefusalByService, messageOf } from '../wire/call-error.ts';
@@ -116,6 +116,7 @@ class Sink {
   readonly #plan: SinkPlan & { readonly signal: AbortSignal };
   readonly #named: { readonly topic: string; readonly consumer: string };
   readonly #instance: number;
+  readonly #inContext = captureAsyncContext();
   /** The delay before the next retry. It is 0 while the sink makes progress. */
   #waitMs = 0;
   /** The error code about which the sink has already warned since it last made progress. */
@@ -245,7 +246,7 @@ class Sink {
         this.#source.link.warn('MESSAGE_FAILED', `the command has refused a message, which is done: ${details}`, error),
     } = this.#plan;
     try {
-      await onRefused(error, message);
+      await this.#inContext(() => onRefused(error, message));
     } catch (cause) {
       // The error is wrapped, so that it is not mistaken for an error of the sink's own calls, after which the sink
       // would continue.

@@ -5,7 +5,7 @@
  * docs/internals/typed-services.md#workers.
  */
 
-import { AeronError, type Duration } from '@aeron/base/internal';
+import { AeronError, captureAsyncContext, type Duration } from '@aeron/base/internal';
 import { bufferOf } from '../wire/bytes.ts';
 import { CallError } from '../wire/call-error.ts';
 import { decodeRecord, recordEndOf } from '../wire/records.ts';
@@ -62,6 +62,7 @@ export class Worker implements WorkerListener, DeliveryHost {
   readonly #source: Source;
   readonly #plan: WorkPlan;
   readonly #calls: WorkerLink;
+  readonly #inContext = captureAsyncContext();
   readonly #checkIncarnation: () => void;
   /** The messages that are ready for their handlers. Entries before the index `#next` have already been taken. */
   #queue: Holding[] = [];
@@ -338,7 +339,7 @@ export class Worker implements WorkerListener, DeliveryHost {
         const record = decodeRecord(batch.records, start);
         const message = Object.assign(new Delivery(holding, this), decode(record, offset, timeMs, undefined));
         const span = { topic, consumer, offset, traceparent: record.headers.traceparent };
-        result = inConsumerSpan(span, () => handle(message as never));
+        result = this.#inContext(() => inConsumerSpan(span, () => handle(message as never)));
       }
     } catch (error) {
       holding.choice ??= { next: null, error };
@@ -547,7 +548,8 @@ export class Worker implements WorkerListener, DeliveryHost {
     const { link, topic } = this.#source;
     try {
       if (onError !== undefined) {
-        onError(error, { offset, key: decodeRecord(batch.records, start).key, deliveryCount, reason, isLast });
+        const { key } = decodeRecord(batch.records, start);
+        this.#inContext(() => onError(error, { offset, key, deliveryCount, reason, isLast }));
         return;
       }
       const consequence = isLast ? 'it becomes a dead letter' : 'it will come again';

@@ -3,7 +3,6 @@
 import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ClusterClient, type ClusterConnectOptions, clusterClientSettings } from '@aeron/cluster/client';
 import { DEFAULT_ADDRESS, formatIngressEndpoints, membersOf, replyEndpointsOf } from '@aeron/cluster/internal';
 import { AeronError, ConfigurationError, isAeronError } from '@aeron/core';
@@ -12,6 +11,7 @@ import {
   isLoopback,
   millisecondsOf,
   nodePlatform,
+  realTime,
   resolveSettings,
   settingsTable,
 } from '@aeron/core/internal';
@@ -147,7 +147,7 @@ async function connectByUdp(
       ClusterClient.connect({ ...clientOptions, ...attempt }).catch((error) =>
         Promise.reject(driver === undefined ? error : explainSilence(error, driver, peers ?? endpoints)),
       ),
-    nowMs: () => performance.now(),
+    nowMs: realTime.nowMs,
     timeoutMs: route?.leftMs ?? timeoutMs,
     signal,
     batchLength: BATCH_LENGTH,
@@ -177,7 +177,7 @@ function explainSilence(error: unknown, { config }: MediaDriver, peers: readonly
  * the members resolve.
  */
 async function awaitRoute(endpoints: readonly string[], timeoutMs: number, signal: AbortSignal | undefined) {
-  const deadlineMs = performance.now() + timeoutMs;
+  const deadlineMs = realTime.nowMs() + timeoutMs;
   for (let leftMs = timeoutMs; ; ) {
     signal?.throwIfAborted();
     const found = await ownAddress(endpoints);
@@ -188,11 +188,11 @@ async function awaitRoute(endpoints: readonly string[], timeoutMs: number, signa
     if (found.syscall === undefined) {
       throw new ConfigurationError(problem, { cause: found });
     }
-    leftMs = Math.floor(deadlineMs - performance.now() - ROUTE_RETRY_MS);
+    leftMs = Math.floor(deadlineMs - realTime.nowMs() - ROUTE_RETRY_MS);
     if (leftMs <= 0) {
       throw new AeronError('TIMEOUT', `timed out connecting: timeoutMs=${timeoutMs}; ${problem}`, { cause: found });
     }
-    await sleep(ROUTE_RETRY_MS);
+    await realTime.sleep(ROUTE_RETRY_MS);
   }
 }
 

@@ -3,10 +3,16 @@
  * Runs the gateway of a member in a thread of its own. So the service's handlers can't delay the gateway's clients, and
  * unauthenticated traffic can't delay the member. See docs/internals/typed-services.md#the-gateway.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type NodeReporting, type NodeSources, type Part, sessionSettings } from '@aeron/cluster/internal-launcher';
 import { AeronError } from '@aeron/core';
-import { ComponentLogger, nodePlatform, resolveSettings, startServerThread, threadModule } from '@aeron/core/internal';
+import {
+  ComponentLogger,
+  nodePlatform,
+  realTime,
+  resolveSettings,
+  startServerThread,
+  threadModule,
+} from '@aeron/core/internal';
 import { inspectKeys, securitySettings } from '@aeron/driver/internal';
 import { messageOf, type Rules } from '@aeron/thin-client/internal';
 import { serveInputChecks } from '../gateway/plan/input-checks.ts';
@@ -86,7 +92,7 @@ export async function startGateway(
         const text = `the gateway has failed, and starts again unless its member ends: ${messageOf(cause)}`;
         onError(new AeronError('CLUSTER', text, { cause }));
       }
-      if ((await Promise.race([closing, sleep(RESTART_DELAY_MS, undefined, { ref: false })])) === 'closing') {
+      if ((await Promise.race([closing, realTime.sleep(RESTART_DELAY_MS, false)])) === 'closing') {
         return;
       }
     }

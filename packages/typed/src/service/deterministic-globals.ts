@@ -3,7 +3,7 @@
  * Replaces the usual globals for time and randomness while a handler runs for a log entry. The replacements return the
  * cluster's values, or throw. Handlers are synchronous, so no other code of the process sees the replacements.
  */
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, realTime } from '@aeron/core/internal';
 import { currentTracer } from '@aeron/thin-client/internal';
 
 export interface ClusterValues {
@@ -18,7 +18,7 @@ const refuse = (name: string, advice: string) => (): never => {
   );
 };
 
-const OWN_VALUES: ClusterValues = { nowMs: Date.now, random: Math.random };
+const OWN_VALUES: ClusterValues = { nowMs: realTime.epochMs, random: Math.random };
 let values = OWN_VALUES;
 
 const clusterNow = (): number => values.nowMs();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Drives virtual time: runs the duty cycles of all agents, advances the clocks, and resumes scripts that wait. */
-import { isAeronError, NS_PER_MS } from '@aeron/core/internal';
+import { isAeronError, NS_PER_MS, realTime } from '@aeron/core/internal';
 import { type MemoryPool, SimulatedWorld } from '@aeron/core/internal-testing';
 import type { PolledAgent } from './polled-agent.ts';
 
@@ -8,8 +8,6 @@ import type { PolledAgent } from './polled-agent.ts';
 const MAX_STEP_MS = 16;
 /** The cluster is calm after this many steps without a `stir`. */
 const STIRRED_STEPS = 24;
-/** The real `setImmediate`, saved before a test can install fake timers. */
-const nextTurn = setImmediate;
 
 /** An error as the trace shows it, after the name of its host. */
 export function reportText(error: Error): string {
@@ -99,7 +97,7 @@ export class Timeline {
     );
     for (;;) {
       // All promises that can settle do so before time moves. This makes a run repeatable.
-      await new Promise((resolve) => nextTurn(resolve));
+      await new Promise((resolve) => realTime.setImmediate(resolve));
       if (this.#failure !== undefined) {
         throw this.#failure.error;
       }

@@ -12,6 +12,7 @@
 
 import { hrtime } from 'node:process';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
+import { realTime, unfaked } from '@aeron/base/internal';
 import type { Clock } from '../platform.ts';
 import { NS_PER_MS } from '../time-units.ts';
 import { isBunOrDeno } from './native/runtime.ts';
@@ -33,11 +34,11 @@ const TWO_POW_32 = 4294967296;
 // `performance.now()`, allocates a number on Node 20.
 const reading = new BigInt64Array(1);
 const readingWords = new Uint32Array(reading.buffer);
-const readClock = hrtime.bigint;
+const readClock = unfaked('hrtime', hrtime).bigint;
 
 /** In Bun and Deno, `hrtime` counts from the start of each thread. Adding this makes the readings comparable. */
 function threadOriginNs(): bigint {
-  return isBunOrDeno() ? BigInt(Math.round(performance.timeOrigin * NS_PER_MS)) : 0n;
+  return isBunOrDeno() ? BigInt(Math.round(realTime.originMs * NS_PER_MS)) : 0n;
 }
 
 /** Returns this thread's clock reading at time zero of the process, as a low word and a signed high word. */
@@ -75,7 +76,7 @@ export class NodeClock implements Clock {
   readonly #times = new Float64Array(2);
 
   epochMs(): number {
-    return Date.now();
+    return realTime.epochMs();
   }
 
   nanoTime(): number {

@@ -5,7 +5,7 @@ import * as fs from 'node:fs';
 import * as os from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import { getEnvironmentData, isMainThread, resourceLimits, setEnvironmentData } from 'node:worker_threads';
-import { consoleLogger, errorRecord, passRecord, toError } from '@aeron/base/internal';
+import { consoleLogger, errorRecord, passRecord, realTime, toError } from '@aeron/base/internal';
 import type { Host, ThreadWatch } from '../platform.ts';
 import { cgroupMemory } from './cgroup.ts';
 import { loadOptionalModule } from './native/bind-koffi.ts';
@@ -149,7 +149,7 @@ function runExitCallbacks(): void {
       callback();
     } catch (error) {
       // Nobody else can handle it now, and the other callbacks must still run.
-      passRecord(consoleLogger(), errorRecord(toError(error), 'process', Date.now()));
+      passRecord(consoleLogger(), errorRecord(toError(error), 'process', realTime.epochMs()));
     }
   }
 }

@@ -3,7 +3,9 @@
  * Writes lines to standard output or standard error from any thread, and neither blocks nor throws. Node's own streams
  * queue without limit, block on files and terminals, end the process after an error, and need the main thread.
  */
+
 import { constants, fstatSync, openSync, write, writeSync } from 'node:fs';
+import { realTime } from '@aeron/base/internal';
 
 const MAX_QUEUED_BYTES = 1024 * 1024;
 const RETRY_MS = 100;
@@ -76,7 +78,7 @@ class LineOutput {
 
   #retryLater(): void {
     this.#state = 'WAITING';
-    setTimeout(() => this.#drain(), RETRY_MS).unref();
+    realTime.setTimeout(() => this.#drain(), RETRY_MS).unref();
   }
 
   /** @returns false if the reader is behind. */

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The platform of this thread, over Node and the operating system. */
+
 import diagnosticsChannel from 'node:diagnostics_channel';
-import { clearImmediate, clearTimeout, setImmediate, setTimeout } from 'node:timers';
+import { realTime } from '@aeron/base/internal';
 import type { DiagnosticChannel, Diagnostics, Platform, Scheduler } from '../platform.ts';
 import { NodeClock } from './clock.ts';
 import { BatchTransport } from './datagram/batch-transport.ts';
@@ -72,20 +73,20 @@ export class NodeScheduler implements Scheduler {
   #nudge: NodeJS.Timeout | undefined;
 
   soon(callback: () => void, keepAlive = true): unknown {
-    const immediate = setImmediate(callback);
+    const immediate = realTime.setImmediate(callback);
     if (!keepAlive) {
       immediate.unref();
-      this.#nudge = this.#nudge?.refresh() ?? setTimeout(() => undefined, 1).unref();
+      this.#nudge = this.#nudge?.refresh() ?? realTime.setTimeout(() => undefined, 1).unref();
     }
-    return { cancel: () => clearImmediate(immediate) } satisfies Handle;
+    return { cancel: () => realTime.clearImmediate(immediate) } satisfies Handle;
   }
 
   after(delayMs: number, callback: () => void, keepAlive: boolean): unknown {
-    const timeout = setTimeout(callback, Math.max(1, Math.ceil(delayMs)));
+    const timeout = realTime.setTimeout(callback, Math.max(1, Math.ceil(delayMs)));
     if (!keepAlive) {
       timeout.unref();
     }
-    return { cancel: () => clearTimeout(timeout) } satisfies Handle;
+    return { cancel: () => realTime.clearTimeout(timeout) } satisfies Handle;
   }
 
   cancel(handle: unknown): void {

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Tells how the calling thread has spent its time, so that the cause of a pause can be named. */
+
 import * as fs from 'node:fs';
-import { PerformanceObserver, performance } from 'node:perf_hooks';
+import { PerformanceObserver } from 'node:perf_hooks';
+import { realTime } from '@aeron/base/internal';
 import type { ThreadTimes, ThreadWatch } from '../platform.ts';
 import { NS_PER_MS } from '../time-units.ts';
 
@@ -14,11 +16,11 @@ let syncingMs = 0;
 
 /** Runs a sync that blocks this thread, and notes its duration. */
 export function blockingSync(sync: (descriptor: number) => void, descriptor: number): void {
-  const startMs = performance.now();
+  const startMs = realTime.nowMs();
   try {
     sync(descriptor);
   } finally {
-    syncingMs += performance.now() - startMs;
+    syncingMs += realTime.nowMs() - startMs;
   }
 }
 
@@ -59,7 +61,7 @@ export class NodeThreadWatch implements ThreadWatch {
   }
 
   collectingNs(agoNs: number, durationNs: number): number {
-    const fromMs = performance.now() - agoNs / NS_PER_MS;
+    const fromMs = realTime.nowMs() - agoNs / NS_PER_MS;
     const toMs = fromMs + durationNs / NS_PER_MS;
     let sumMs = 0;
     for (const { startMs, endMs } of this.#collections) {

@@ -42,7 +42,11 @@ class NodeThread implements ThreadHandle {
   }
 
   onMessage(listener: (message: unknown) => void): void {
-    this.#worker.on('message', listener);
+    this.#worker.on('message', (message: unknown) => {
+      if (!isWatchReport(message)) {
+        listener(message);
+      }
+    });
   }
 
   onError(listener: (error: Error) => void): void {
@@ -71,6 +75,11 @@ class NodeThread implements ThreadHandle {
       this.#onError(error);
     }
   }
+}
+
+/** Under `node --watch`, Node reports the imports of a thread through the same port as our own messages. */
+function isWatchReport(message: unknown): boolean {
+  return typeof message === 'object' && message !== null && ('watch:import' in message || 'watch:require' in message);
 }
 
 /** One item for each starting thread that has a heap size of its own. */

@@ -5,7 +5,8 @@
  *
  * @hot
  */
-import { performance } from 'node:perf_hooks';
+
+import { realTime } from '@aeron/base/internal';
 import { NS_PER_SECOND } from '../../time-units.ts';
 import { EPOLL_CTL_ADD, EPOLLIN, type NativeSockets, POLLIN, systemCallError } from '../native/native-sockets.ts';
 import { NativeBlock } from './native-block.ts';
@@ -153,12 +154,12 @@ export class Readiness {
    * slow yield, this method does not yield again for a while.
    */
   #yield(): void {
-    const startMs = performance.now();
+    const startMs = realTime.nowMs();
     if (startMs < this.#nextYieldMs) {
       return;
     }
     this.#native.yieldProcessor();
-    if (performance.now() - startMs > SLOW_YIELD_MS) {
+    if (realTime.nowMs() - startMs > SLOW_YIELD_MS) {
       this.#nextYieldMs = startMs + YIELD_PAUSE_MS;
     }
   }

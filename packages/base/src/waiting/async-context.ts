@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Keeps the values of an application's `AsyncLocalStorage` apart between the calls of a handler. */
+import { nodeModule } from '../values/node-module.ts';
+
+interface Scope {
+  runInAsyncScope<Result>(run: () => Result): Result;
+}
+
+/**
+ * Captures the async context of the caller. Without it, a handler would begin in the context of whatever has woken our
+ * loop, such as the request of another tenant. A browser has no such contexts.
+ *
+ * @returns a function that calls `run` in that context.
+ */
+export function captureAsyncContext(): <Result>(run: () => Result) => Result {
+  const Resource = nodeModule<{ AsyncResource?: new (type: string) => Scope }>('node:async_hooks')?.AsyncResource;
+  if (Resource === undefined) {
+    return (run) => run();
+  }
+  const captured = new Resource('AERON_HANDLER');
+  // Before Node 24, `enterWith` changes the resource in whose scope it is called. So each call gets a copy.
+  return (run) => captured.runInAsyncScope(() => new Resource('AERON_HANDLER').runInAsyncScope(run));
+}

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The timers and clocks of the runtime, for all code that runs in a thread of the application. A test of the
+ * application may fake the globals, but our peers keep living in real time. So the functions are looked up once, when
+ * this module loads.
+ */
+import { nodeModule } from '../values/node-module.ts';
+
+/**
+ * Returns the original of a global that was faked before this module was loaded. Jest, Vitest and Sinon all use
+ * `@sinonjs/fake-timers`, whose fakes lead to their originals in this way.
+ */
+export function unfaked<Value>(name: string, value: Value): Value {
+  return (value as { readonly clock?: Record<string, Value> } | undefined)?.clock?.[`_${name}`] ?? value;
+}
+
+/** In a test with a simulated DOM, the global timers are not Node's. */
+const timers = nodeModule<typeof globalThis>('node:timers') ?? globalThis;
+const realPerformance = unfaked('performance', globalThis.performance);
+
+/** A browser refuses a timer function that is called as a method of another object. */
+function bound<Name extends keyof typeof globalThis>(owner: typeof globalThis, name: Name): (typeof globalThis)[Name] {
+  return unfaked(name, owner[name])?.bind(globalThis);
+}
+
+export const realTime = {
+  /** As `Date.now`. */
+  epochMs: unfaked('Date', Date).now,
+  /** As `performance.now`. */
+  nowMs: realPerformance.now.bind(realPerformance),
+  /** The time at which `nowMs` was 0, in ms since 1970. */
+  originMs: realPerformance.timeOrigin,
+  setTimeout: bound(timers, 'setTimeout'),
+  clearTimeout: bound(timers, 'clearTimeout'),
+  setInterval: bound(timers, 'setInterval'),
+  clearInterval: bound(timers, 'clearInterval'),
+  /** A browser has none. */
+  setImmediate: bound(timers, 'setImmediate'),
+  clearImmediate: bound(timers, 'clearImmediate'),
+  queueMicrotask: bound(globalThis, 'queueMicrotask'),
+
+  sleep(durationMs: number, keepsProcessAlive = true): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = realTime.setTimeout(resolve, durationMs);
+      if (!keepsProcessAlive) {
+        timer.unref();
+      }
+    });
+  },
+} as const;
