@@ -36,6 +36,7 @@ export {
   type LogCode,
   loggerOf,
   MAX_LIST_HEADER_LENGTH,
+  mayBeLongCommand,
   mix,
   mixText,
   nearestName,

@@ -20,6 +20,7 @@ export type {
   StandbyOptions,
 } from './client/service-client.ts';
 export {
+  type CallInputs,
   type ContextOf,
   type Definition,
   defineService,

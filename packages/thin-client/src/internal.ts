@@ -8,7 +8,13 @@ export {
   type StandbyCalls,
   setLimit,
 } from './client/service-client.ts';
-export { inputSizeProblem, requireBoundedValidation, UNDECODED_INPUT } from './definition/input-limits.ts';
+export {
+  type Interrupter,
+  inputSizeProblem,
+  requireBoundedValidation,
+  UNDECODED_INPUT,
+  withinTimeLimit,
+} from './definition/input-limits.ts';
 export {
   diskLimitsOf,
   heapProblem,
@@ -23,7 +29,6 @@ export {
 export {
   type Handler,
   type HandlerKind,
-  ignoresValue,
   NO_RULES,
   type Permission,
   type Rules,

@@ -153,12 +153,12 @@ export const v1 = timed
   .allow('*', ({ caller }) => caller === 'operator')
   .allow('admin', ({ caller }) => caller === 'operator')
   .allow('consumers', ({ caller }) => caller === 'recorder')
-  .allow('place', (context, { account }) => mayTrade(context, account))
-  .allow('cancel', (context, { side, id }) => {
+  .allowInput('place', (context, { account }) => mayTrade(context, account))
+  .allowInput('cancel', (context, { side, id }) => {
     const order = context.state[side].get(id);
     return order === undefined || mayTrade(context, order.account);
   })
-  .allow('balance', (context, { account }) => mayTrade(context, account))
+  .allowInput('balance', (context, { account }) => mayTrade(context, account))
   .allow('book', () => true)
   .allow('level', () => true)
   .allow('trade', () => true);
@@ -173,8 +173,8 @@ export const v2 = v1
   .query('orders', v.object({ account: Name, side: Side }), ({ state }, { account, side }) =>
     first(1000, state[side].range('mine', [account])).map(([id, order]) => ({ id, ...order })),
   )
-  .allow('take', (context, { account }) => mayTrade(context, account))
-  .allow('orders', (context, { account }) => mayTrade(context, account));
+  .allowInput('take', (context, { account }) => mayTrade(context, account))
+  .allowInput('orders', (context, { account }) => mayTrade(context, account));
 
 function first<Item>(count: number, items: Iterable<Item>): Item[] {
   const taken: Item[] = [];

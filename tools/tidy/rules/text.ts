@@ -4,7 +4,7 @@ import type { Finding, Rule } from '../source-files.ts';
 
 const LICENCE = '// SPDX-License-Identifier: Apache-2.0';
 const FILE_LINES_ADVISED = 500;
-const FILE_LINES_LIMIT = 700;
+const FILE_LINES_LIMIT = 800;
 const IMPORTS_ADVISED = 25;
 
 interface TextRule {

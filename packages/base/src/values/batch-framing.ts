@@ -18,6 +18,10 @@ const ODD_KIND = -1;
 /** The number of fields between the type and the name of a call. */
 const COMMAND_FIELD_COUNT = 5;
 const QUERY_FIELD_COUNT = 1;
+/** The longest message that enters the log without a time limit for its schemas. No valid batch is longer. */
+const MAX_UNCHECKED_LENGTH = 8192;
+/** The names of built-in calls begin with these bytes, and no service may use such a name. */
+const BUILT_IN_PREFIX = Array.from('aeron.', (letter) => letter.charCodeAt(0));
 
 /** For each MessagePack marker from 0xc0 to 0xdf, the fixed number of bytes that follow the marker. */
 const FIXED_LENGTHS = [0, 0, 0, 0, 1, 2, 4, 2, 3, 5, 4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 2, 3, 5, 9, 17, 1, 2, 4, 2, 4, 2, 4];
@@ -109,17 +113,46 @@ export function callKind(bytes: Uint8Array, offset: number, end: number): number
   if (type !== COMMAND_TYPE && type !== QUERY_TYPE) {
     return undefined;
   }
-  let position = skipPackedValues(
-    bytes,
-    typeOffset + 1,
-    end,
-    type === COMMAND_TYPE ? COMMAND_FIELD_COUNT : QUERY_FIELD_COUNT,
-  );
-  position += arrayHeaderLength(bytes[position]); // The name may be wrapped in an array, together with a traceparent.
-  const marker = bytes[position] ?? 0;
-  const headerLength = marker >= 0xd9 && marker <= 0xdb ? 1 + 2 ** (marker - 0xd9) : marker >> 5 === 0b101 ? 1 : 0;
+  const position = nameOffsetOf(bytes, typeOffset, end);
+  const headerLength = textHeaderLength(bytes[position]);
   const nameEnd = skipPackedValues(bytes, position, end, 1);
   return headerLength === 0 || nameEnd > end ? ODD_KIND : kindOf(bytes, position + headerLength, nameEnd);
+}
+
+/**
+ * Whether a message may make all members run a schema of the service on a long input. The leader has such a message
+ * validated before it enters the log. Only a single query or built-in command in the usual encoding is exempt: one
+ * member runs a query, and a built-in command has no schema of the service.
+ */
+export function mayBeLongCommand(bytes: Uint8Array, offset: number, end: number): boolean {
+  if (end - offset <= MAX_UNCHECKED_LENGTH) {
+    return false;
+  }
+  const callOffset = offset + (batchCallCount(bytes, offset, end) === 1 ? batchHeaderLength(bytes, offset) : 0);
+  const typeOffset = callOffset + arrayHeaderLength(bytes[callOffset]);
+  if (bytes[typeOffset] !== COMMAND_TYPE) {
+    return bytes[typeOffset] !== QUERY_TYPE;
+  }
+  const position = nameOffsetOf(bytes, typeOffset, end);
+  const nameStart = position + textHeaderLength(bytes[position]);
+  const nameEnd = Math.min(skipPackedValues(bytes, position, end, 1), end);
+  const isBuiltIn =
+    nameStart > position &&
+    nameStart + BUILT_IN_PREFIX.length <= nameEnd &&
+    BUILT_IN_PREFIX.every((byte, index) => bytes[nameStart + index] === byte);
+  return !isBuiltIn;
+}
+
+/** @param typeOffset the offset of the type of a command or a query. */
+function nameOffsetOf(bytes: Uint8Array, typeOffset: number, end: number): number {
+  const fieldCount = bytes[typeOffset] === COMMAND_TYPE ? COMMAND_FIELD_COUNT : QUERY_FIELD_COUNT;
+  const position = skipPackedValues(bytes, typeOffset + 1, end, fieldCount);
+  return position + arrayHeaderLength(bytes[position]); // The name may be in an array, together with a traceparent.
+}
+
+/** @returns the length of the text header that begins with this marker; 0 if the marker begins no text. */
+function textHeaderLength(marker = 0): number {
+  return marker >= 0xd9 && marker <= 0xdb ? 1 + 2 ** (marker - 0xd9) : marker >> 5 === 0b101 ? 1 : 0;
 }
 
 /** The kind of a call is a positive hash of its name in UTF-8. */

@@ -202,17 +202,23 @@ describe('the positions of the log', () => {
 describe('the read index', () => {
   const ROUND = { leadershipTermId: 3, round: 1, memberId: 1 };
 
-  function queriesOf({ rules: view }: LoneMember) {
+  function queriesOf({ rules: view }: LoneMember, hasJavaPeer = false) {
     const sent: object[] = [];
     const links = {
       send: (_: number, message: { type: string }) => message.type === 'ReadPosition' && sent.push(message),
     };
-    const serviceLink = { sendQuery: (query: object) => sent.push(query) > 0 };
-    const dependencies = { view, publisher: { endPosition: END + 32 }, membership: { memberId: 0 } };
+    const send = (query: object) => sent.push(query) > 0;
+    const serviceLink = { sendQuery: send, sendValidation: send, traits: { hasTypedCalls: true } };
+    const dependencies = {
+      view,
+      publisher: { endPosition: END + 32 },
+      membership: { memberId: 0 },
+      clusterClock: { time: () => 0 },
+    };
     const queries = new Queries(dependencies as never, SETTINGS, {
       links,
       serviceLink,
-      hasJavaPeer: () => false,
+      hasJavaPeer: () => hasJavaPeer,
     } as never);
     return { queries, sent, poll: () => queries.poll(0, { onDiverted: nothing }) };
   }
@@ -220,7 +226,7 @@ describe('the read index', () => {
   it('of a query, and of a standby, is the end of all that the leader has appended', () => {
     const leader = new LoneMember().lead();
     const { queries, poll, sent } = queriesOf(leader);
-    queries.add({ clusterSessionId: 1, buffer: AtomicBuffer.allocate(8), offset: 0, length: 8 }, false);
+    queries.add({ clusterSessionId: 1, buffer: AtomicBuffer.allocate(8), offset: 0, length: 8 }, 'query');
     queries.onMessage({ type: 'ReadPositionRequest', ...ROUND });
     leader.record(END + 32).step(appendPosition(1, END + 32));
     poll();
@@ -228,6 +234,28 @@ describe('the read index', () => {
     queries.onMessage({ type: 'ReadHeartbeatAck', ...ROUND });
     poll();
     expect(sent).toMatchObject([{ logPosition: END + 32 }, { logPosition: END + 32 }]);
+  });
+
+  const long = { clusterSessionId: 1, buffer: AtomicBuffer.allocate(9000), offset: 0, length: 9000 };
+
+  it('does not delay an early validation, unless earlier queries wait for it', () => {
+    const { queries, sent } = queriesOf(new LoneMember().lead());
+    for (const purpose of ['early', 'query', 'early'] as const) {
+      queries.add(long, purpose);
+    }
+    expect(sent).toMatchObject([{ queryId: 1, logPosition: -1 }]);
+  });
+
+  it('is missing beside a Java member, but no long command enters the log unchecked', () => {
+    const leader = new LoneMember().lead();
+    const { queries, poll, sent } = queriesOf(leader, true);
+    queries.add(long, 'query');
+    queries.add(long, 'validation');
+    poll();
+    expect(sent).toEqual([]);
+    leader.record(END + 32).step(appendPosition(1, END + 32));
+    poll();
+    expect(sent).toMatchObject([{ purpose: 'validation' }]);
   });
 
   it('is not given by a winner that has not begun its term', () => {

@@ -146,6 +146,14 @@ export interface ClusteredService {
     isDiskFull: boolean,
   ): boolean;
   /**
+   * With `hasTypedCalls`, the leader asks this about each long command. The state may lack earlier entries of the log,
+   * so the callback must answer nobody.
+   *
+   * @returns true if the message may enter the log. Otherwise `onValidate` decides.
+   * @internal
+   */
+  onValidateEarly?(session: ClientSession, buffer: AtomicBuffer, offset: number, length: number): boolean;
+  /**
    * Answers a query on a standby, from a client that has connected with `readsStandby`. It works like `onQuery`, which
    * the service must have too. The client's session is not in the log, so neither the other callbacks nor `Cluster` see
    * that session.

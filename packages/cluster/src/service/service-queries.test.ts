@@ -25,3 +25,25 @@ describe.each(['answer', 'validate'] as const)('a service that is to %s at the r
     expect([isTaken, callCount]).toEqual(expected);
   });
 });
+
+it.each([
+  ['accepts it', 1, () => true, true],
+  ['doubts it', 1, () => false, false],
+  ['has no callback for that', 1, undefined, false],
+  ['does not know the session yet', 2, () => true, false],
+])(
+  'an early validation of a message does not wait, if the service %s',
+  (_, clusterSessionId, onValidateEarly, isAdmitted) => {
+    const post = jest.fn();
+    const queries = new ServiceQueries({
+      state: { role: 'LEADER', logPosition: 0 },
+      service: { onValidateEarly, onValidate: () => true },
+      callbacks: { attempt: (_name: string, call: () => unknown) => call() },
+      sessions: new Map([[1, {}]]),
+      meter: { onQuery: () => undefined },
+      link: { post },
+    } as never);
+    queries.validate({ clusterSessionId, logPosition: -1, isLast: true, payload: new Uint8Array(8) } as never);
+    expect(post.mock.calls).toMatchObject([[{}, { isAdmitted }]]);
+  },
+);

@@ -9,6 +9,7 @@ import {
   ValidationResultFlyweight,
 } from '@aeron/codecs/internal-cluster';
 import { AtomicBuffer } from '@aeron/core/internal';
+import { NULL_VALUE } from '../consensus/messages.ts';
 import { BoundedBuffers } from '../protocol/bounded-buffers.ts';
 import type { LogEntriesDependencies } from './log-entries.ts';
 
@@ -74,9 +75,14 @@ export class ServiceQueries {
       buffer.bytes.set(Buffer.concat(chunks));
       meter.onQuery(session, queryId, length);
       // If `onValidate` throws, the message is admitted. It then goes through the log, as it would without validation.
+      // An early validation admits only what the service accepts, because an ordinary one follows otherwise.
       const isAdmitted =
-        session === undefined ||
-        callbacks.attempt('onValidate', () => service.onValidate?.(session, buffer, 0, length, isDiskFull)) !== false;
+        logPosition === NULL_VALUE
+          ? session !== undefined &&
+            callbacks.attempt('onValidate', () => service.onValidateEarly?.(session, buffer, 0, length)) === true
+          : session === undefined ||
+            callbacks.attempt('onValidate', () => service.onValidate?.(session, buffer, 0, length, isDiskFull)) !==
+              false;
       link.post(new ValidationResultFlyweight(), { clusterSessionId, queryId, isAdmitted });
     }
     return true;

@@ -540,6 +540,14 @@ export interface Host {
   onBeforeExit?(callback: () => void): () => void;
   /** Begins to measure the calling thread. Absent in a simulation. */
   watchThread?(): ThreadWatch;
+  /**
+   * Runs a function, and interrupts it after about this much processor time. That costs a thread for each call. An
+   * interrupted function runs no `finally` block, and on a busy machine it may be run again. So it must change nothing.
+   * A simulation uses real time here, because code takes no virtual time.
+   *
+   * @returns undefined if the function was interrupted.
+   */
+  runWithin<Result>(limitMs: number, run: () => Result): { readonly result: Result } | undefined;
   /** Returns a cryptographically random int32 (a seeded one in simulation). */
   randomInt32(): number;
   /** Returns the memory that this thread, or one of its ancestor threads, has shared under this name. */

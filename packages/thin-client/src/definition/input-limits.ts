@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Bounds what the input of a caller can make a schema spend. No timer can interrupt a schema, and no member survives a
- * full heap. The bounds are counts, so all members refuse the same inputs, also at a replay.
+ * Bounds what the input of a caller can make a schema spend. In the log, the bounds are counts, so all members refuse
+ * the same inputs, also at a replay. Before the log, one member decides, so a time limit applies too.
  */
 import { AeronError } from '@aeron/base/internal';
 import { MAX_DEPTH } from '../wire/frozen-copier.ts';
@@ -12,6 +12,16 @@ import { isRecord } from './stored-values.ts';
 /** How often a schema may read an input: for each value that it has, and for each value that the limit allows. */
 const READS_PER_VALUE = 1000;
 const READS_PER_ALLOWED_VALUE = 20;
+
+/** The time limit of a schema is a base, plus a time for each value and for each byte of the input. */
+const BASE_LIMIT_MS = 100;
+const VALUES_PER_MS = 32;
+const BYTES_PER_MS = 1024;
+
+/** The part of the platform that interrupts a schema. */
+export interface Interrupter {
+  runWithin<Result>(limitMs: number, run: () => Result): { readonly result: Result } | undefined;
+}
 
 /** Takes the place of an input that has too many values to be decoded. */
 export const UNDECODED_INPUT = Symbol('an input with too many values');
@@ -24,6 +34,30 @@ export function inputSizeProblem(input: unknown, maxInputValues: number): string
 }
 
 /**
+ * Runs the schema for an input. If the input is large, the schema gets a time limit that grows with the input's size.
+ * Never call it for an entry of the log, because the members would differ.
+ *
+ * @param input a value without an `inputSizeProblem`.
+ * @param run may be interrupted, and may run more than once.
+ * @throws AeronError INVALID_ARGUMENT at the limit.
+ */
+export function withinTimeLimit<Result>(host: Interrupter, input: unknown, run: () => Result): Result {
+  if (isSmall(input, MAX_DEPTH)) {
+    return run();
+  }
+  const size = valueCountOf(input, Number.POSITIVE_INFINITY, MAX_DEPTH, VALUES_PER_MS / BYTES_PER_MS);
+  const limitMs = Math.ceil(BASE_LIMIT_MS + size / VALUES_PER_MS);
+  const ended = host.runWithin(limitMs, run);
+  if (ended === undefined) {
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      `invalid input: its schema needs too much time for it: limitMs=${limitMs}`,
+    );
+  }
+  return ended.result;
+}
+
+/**
  * Tries a schema on a copy of the input that counts its reads, and that throws when they exceed the limit. The number
  * of values alone is no bound: a schema may report hundreds of missing fields for each object, and a recursive union
  * may double its work at each level.
@@ -32,7 +66,7 @@ export function inputSizeProblem(input: unknown, maxInputValues: number): string
  * @throws AeronError INVALID_ARGUMENT if the schema reads too much, or finds an issue.
  */
 export function requireBoundedValidation(schema: Schema, input: unknown, maxInputValues: number): void {
-  if (isSmall(input)) {
+  if (typeof input !== 'object' || isSmall(input)) {
     return;
   }
   const valueCount = valueCountOf(input, maxInputValues, MAX_DEPTH);

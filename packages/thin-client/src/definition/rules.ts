@@ -55,7 +55,10 @@ export interface Rules extends Readonly<Record<HandlerKind, ReadonlyMap<string, 
    */
   readonly limits: ServiceLimits;
   readonly declaredLimits: ReadonlySet<string>;
+  /** The permissions of `allow`. Those of commands and queries get no input, and are asked before the schema. */
   readonly permissions: ReadonlyMap<string, Permission>;
+  /** The permissions of `allowInput`, which get the valid input of a command or a query. */
+  readonly inputPermissions: ReadonlyMap<string, Permission>;
   readonly hasTopics: boolean;
   readonly publishes: ReadonlyMap<string, TopicSchemas[string]>;
   readonly needsActivation: boolean;
@@ -88,6 +91,7 @@ export const NO_RULES: Rules = {
   },
   declaredLimits: new Set(),
   permissions: new Map(),
+  inputPermissions: new Map(),
   hasTopics: false,
   publishes: new Map(),
   needsActivation: false,
@@ -183,33 +187,25 @@ function indexesOf([tableName, declared]: [string, TableDeclaration]): [string, 
  * Returns the rules with one more permission. A misspelled or ambiguous name throws, because the intended call would
  * otherwise stay open to all callers.
  */
-export function withPermission(rules: Rules, name: string, permission: Permission): Rules {
+export function withPermission(
+  rules: Rules,
+  kind: 'permissions' | 'inputPermissions',
+  name: string,
+  permission: Permission,
+): Rules {
   const count = namesOf(rules).filter((each) => each === name).length;
+  const isCall = rules.commands.has(name) || rules.queries.has(name);
   check(typeof permission === 'function', `a permission must be a function: name=${name} type=${typeof permission}`);
-  check(name !== '*' || permission.length < 2, `the permission '*' gets no value. Give the call its own permission`);
-  check(count > 0, `allow must follow the command, query or event with this name: name=${name}`);
+  check(count > 0, `a permission must follow the command, query or event with this name: name=${name}`);
   check(count === 1, `a permission needs a name that only one call or event has: name=${name}`);
-  const isNew = rules.permissions.get(name) === rules.previous?.permissions.get(name);
+  check(kind === 'permissions' || isCall, `allowInput takes the name of a command or a query: name=${name}`);
+  check(
+    kind === 'inputPermissions' || !(isCall || name === '*') || permission.length < 2,
+    `this permission runs before the schema, so it gets no input. Use allowInput with the name of a call: name=${name}`,
+  );
+  const isNew = rules[kind].get(name) === rules.previous?.[kind].get(name);
   check(isNew, `a version has two permissions for a name: name=${name}`);
-  return { ...rules, permissions: new Map(rules.permissions).set(name, permission) };
-}
-
-/** The start of a function whose only parameter, if it has any, is a name or a pattern without default values. */
-const ONE_PARAMETER = /^(?:[\w$]+\s*=>|[\w$\s]*\(\s*(?:[\w$]*|\{[\w$\s,:{}]*\}),?\s*\))/;
-const ignoringPermissions = new WeakMap<Permission, boolean>();
-
-/**
- * Whether a permission certainly can't see its second argument. `length` alone does not tell, because it leaves out
- * default and rest parameters, so the source of the function must show it too.
- */
-export function ignoresValue(permission: Permission): boolean {
-  let ignores = ignoringPermissions.get(permission);
-  if (ignores === undefined) {
-    const source = Function.prototype.toString.call(permission);
-    ignores = permission.length < 2 && ONE_PARAMETER.test(source) && !/\barguments\b|\[native code]/.test(source);
-    ignoringPermissions.set(permission, ignores);
-  }
-  return ignores;
+  return { ...rules, [kind]: new Map(rules[kind]).set(name, permission) };
 }
 
 function namesOf({ commands, queries, events }: Rules): string[] {
@@ -251,7 +247,10 @@ const SCHEMA_HASH_PARTS: Readonly<Record<string, (rules: Rules) => Iterable<stri
       [...indexes.values()].filter(({ isUnique }) => isUnique).map(({ fields }) => `${table} ${fields}`),
     ),
   limits: ({ limits, declaredLimits }) => Array.from(declaredLimits, (name) => `${name}=${limits[name as 'maxWork']}`),
-  permissions: ({ permissions }) => permissions.keys(),
+  permissions: ({ permissions, inputPermissions }) => [
+    ...permissions.keys(),
+    ...Array.from(inputPermissions.keys(), (name) => `the input of ${name}`),
+  ],
 };
 
 /**

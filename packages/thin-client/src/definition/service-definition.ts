@@ -54,12 +54,17 @@ export type Upgraded<S extends Shape, State, Events, Errors, Topics = None> = Sh
   Merged<S['topics'], Topics>
 >;
 
-/** Maps the name of each permission to the type of the value that its function receives. */
-export type Permitted<S extends Shape> = {
+/** Maps the name of each command and query to the type of its valid input. */
+export type CallInputs<S extends Shape> = {
   [Name in keyof (S['commands'] & S['queries'])]: (S['commands'] & S['queries'])[Name] extends [infer Input, unknown]
     ? OutputOf<Input>
     : never;
-} & { [Name in keyof S['events']]: OutputOf<S['events'][Name]> } & {
+};
+
+/** Maps each name that `allow` takes to the type of the value that its function receives. */
+export type Permitted<S extends Shape> = Record<Exclude<keyof CallInputs<S>, keyof S['events']>, undefined> & {
+  [Name in keyof S['events']]: OutputOf<S['events'][Name]>;
+} & {
   consumers: string;
   topics: { readonly action: TopicRight; readonly topic: string };
   admin: undefined;
@@ -126,7 +131,9 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
 
   /**
    * Adds a permission, which decides who may call a command or a query, or see an event. Unless the function returns
-   * true, the call fails with FORBIDDEN, or the event is left out for that caller. Four names are special:
+   * true, the call fails with FORBIDDEN, or the event is left out for that caller. The permission of an event gets the
+   * event's data. That of a call gets no input, and is asked before the schema, so a refused caller can't make the
+   * schema run. Four names are special:
    *
    * - `consumers` receives the name of a consumer of the events. Without this permission, only the caller that created
    *   a consumer may use its name.
@@ -135,14 +142,25 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
    * - `admin` allows `activate`, `setLimit`, `client.admin`, and the use of other callers' event consumers. Without
    *   this permission, only members may do that, or anybody if the cluster has neither keys nor an authenticator.
    * - `*` applies to all other names that have no permission of their own. Without `*`, those names are open to all
-   *   clients. `*` never allows what would otherwise be forbidden. It receives no value, so it is checked before the
-   *   schema validates the input.
+   *   clients. `*` never allows what would otherwise be forbidden. It receives no value.
    */
   allow<Name extends keyof Permitted<S> & string>(
     name: Name,
     isAllowed: (context: CallerContext<S>, value: Permitted<S>[Name]) => boolean,
   ): ServiceDefinition<S> {
-    return new ServiceDefinition(withPermission(this.rules, name, isAllowed));
+    return new ServiceDefinition(withPermission(this.rules, 'permissions', name, isAllowed));
+  }
+
+  /**
+   * Adds a permission that needs the input of a command or a query. It is asked after the schema, and gets the valid
+   * input. Like `allow`, it takes the place of `*` for this call. A call can have both permissions, and then both must
+   * return true.
+   */
+  allowInput<Name extends keyof CallInputs<S> & string>(
+    name: Name,
+    isAllowed: (context: CallerContext<S>, input: CallInputs<S>[Name]) => boolean,
+  ): ServiceDefinition<S> {
+    return new ServiceDefinition(withPermission(this.rules, 'inputPermissions', name, isAllowed));
   }
 
   /**

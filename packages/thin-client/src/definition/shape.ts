@@ -358,7 +358,10 @@ export interface UpgradeOptions<MigrationContext> {
 const SHOWN_ISSUES = 3;
 /** An issue can quote a text of the input, which may be long. */
 const SHOWN_ISSUE_LENGTH = 300;
-/** Each level multiplies the issues of a recursive union by its options, and a record can find one for each byte. */
+/**
+ * Each level multiplies the issues of a recursive union by its options. A record can find one for each byte, and a
+ * schema that parses a text can find one for each character.
+ */
 const [SMALL_VALUE_COUNT, SMALL_DEPTH, SMALL_BYTES] = [64, 2, 2048];
 
 /** The reason why a schema rejects a value. */
@@ -392,8 +395,8 @@ export function isSchema(value: unknown): value is Schema {
 }
 
 /** Whether a value is so small that a schema may collect all its issues. */
-export function isSmall(value: unknown): boolean {
-  return valueCountOf(value, SMALL_VALUE_COUNT, SMALL_DEPTH, SMALL_VALUE_COUNT / SMALL_BYTES) <= SMALL_VALUE_COUNT;
+export function isSmall(value: unknown, maxDepth = SMALL_DEPTH): boolean {
+  return valueCountOf(value, SMALL_VALUE_COUNT, maxDepth, SMALL_VALUE_COUNT / SMALL_BYTES) <= SMALL_VALUE_COUNT;
 }
 
 /** The methods by which Valibot and Zod take options. */
@@ -424,12 +427,7 @@ function runUntilIssue(schema: VendorSchema, value: unknown): ReturnType<Schema[
  * @returns the output.
  * @throws AeronError INVALID_ARGUMENT that names `what`, and has the issues as its `cause`.
  */
-export function validate(
-  schema: Schema,
-  value: unknown,
-  what: string,
-  hasFewValues = typeof value !== 'object' || isSmall(value),
-): unknown {
+export function validate(schema: Schema, value: unknown, what: string, hasFewValues = isSmall(value)): unknown {
   const result = hasFewValues ? schema['~standard'].validate(value) : runUntilIssue(schema, value);
   if ('then' in result) {
     result.catch(() => undefined); // avoids an unhandled rejection; the error below is more useful

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { batchCallCount, callKind, kindOf, putBatchHeader, skipPackedValues } from '@aeron/base/internal';
+import {
+  batchCallCount,
+  callKind,
+  kindOf,
+  mayBeLongCommand,
+  putBatchHeader,
+  skipPackedValues,
+} from '@aeron/base/internal';
+import { BUILT_IN_CALLS, isBuiltInCommand } from './built-in-calls.ts';
 import { encode } from './encoding.ts';
 import { COMMAND, MAX_LIST_COUNT, QUERY, requestFields } from './envelope.ts';
 
@@ -45,3 +53,31 @@ it.each([[[1, [1]]], [[]], ['text'], [Array(MAX_LIST_COUNT + 1).fill([])]])(
     expect(batchCallCount(bytes, 0, bytes.length)).toBe(0);
   },
 );
+
+describe('a long message', () => {
+  const isChecked = (bytes: Uint8Array) => mayBeLongCommand(bytes, 0, bytes.length);
+  const command = (name: unknown, length = 9000, key: unknown = null) => [1, 5, 7, 1, 0, key, name, 'x'.repeat(length)];
+
+  it('needs no validation if it is one query or one built-in command', () => {
+    const builtIns = Object.keys(BUILT_IN_CALLS).filter(isBuiltInCommand);
+    const exempt = builtIns.flatMap((name) => [command(name), [command(name)], command([name, 'traceparent'])]);
+    expect([...exempt, [2, 1, 'get', 'x'.repeat(9000)], command('put', 8000)].map(bytesOf).filter(isChecked)).toEqual(
+      [],
+    );
+  });
+
+  it.each<[string, Uint8Array]>([
+    ['a command', bytesOf(command('put'))],
+    ['a list of one command', bytesOf([command('put')])],
+    ['a command behind a built-in one', bytesOf([command('aeron.publish', 1), command('put')])],
+    ['a command behind a query', bytesOf([[2, 1, 'get'], command('put')])],
+    ['a command with the name of a built-in one as its key', bytesOf(command('put', 9000, 'aeron.publish'))],
+    [
+      'a command whose name and input look like a built-in name',
+      bytesOf([1, 5, 7, 1, 0, null, 'aeron', 46, 'x'.repeat(9000)]),
+    ],
+    ['a command whose type has two bytes', Uint8Array.of(0x98, 0xcc, ...bytesOf(command('put')).subarray(1))],
+  ])('needs validation if it is %s', (_, bytes) => {
+    expect(isChecked(bytes)).toBe(true);
+  });
+});

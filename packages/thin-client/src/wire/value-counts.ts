@@ -22,20 +22,25 @@ const [LETTER_A, LETTER_Z] = [0x41, 0x7a];
 /**
  * Counts a value, and all values in its arrays and objects.
  *
- * @param countPerByte what each byte of a byte array adds.
+ * @param countPerByte what each byte of a byte array adds, and each character of a text or of the name of a property.
  * @returns a number above `maxCount` if there are more, or if arrays and objects are nested deeper than `maxDepth`.
  */
 export function valueCountOf(value: unknown, maxCount: number, maxDepth: number, countPerByte = 0): number {
   if (typeof value !== 'object' || value === null) {
-    return 1;
+    return typeof value === 'string' ? 1 + countPerByte * value.length : 1;
   }
   if (ArrayBuffer.isView(value)) {
     return 1 + countPerByte * value.byteLength;
   }
   const items: unknown[] = Array.isArray(value) ? value : Object.values(value);
   let count = maxDepth === 0 ? Number.POSITIVE_INFINITY : 1;
+  if (countPerByte > 0 && items !== value) {
+    for (const name in value) {
+      count += countPerByte * name.length;
+    }
+  }
   for (let i = 0; i < items.length && count <= maxCount; i++) {
-    count += typeof items[i] === 'object' ? valueCountOf(items[i], maxCount - count, maxDepth - 1, countPerByte) : 1;
+    count += valueCountOf(items[i], maxCount - count, maxDepth - 1, countPerByte);
   }
   return count;
 }

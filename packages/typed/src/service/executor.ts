@@ -14,7 +14,6 @@ import {
   FrozenCopier,
   type Handler,
   type HandlerKind,
-  ignoresValue,
   inputSizeProblem,
   MAX_DURATION_MS,
   MAX_KEY_LENGTH,
@@ -26,7 +25,6 @@ import {
   type Permission,
   type Rules,
   type RulesInForce,
-  requireBoundedValidation,
   type Schema,
   storedInputOf,
   validate,
@@ -41,6 +39,7 @@ import type { TimeEstimate } from '../topics/service/time-estimate.ts';
 import type { PermissionQuestion, TopicHost } from '../topics/service/topic-host.ts';
 import { isTopicFull } from '../topics/store/retention.ts';
 import { type ClusterValues, runDeterministically } from './deterministic-globals.ts';
+import { requireTimelyEnd, validInputOf } from './valid-input.ts';
 
 /** A migration gives up the thread after this much work, which takes a few milliseconds. */
 const STEP_WORK = 30_000;
@@ -215,13 +214,25 @@ export class Executor implements TopicHost {
     }
   }
 
-  /** Runs the permission and the schema of a command, on the leader alone. */
-  check(name: string, input: unknown, caller: string): Outcome {
+  /**
+   * Runs the permissions and the schema of a command, on the leader alone.
+   *
+   * @param newest the newest rules of this member. Their version may begin before the command is in the log.
+   */
+  check(name: string, input: unknown, caller: string, newest: Rules): Outcome {
     const handler = this.rules.commands.get(name);
     if (handler === undefined) {
       return this.#unknown('commands', name).outcome;
     }
-    return this.#runCheck(caller, () => this.#permittedInput(handler, input, name));
+    return this.#runCheck(caller, () => {
+      this.#permittedInput(handler, input, name);
+      for (let later: Rules | undefined = newest; later && later.version > this.rules.version; later = later.previous) {
+        const { schema = handler.schema } = later.commands.get(name) ?? {};
+        if (schema !== handler.schema) {
+          requireTimelyEnd(this.#cluster.aeron.platform.host, schema, input, later.limits.maxInputValues);
+        }
+      }
+    });
   }
 
   /** Tries a command on the leader alone, and undoes it. @returns whether it frees space, and stores no message. */
@@ -333,35 +344,24 @@ export class Executor implements TopicHost {
    * permission, and then the schema. Only a permission that needs the validated input runs after the schema.
    */
   #permittedInput(handler: Handler, input: unknown, name: string): unknown {
-    const { permissions, limits } = this.rules;
+    const { inputPermissions, limits } = this.rules;
     const problem = inputSizeProblem(input, limits.maxInputValues);
     if (problem !== undefined) {
       reject('INVALID_INPUT', problem);
     }
-    const own = permissions.get(name);
     if (this.#forbidsAnyInput(name)) {
       this.#forbid(name);
     }
-    const valid = validInputOf(handler, input, limits.maxInputValues);
-    this.#requirePermission(name, own, valid);
+    const host = this.#isInLog ? undefined : this.#cluster.aeron.platform.host;
+    const valid = validInputOf(handler, input, limits.maxInputValues, host);
+    this.#requirePermission(name, inputPermissions.get(name), valid);
     return valid;
   }
 
-  /**
-   * A call's own permission is asked early if it ignores the input, but only outside the log. Whether it does is read
-   * from its source, which a minifier can change, and members must not differ in the reason for a refusal. After its
-   * first refusal in the log, a caller's commands are checked before the log
-   * (docs/internals/typed-services.md#validation).
-   */
   #forbidsAnyInput(name: string): boolean {
-    const { permissions } = this.rules;
-    const own = permissions.get(name);
-    const permission = own ?? permissions.get('*');
-    return (
-      permission !== undefined &&
-      (own === undefined || (!this.#isInLog && ignoresValue(own))) &&
-      !this.#ask(permission, undefined)
-    );
+    const { permissions, inputPermissions } = this.rules;
+    const permission = permissions.get(name) ?? (inputPermissions.has(name) ? undefined : permissions.get('*'));
+    return permission !== undefined && !this.#ask(permission, undefined);
   }
 
   /** One step of a migration. It needs no undo log, because a migration that fails has changed only a copy. */
@@ -536,23 +536,6 @@ export class Executor implements TopicHost {
 
   #unknown(kind: HandlerKind, name: string): Execution {
     return refusal('UNKNOWN_CALL', `the name is not among the ${kind}: name=${name} version=${this.rules.version}`);
-  }
-}
-
-/**
- * @param maxInputValues undefined for a timer, whose input comes from the service itself.
- * @throws Rejection INVALID_INPUT.
- */
-function validInputOf({ schema }: Handler, input: unknown, maxInputValues?: number): unknown {
-  try {
-    // The copy also ensures that byte arrays in the input no longer point into the log buffer.
-    const copy = inputCopier.copy(input, 'input', MAX_VALUE_LENGTH);
-    if (maxInputValues !== undefined && typeof copy === 'object') {
-      requireBoundedValidation(schema, copy, maxInputValues);
-    }
-    return validate(schema, copy, 'input');
-  } catch (error) {
-    return reject('INVALID_INPUT', messageOf(error));
   }
 }
 

@@ -2,7 +2,7 @@
 /** The checks of an input run in the order of their cost, in the log, before the log, and for queries. */
 import type { AtomicBuffer } from '@aeron/core';
 import { defineService } from '@aeron/thin-client/definition/service-definition';
-import { encode, ignoresValue, type Schema, UNDECODED_INPUT } from '@aeron/thin-client/internal';
+import { encode, type Schema, schemaHashOf, UNDECODED_INPUT } from '@aeron/thin-client/internal';
 import * as v from 'valibot';
 import { codeOf, TestService, textOf } from './fixtures/test-service.ts';
 import { decodeMessage } from './typed-service.ts';
@@ -16,7 +16,7 @@ function outcomesOf(schema: Schema, input: unknown, { caller = 'ann', limits = {
     .command('put', schema, () => 1)
     .query('get', schema, () => 1)
     .allow('get', (context) => context.caller === 'ann')
-    .allow('*', (context) => context.caller === 'ann');
+    .allow('put', (context) => context.caller === 'ann');
   const client = new TestService(definition).connect(caller);
   return [
     client.log(client.command('put', input)).outcome,
@@ -43,12 +43,91 @@ it('a service declares its own limit', () => {
   expect(outcomesOf(v.any(), { a: [1, 2] }, { limits }).map(textOf)).toEqual(refusals('maxInputValues=3'));
 });
 
-it('only a permission that has no way to its value is asked without it', () => {
-  const ignores = (source: string) => ignoresValue(new Function(`return ${source}`)());
-  const blind = ['() => 1', 'a=>a', '({ caller, state: { users } }) => 1', 'function may(a) {}'];
-  const seeing = ['(a, b) => 1', '(a, b = 1) => 1', '({a}, {b} = {}) => 1', '(...all) => 1'];
-  const hidden = ['function (a) { return arguments[1] }', '((a, b = 1) => 1).bind()'];
-  expect([...blind, ...seeing, ...hidden].filter(ignores)).toEqual(blind);
+describe('a permission', () => {
+  const check = jest.fn(() => true);
+  const service = defineService({ version: 1, events: { done: v.null() } }).command('put', v.custom(check), () => 1);
+
+  it.each<[string, (context: { caller: string }) => boolean]>([
+    ['an arrow function', ({ caller }) => caller === 'ann'],
+    ['a rest parameter', (...all) => all[0].caller === 'ann'],
+    ['a bound function', (({ caller }: { caller: string }) => caller === 'ann').bind(undefined)],
+  ])('of allow comes before the schema in the log, also as %s', (_, permission) => {
+    check.mockClear();
+    const eve = new TestService(service.allow('put', permission).allowInput('put', () => true)).connect('eve');
+    expect(codeOf(eve.attempt('put', 1))).toBe('FORBIDDEN');
+    expect(check).not.toHaveBeenCalled();
+  });
+
+  it("of allowInput replaces '*', and adds to that of allow", () => {
+    const byInput = service.allow('*', () => false).allowInput('put', (_, input) => input === 1);
+    const codesOf = (definition: typeof service, caller: string) =>
+      [1, 2].map((input) => codeOf(new TestService(definition).connect(caller).attempt('put', input)));
+    const both = byInput.allow('put', ({ caller }) => caller === 'ann');
+    expect([codesOf(byInput, 'eve'), codesOf(both, 'ann'), codesOf(both, 'eve')]).toEqual([
+      ['ok', 'FORBIDDEN'],
+      ['ok', 'FORBIDDEN'],
+      ['FORBIDDEN', 'FORBIDDEN'],
+    ]);
+  });
+
+  it('is refused if it is declared with the wrong method', () => {
+    expect(() => service.allow('put', (_, input) => input === undefined)).toThrow('Use allowInput');
+    expect(() => service.allowInput('done' as never, () => true)).toThrow('a command or a query: name=done');
+  });
+
+  it('has another schema hash with each method', () => {
+    const hashes = [service, service.allow('put', () => true), service.allowInput('put', () => true)];
+    expect(new Set(hashes.map(({ rules }) => schemaHashOf(rules))).size).toBe(3);
+  });
+});
+
+describe('a long text', () => {
+  const text = 'a'.repeat(3000);
+
+  it.each<[string, unknown]>([
+    ['alone', text],
+    ['in a field', { text }],
+    ['as the name of a field', { [text]: 1 }],
+    ['in parts', Array(30).fill(text.slice(0, 100))],
+  ])('is a large input %s, so Valibot stops at its first issue', (_, input) => {
+    const later = jest.fn(() => true);
+    const schema = v.pipe(
+      v.unknown(),
+      v.check(() => false),
+      v.check(later),
+    );
+    expect(outcomesOf(schema, input).map(codeOf)).toEqual(refusals('INVALID_INPUT'));
+    expect(later).not.toHaveBeenCalled();
+  });
+
+  const hostile = `${text}!`;
+  const Slow = v.pipe(v.string(), v.regex(/^(a+)+$/));
+  const quick = defineService({ version: 1 }).command('put', v.string(), () => 1);
+
+  it('has a time limit on each way to a schema that is outside the log', () => {
+    const slow = defineService({ version: 1 })
+      .command('put', Slow, () => 1)
+      .query('get', Slow, () => 1);
+    const ann = new TestService(slow).connect('ann');
+    const outcomes = [
+      ann.validate(ann.command('put', hostile)).outcome,
+      ann.validate(ann.command('put', hostile), { isDiskFull: true }).outcome,
+      ann.askLeader(ann.query('get', hostile)),
+      ann.askStandby(ann.query('get', hostile)),
+      ann.log(ann.query('get', hostile)).outcome,
+    ];
+    expect(outcomes.map(textOf)).toEqual(Array(5).fill(expect.stringContaining('too much time for it: limitMs=103')));
+    expect([hostile, text].map((input) => ann.validateEarly(ann.command('put', input)))).toEqual([false, true]);
+    expect(ann.lateAnswers).toEqual([]);
+  });
+
+  it('must also be quick for a version that may begin before it is in the log', () => {
+    const service = new TestService(quick);
+    service.replaceCode(quick.upgrade({ version: 2 }).command('put', Slow, () => 2));
+    const ann = service.connect('ann');
+    const passes = (input: string) => ann.validate(ann.command('put', input)).passes;
+    expect([hostile, text, `!${text}`].map(passes)).toEqual([false, true, true]);
+  });
 });
 
 it('Valibot stops at the first issue of a large input, and any other library after a number of reads', () => {

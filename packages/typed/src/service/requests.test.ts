@@ -3,6 +3,7 @@
 
 import type { ClientSession } from '@aeron/cluster/service/client-session';
 import type { Cluster } from '@aeron/cluster/service/cluster';
+import { nodePlatform } from '@aeron/core/internal';
 import { schemaHashOf } from '@aeron/thin-client/definition/rules';
 import { type Definition, defineService } from '@aeron/thin-client/definition/service-definition';
 import { table } from '@aeron/thin-client/definition/shape';
@@ -65,7 +66,7 @@ function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = [
     session: (id: number) => sessions.get(id),
     reportFailure: () => isCompared && compared.push('failure'),
     markRefused() {},
-    aeron: { platform: { clock: { nanoTime: () => 0 } } },
+    aeron: { platform: { clock: { nanoTime: () => 0 }, host: nodePlatform().host } },
     scheduleTimer: (id: number) => compared.push(`timer ${id}`),
     asQuery(act: () => void) {
       const outer = isCompared;
@@ -251,13 +252,13 @@ describe('a permission', () => {
     ['a rest parameter', (...args) => isAda(...args)],
     ['no text of its own', isAda.bind(undefined)],
   ])('with %s gets the valid input', (_, permission) => {
-    const { call } = start(service.allow('set', permission));
+    const { call } = start(service.allowInput('set', permission));
     expect([1, 'ada', 'eve'].map((input) => call('set', input)?.[0])).toEqual(['INVALID_INPUT', null, 'FORBIDDEN']);
   });
 
   it('for all calls is asked before the schema, and so can take no input', () => {
     expect(start(service.allow('*', () => false)).call('set', 1)?.[0]).toBe('FORBIDDEN');
-    expect(() => service.allow('*', isAda)).toThrow('gets no value');
+    expect(() => service.allow('*', isAda)).toThrow('gets no input');
   });
 });
 

@@ -73,7 +73,9 @@ export class Requests {
     this.#commands = new Commands(this.#dependencies, listener, this.#topics);
     this.#queries = new Queries(this.#dependencies, listener, this.#topics);
     this.#upgrades = new Upgrades(this.#dependencies, listener, newest, () => this.#endEntry());
-    this.validation = new Validation(this.#dependencies, (session, request) => this.#queries.answer(session, request));
+    this.validation = new Validation(this.#dependencies, newest, (session, request) =>
+      this.#queries.answer(session, request),
+    );
   }
 
   /** The rules of the current version. */

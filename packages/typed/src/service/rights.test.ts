@@ -295,11 +295,11 @@ describe('a permission', () => {
   const throwing = () => JSON.parse('{');
 
   it.each<[string, Definition, unknown, string]>([
-    ['allows', plain.allow('place', ({ caller }, name) => caller === name), 'bob', 'ok'],
-    ['forbids', plain.allow('place', ({ caller }, name) => caller === name), 'ann', 'FORBIDDEN'],
+    ['allows', plain.allowInput('place', ({ caller }, name) => caller === name), 'bob', 'ok'],
+    ['forbids', plain.allowInput('place', ({ caller }, name) => caller === name), 'ann', 'FORBIDDEN'],
     ['returns a promise', plain.allow('place', () => Promise.resolve(true) as never), 'bob', 'FORBIDDEN'],
     ['throws', plain.allow('place', throwing), 'bob', 'HANDLER_FAILED'],
-    ['comes after the schema', plain.allow('place', (_, name) => name === 'bob'), 1, 'INVALID_INPUT'],
+    ['comes after the schema', plain.allowInput('place', (_, name) => name === 'bob'), 1, 'INVALID_INPUT'],
     ["is '*', and comes before the schema", plain.allow('*', never), 1, 'FORBIDDEN'],
     ["is '*', and comes after the limit of values", plain.allow('*', never), Array(10_000).fill(0), 'INVALID_INPUT'],
     ["replaces '*'", plain.allow('*', never).allow('place', () => true), 'bob', 'ok'],

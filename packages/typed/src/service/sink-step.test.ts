@@ -18,7 +18,7 @@ const definition = defineService({
     state.rows.set(state.rows.size, { word });
     return word === 'fail' ? fail('NO') : word === 'throw' ? JSON.parse('') : null;
   })
-  .allow('add', (_, word) => word !== 'forbidden');
+  .allowInput('add', (_, word) => word !== 'forbidden');
 
 function start() {
   const service = new TestService(definition);

@@ -151,6 +151,8 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
     onQuery: (session, buffer, offset, length) => requests.onQuery(session, decodeMessage(buffer, offset, length)),
     onValidate: (session, buffer, offset, length, isDiskFull) =>
       requests.validation.validate(session, decodeMessage(buffer, offset, length), length, isDiskFull),
+    onValidateEarly: (session, buffer, offset, length) =>
+      requests.validation.validateEarly(session, decodeMessage(buffer, offset, length)),
     onStandbyQuery: (session, query) => requests.onStandbyQuery(session, decodeBounded(query.data), query),
     onTimerEvent: (timerId) => requests.onTimer(Number(timerId)),
     onSessionClose: (session) => requests.onSessionClose(session),

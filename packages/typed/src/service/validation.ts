@@ -31,6 +31,7 @@ import {
   QUERY,
   REQUEST_NAMES,
   type Request,
+  type Rules,
   STATUS,
 } from '@aeron/thin-client/internal';
 import { unpacked } from '../machine/budgets.ts';
@@ -84,6 +85,7 @@ export function forgotten(clientId: number): Failure {
 
 export class Validation {
   readonly #dependencies: RequestDependencies;
+  readonly #newest: Rules;
   readonly #answerQuery: QueryAnswerer;
   /**
    * Limits the rate of tolerated requests. Each such request adds `TOLERATED_INTERVAL_NS` to its session's debt, which
@@ -96,7 +98,8 @@ export class Validation {
    */
   #reserveLog = { consuming: new CallerQuotas(), other: new CallerQuotas() };
 
-  constructor(dependencies: RequestDependencies, answerQuery: QueryAnswerer) {
+  constructor(dependencies: RequestDependencies, newest: Rules, answerQuery: QueryAnswerer) {
+    this.#newest = newest;
     this.#dependencies = dependencies;
     this.#answerQuery = answerQuery;
   }
@@ -127,6 +130,12 @@ export class Validation {
       }
     }
     return true;
+  }
+
+  /** Whether each request of a message is one that its caller may make. It answers nobody. */
+  validateEarly(session: ClientSession, message: unknown): boolean {
+    const entitled = [...this.#verdictsOf(session, message)].filter(({ verdict }) => verdict.kind === 'entitled');
+    return entitled.length === requestsOf(message).length;
   }
 
   /**
@@ -225,7 +234,7 @@ export class Validation {
     const isBuiltIn = isBuiltInCommand(name);
     const outcome = isBuiltIn
       ? checkBuiltIn(this.#dependencies, session, name, command)
-      : (refusalOfStep(this.#dependencies, session, command) ?? executor.check(name, input, identity));
+      : (refusalOfStep(this.#dependencies, session, command) ?? executor.check(name, input, identity, this.#newest));
     if (outcome.code === null) {
       return {
         kind: 'entitled',

@@ -72,7 +72,7 @@ function follows(rules: Rules, other: Rules): boolean {
   if (rules.version > other.version) {
     return true;
   }
-  const parts = ['tables', 'commands', 'queries', 'timers', 'permissions'] as const;
+  const parts = ['tables', 'commands', 'queries', 'timers', 'permissions', 'inputPermissions'] as const;
   return (
     rules.limits === other.limits &&
     parts.every((part) =>

@@ -134,13 +134,13 @@ export const validationRequest = message(
   'ValidationRequest',
   {
     clusterSessionId: i64.at(0),
-    logPosition: i64.at(8).about('As in SessionQuery.'),
+    logPosition: i64.at(8).about('As in SessionQuery. It is -1 for an early validation, which does not wait.'),
     queryId: QUERY_ID.at(16),
     isLast: boolean32.at(24).about('A long message comes in chunks.'),
     isDiskFull: boolean32.at(28).about('No majority has its storage reserve.'),
     payload: varBytes,
   },
-  { doc: 'The leading module asks its service whether a message may enter the log. It has passed the read barrier.' },
+  { doc: 'The leading module asks its service whether a message may enter the log.' },
 );
 
 export const validationResult = message(

@@ -55,8 +55,9 @@ export class Caller extends CallerAccount {
  */
 export class Session extends SessionAccount {
   declare readonly caller: Caller;
-  validation: 'none' | 'pending' | 'accepted' | 'rejected' = 'none';
-  /** The query that asks the service about the message, while the validation is pending. */
+  /** It is `early` during an early validation, and `doubtful` if that has not accepted the message. */
+  validation: 'none' | 'early' | 'doubtful' | 'pending' | 'accepted' | 'rejected' = 'none';
+  /** The query that asks the service about the message, while a validation is pending. */
   validationQueryId = 0;
   /**
    * If the message is a batch that is being split: the number of calls that remain, and the offset of the first

@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Asks the service whether a message is valid, before the message enters the log. That costs a query, so it is done
- * only for a caller that has sent invalid requests, and while the disks are full. See
+ * only for a caller that has sent invalid requests, for a long command, and while the disks are full. See
  * docs/internals/typed-services.md#validation.
+ *
+ * A validation waits until the service has applied all earlier entries, so a session would get only one long command
+ * into each commit. Such a command therefore gets an early validation first. That does not wait, so it sees an older
+ * state. It can accept the command, but only the ordinary validation can refuse it.
  */
+import { mayBeLongCommand } from '@aeron/core/internal';
 import type { ServiceLink } from '../base/service-link.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
 import type { Session } from './admission-accounts.ts';
@@ -29,31 +34,43 @@ export class Validation {
     return this.#serviceLink.traits.validates && this.#queries.isPossible;
   }
 
-  /** Whether the session's next message must be validated now, because its caller has sent invalid requests. */
-  isDue(session: Session): boolean {
-    return session.caller.debtBytes > 0 && session.restCount === 0 && session.validation === 'none' && this.isPossible;
+  /**
+   * Asks the service about the session's next message, if that is needed.
+   *
+   * @returns whether the message may enter the log now.
+   */
+  clears(session: Session, arrival: Arrival, isDiskFull: boolean): boolean {
+    const { validation, restCount, caller } = session;
+    if (validation === 'none' && restCount === 0) {
+      const hasDebt = caller.debtBytes > 0;
+      if (!(this.#isLongCommand(arrival) || (hasDebt && this.isPossible))) {
+        return true;
+      }
+      this.#ask(session, arrival, hasDebt ? 'validation' : 'early', isDiskFull);
+      return false;
+    }
+    if (validation === 'doubtful') {
+      this.begin(session, arrival, isDiskFull);
+    }
+    return validation === 'none' || validation === 'accepted';
   }
 
-  /**
-   * Sends the message to the service as a query. If it is not the session's turn, `session.validation` stays 'none'.
-   */
+  /** Sends the message to the service as a query. If it is not the session's turn, `session.validation` stays. */
   begin(session: Session, arrival: Arrival, isDiskFull: boolean): void {
-    const { turns } = this.#fairness;
-    const load = { callCount: 1, pricedNs: 0, length: arrival.length };
-    const queryId = turns.mayAdmit(session, load) ? this.#queries.add(arrival, true, isDiskFull) : undefined;
-    if (queryId === undefined) {
-      turns.hold(session);
-    } else {
-      session.validation = 'pending';
-      session.validationQueryId = queryId;
-      this.#fairness.onAdmitted(session, load, 'queries', queryId, true);
-    }
+    this.#ask(session, arrival, 'validation', isDiskFull);
   }
 
   /** @returns false if no session waits for this result. */
   onResult(clusterSessionId: number, queryId: number, isAccepted: boolean): boolean {
     const session = this.#fairness.findSession(clusterSessionId);
-    if (session?.validation !== 'pending' || session.validationQueryId !== queryId) {
+    if (session?.validationQueryId !== queryId) {
+      return false;
+    }
+    if (session.validation === 'early') {
+      session.validation = isAccepted ? 'accepted' : 'doubtful';
+      return true;
+    }
+    if (session.validation !== 'pending') {
       return false;
     }
     session.validation = isAccepted ? 'accepted' : 'rejected';
@@ -63,5 +80,23 @@ export class Validation {
       this.#dependencies.counters.rejectedMessages.increment();
     }
     return true;
+  }
+
+  #isLongCommand({ buffer, offset, length }: Arrival): boolean {
+    const { validates, hasTypedCalls } = this.#serviceLink.traits;
+    return validates && hasTypedCalls && mayBeLongCommand(buffer.bytes, offset, offset + length);
+  }
+
+  #ask(session: Session, arrival: Arrival, purpose: 'early' | 'validation', isDiskFull: boolean): void {
+    const { turns } = this.#fairness;
+    const load = { callCount: 1, pricedNs: 0, length: arrival.length };
+    const queryId = turns.mayAdmit(session, load) ? this.#queries.add(arrival, purpose, isDiskFull) : undefined;
+    if (queryId === undefined) {
+      turns.hold(session);
+    } else {
+      session.validation = purpose === 'early' ? 'early' : 'pending';
+      session.validationQueryId = queryId;
+      this.#fairness.onAdmitted(session, load, 'queries', queryId, true);
+    }
   }
 }

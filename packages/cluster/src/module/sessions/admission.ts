@@ -90,9 +90,7 @@ export class Admission implements CostListener, DiversionListener {
       session.validation = 'none';
       return true;
     }
-    if (this.#validation.isDue(session)) {
-      this.#validation.begin(session, arrival, this.isDiskFull);
-    } else if (session.validation !== 'pending' && this.#splitter.append(session, arrival)) {
+    if (this.#validation.clears(session, arrival, this.isDiskFull) && this.#splitter.append(session, arrival)) {
       session.validation = 'none';
       return true;
     }
@@ -132,7 +130,7 @@ export class Admission implements CostListener, DiversionListener {
 
   /** Like `offerMessage`, for a query that bypasses the log. */
   offerQuery(arrival: Arrival): boolean {
-    return this.#offerQuery(arrival, true, () => this.#queries.add(arrival, false));
+    return this.#offerQuery(arrival, true, () => this.#queries.add(arrival, 'query'));
   }
 
   /** Like `offerQuery`, for a reader at a standby. @param send returns false if the services have no room. */
@@ -155,12 +153,8 @@ export class Admission implements CostListener, DiversionListener {
     }
   }
 
-  /**
-   * Handles a query that no service will answer. The query counts as done. If the query asked the service to validate a
-   * message, that message counts as accepted.
-   */
-  onDiverted(clusterSessionId: number, queryId: number): void {
-    this.onValidated(clusterSessionId, queryId, true);
+  /** Handles a query that no service will answer. The query counts as done. */
+  onDiverted(queryId: number): void {
     this.#fairness.turns.onDone(-1, queryId);
   }
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Serves queries without appending them to the log. The rules in consensus/read-barrier.ts say when that is safe. */
 import { SessionQueryFlyweight } from '@aeron/codecs/internal-cluster';
-import { AtomicBuffer, NS_PER_MS } from '@aeron/core/internal';
+import { AtomicBuffer, mayBeLongCommand, NS_PER_MS } from '@aeron/core/internal';
 import type { ConsensusSettings } from '../../consensus/member-setup.ts';
-import type { ReadMessage, ReadPositionRequest } from '../../consensus/messages.ts';
+import { NULL_VALUE, type ReadMessage, type ReadPositionRequest } from '../../consensus/messages.ts';
 import { type Read, ReadRules } from '../../consensus/read-barrier.ts';
 import { copyOf } from '../../protocol/copy-of.ts';
 import type { ServiceLink } from '../base/service-link.ts';
@@ -13,11 +13,16 @@ import type { MemberLinks } from '../peers/member-links.ts';
 const QUERY_HEADER_LENGTH = SessionQueryFlyweight.computeLength(0);
 const NO_PAYLOAD = new Uint8Array(0);
 
+/**
+ * A validation only asks the service whether the payload may enter the log. An early one does not wait for earlier
+ * entries.
+ */
+type Purpose = 'query' | 'validation' | 'early';
+
 interface ClientQuery {
   readonly clusterSessionId: number;
   readonly queryId: number;
-  /** True if the query only asks the service whether the payload may enter the log. */
-  readonly isValidation: boolean;
+  readonly purpose: Purpose;
   readonly isDiskFull: boolean;
 }
 
@@ -42,7 +47,7 @@ export interface DiversionListener {
    * Called when a query will not reach the services as a query, because it was dropped or appended to the log like a
    * message.
    */
-  onDiverted(clusterSessionId: number, queryId: number): void;
+  onDiverted(queryId: number): void;
 }
 
 export class Queries {
@@ -58,7 +63,12 @@ export class Queries {
   constructor(dependencies: SessionDependencies, settings: ConsensusSettings, links: QueryLinks) {
     this.#dependencies = dependencies;
     this.#links = links;
-    this.rules = new ReadRules(settings, dependencies.view, (memberId, message) => links.links.send(memberId, message));
+    this.rules = new ReadRules(settings, dependencies.view, (memberId, message) => {
+      // A validation can wait here while the cluster has a Java member, which does not know this message.
+      if (message.type !== 'ReadHeartbeat' || !links.hasJavaPeer()) {
+        links.links.send(memberId, message);
+      }
+    });
   }
 
   /** Whether all members take part in the read barrier. */
@@ -83,23 +93,21 @@ export class Queries {
    */
   add(
     { clusterSessionId, buffer, offset, length }: QueryBytes,
-    isValidation: boolean,
+    purpose: Purpose,
     isDiskFull = false,
   ): number | undefined {
     if (!this.rules.hasRoom) {
       return undefined;
     }
-    const logPosition = this.#dependencies.publisher.endPosition;
+    const logPosition = purpose === 'early' ? NULL_VALUE : this.#dependencies.publisher.endPosition;
     const queryId = this.takeId();
-    this.count += isValidation ? 0 : 1;
-    this.rules.add({
-      clusterSessionId,
-      queryId,
-      isValidation,
-      isDiskFull,
-      logPosition,
-      payload: copyOf(buffer.bytes, offset, length),
-    });
+    const payload = copyOf(buffer.bytes, offset, length);
+    const query = { clusterSessionId, queryId, purpose, isDiskFull, logPosition, payload };
+    this.count += purpose === 'query' ? 1 : 0;
+    // An early validation needs no quorum. It waits behind other queries only to keep the ids in order.
+    if (!(purpose === 'early' && this.rules.isIdle && this.#release(query))) {
+      this.rules.add(query);
+    }
     return queryId;
   }
 
@@ -129,7 +137,7 @@ export class Queries {
   readonly #release = (query: WaitingQuery): boolean => {
     if (!('request' in query)) {
       const { serviceLink } = this.#links;
-      const isSent = query.isValidation ? serviceLink.sendValidation(query) : serviceLink.sendQuery(query);
+      const isSent = query.purpose === 'query' ? serviceLink.sendQuery(query) : serviceLink.sendValidation(query);
       this.releasedId = isSent ? query.queryId : this.releasedId;
       return isSent;
     }
@@ -141,7 +149,8 @@ export class Queries {
 
   /**
    * Takes a waiting query out of the read barrier once a Java member has appeared. Such a member acknowledges no read
-   * heartbeat, so the query might never get its quorum.
+   * heartbeat, so the query might never get its quorum. A validation goes on without the quorum, because a client does
+   * not take a refusal before the log for final if it has also asked another leader.
    */
   #divert(query: WaitingQuery, listener: DiversionListener): boolean {
     const { clusterClock, publisher, state, view } = this.#dependencies;
@@ -151,15 +160,19 @@ export class Queries {
     if ('request' in query) {
       return true;
     }
-    const { clusterSessionId, queryId, isValidation, payload } = query;
+    const { clusterSessionId, queryId, purpose, logPosition, payload } = query;
+    if (purpose !== 'query') {
+      return logPosition <= view.commitPosition && this.#release(query);
+    }
     const ids = { leadershipTermId: view.leadershipTermId, clusterSessionId, timestamp: clusterClock.time() };
+    // A long command that poses as a query is dropped, because it must not enter the log without validation.
     const isTaken =
-      isValidation ||
+      (this.#links.serviceLink.traits.hasTypedCalls && mayBeLongCommand(payload, 0, payload.length)) ||
       !state.sessions.isOpen(clusterSessionId) ||
       (view.isAppending && publisher.appendMessage(ids, new AtomicBuffer(payload), 0, payload.length) !== undefined);
     if (isTaken) {
       this.releasedId = queryId;
-      listener.onDiverted(clusterSessionId, queryId);
+      listener.onDiverted(queryId);
     }
     return isTaken;
   }

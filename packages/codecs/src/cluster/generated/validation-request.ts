@@ -32,7 +32,7 @@ export interface ValidationRequestFields {
 }
 
 /**
- * The leading module asks its service whether a message may enter the log. It has passed the read barrier.
+ * The leading module asks its service whether a message may enter the log.
  *
  * @source aeron-cluster-codecs.xml template 1153
  */
@@ -80,7 +80,7 @@ export class ValidationRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** As in SessionQuery. */
+  /** As in SessionQuery. It is -1 for an early validation, which does not wait. */
   get logPosition(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }

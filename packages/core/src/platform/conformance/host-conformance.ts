@@ -23,6 +23,12 @@ export function hostConformance(name: string, make: MakeSubject): void {
       expect(Number.isSafeInteger(host.pidNamespace) && host.pidNamespace >= 0).toBe(true);
     });
 
+    test('interrupts a pattern that backtracks, and passes on other results and errors', ({ platform: { host } }) => {
+      expect(host.runWithin(20, () => /^(a+)+$/.test(`${'a'.repeat(60)}!`))).toBeUndefined();
+      expect(host.runWithin(10_000, () => undefined)).toEqual({ result: undefined });
+      expect(() => host.runWithin(10_000, () => JSON.parse('{'))).toThrow('JSON');
+    });
+
     test('generates random int32 values', ({ platform: { host } }) => {
       const values = Array.from({ length: 200 }, () => host.randomInt32());
       expect(values.every((value) => value === (value | 0))).toBe(true);

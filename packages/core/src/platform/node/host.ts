@@ -12,6 +12,7 @@ import { loadOptionalModule } from './native/bind-koffi.ts';
 import { pageSize } from './native/native-memory.ts';
 import { isBunOrDeno } from './native/runtime.ts';
 import { NodeThreadWatch } from './thread-watch.ts';
+import { runWithin } from './time-limit.ts';
 
 const SHARED_MEMORY_DIRECTORY = '/dev/shm';
 
@@ -46,6 +47,7 @@ export class NodeHost implements Host {
   readonly pidNamespace = linkedNumber('/proc/self/ns/pid', /\[(\d+)\]$/);
 
   readonly bootId = bootId();
+  readonly runWithin = runWithin;
 
   get heapBytes(): number {
     // V8's `heap_size_limit` includes the young generation, which matters when the heap is small. So the configured

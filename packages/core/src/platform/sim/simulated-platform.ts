@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The platform of a simulated process. */
 
+import { runWithin } from '../node/time-limit.ts';
 import type {
   Clock,
   Cryptography,
@@ -112,6 +113,7 @@ export class SimulatedPlatform implements Platform {
       isOwnThread: (id) => id === owner.pid,
       isDebugged: () => false,
       onExit: (callback) => owner.onExit(callback),
+      runWithin,
       randomInt32: () => random.nextInt32(),
       sharedMemory: (name) => offered.get(name),
       offerSharedMemory: (name, memory) => {

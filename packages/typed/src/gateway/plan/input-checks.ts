@@ -6,6 +6,7 @@
  * random default. See docs/internals/typed-services.md#the-gateway.
  */
 import { BroadcastChannel } from 'node:worker_threads';
+import { nodePlatform } from '@aeron/core/internal';
 import {
   inputSizeProblem,
   messageOf,
@@ -13,6 +14,7 @@ import {
   requireBoundedValidation,
   storedInputOf,
   versionsOf,
+  withinTimeLimit,
 } from '@aeron/thin-client/internal';
 
 export interface InputQuestion {
@@ -55,9 +57,12 @@ function answerOf(rules: Rules, { version, name, input, hasKey }: InputQuestion)
   if (problem !== undefined) {
     return { failure: { code: 'INVALID_INPUT', text: problem } };
   }
-  try {
+  const check = (): unknown => {
     requireBoundedValidation(schema, input, maxInputValues);
-    return { stored: storedInputOf(schema, input, 'input', hasKey) };
+    return storedInputOf(schema, input, 'input', hasKey);
+  };
+  try {
+    return { stored: withinTimeLimit(nodePlatform().host, input, check) };
   } catch (error) {
     return { failure: { code: 'INVALID_INPUT', text: messageOf(error) } };
   }

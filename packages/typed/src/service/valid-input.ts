@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Runs the schema of a call or a timer on its input, within the limits that apply to it. */
+import {
+  FrozenCopier,
+  type Handler,
+  type Interrupter,
+  MAX_VALUE_LENGTH,
+  messageOf,
+  requireBoundedValidation,
+  type Schema,
+  validate,
+  withinTimeLimit,
+} from '@aeron/thin-client/internal';
+import { reject } from '../machine/budgets.ts';
+
+const inputCopier = new FrozenCopier('handler');
+
+/**
+ * @param maxInputValues undefined for a timer, whose input comes from the service itself.
+ * @param host given only outside the log. The schema then has a time limit.
+ * @throws Rejection INVALID_INPUT.
+ */
+export function validInputOf(
+  { schema }: Handler,
+  input: unknown,
+  maxInputValues?: number,
+  host?: Interrupter,
+): unknown {
+  try {
+    return host === undefined
+      ? outputOf(schema, input, maxInputValues)
+      : withinTimeLimit(host, input, () => outputOf(schema, input, maxInputValues));
+  } catch (error) {
+    return reject('INVALID_INPUT', messageOf(error));
+  }
+}
+
+/** Tries the schema of a version that has not begun. It may refuse the input. @throws Rejection INVALID_INPUT. */
+export function requireTimelyEnd(host: Interrupter, schema: Schema, input: unknown, maxInputValues: number): void {
+  const attempt = (): void => {
+    try {
+      outputOf(schema, input, maxInputValues);
+    } catch {
+      // Only the time matters, because the present version decides whether the input is valid.
+    }
+  };
+  try {
+    withinTimeLimit(host, input, attempt);
+  } catch (error) {
+    reject('INVALID_INPUT', messageOf(error));
+  }
+}
+
+function outputOf(schema: Schema, input: unknown, maxInputValues: number | undefined): unknown {
+  // The copy also ensures that byte arrays in the input no longer point into the log buffer.
+  const copy = inputCopier.copy(input, 'input', MAX_VALUE_LENGTH);
+  if (maxInputValues !== undefined) {
+    requireBoundedValidation(schema, copy, maxInputValues);
+  }
+  return validate(schema, copy, 'input');
+}

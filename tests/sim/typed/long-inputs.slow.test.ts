@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * No long command reaches the log before its schema has ended within the time limit. The client here writes its own
+ * requests, because ours would run the schema itself. See docs/internals/typed-services.md#validation.
+ */
+import { defineService, table } from '@aeron/typed';
+import { simulateService } from '@aeron/typed/testing';
+import * as v from 'valibot';
+import { decode, encode } from '../../../packages/thin-client/src/wire/encoding.ts';
+import { isList } from '../../../packages/thin-client/src/wire/envelope.ts';
+import { SEED } from '../../support/seed.ts';
+import { commitPositionOf } from '../cluster-nodes/admission-stage.ts';
+
+const LENGTH = 20_000;
+const SECRET = 7;
+const HONEST = 'a'.repeat(LENGTH);
+/** The pattern never ends for this text. */
+const HOSTILE = `${HONEST}!`;
+const Name = v.pipe(v.string(), v.regex(/^(a+)+$/));
+
+const service = defineService({ version: 1, state: { rows: table<number>() } })
+  .command('put', Name, (_, name) => name.length)
+  .command('open', v.void(), ({ state }) => state.rows.set('open', 1))
+  .command('guarded', Name, (_, name) => name.length)
+  .command('ping', v.void(), () => 'pong')
+  .query('get', Name, (_, name) => name.length)
+  .allow('guarded', ({ state }) => state.rows.has('open'));
+const OPTIONS = { seed: SEED, service, properties: { 'aeron.term.buffer.length': '1m' } };
+
+it('refuses a slow long input before the log, in each form, and keeps the order of the others', () =>
+  simulateService(OPTIONS, async ({ cluster, connect }) => {
+    const [honest, raw] = [await connect(), await cluster.connect()];
+    const answers = new Map<unknown, unknown[]>();
+    raw.on('message', ({ data }) => {
+      const message = decode(data);
+      for (const [id, ...outcome] of (isList(message) ? message : [message]) as unknown[][]) {
+        answers.set(id, outcome);
+      }
+    });
+    const send = (message: unknown) => raw.offerAsync(encode(message).slice());
+    const answerTo = async (id: number | null) => {
+      await cluster.until(() => answers.has(id));
+      const answer = answers.get(id) as unknown[];
+      answers.delete(id);
+      return answer;
+    };
+    await send([0, 0, 1, SECRET]);
+    const [, clientId] = await answerTo(0);
+    const command = (id: number, name: unknown, ...input: unknown[]) => [
+      1,
+      id,
+      clientId,
+      SECRET,
+      0,
+      null,
+      name,
+      ...input,
+    ];
+
+    // An early validation refuses nothing, because it may not see the command that gives the permission.
+    await Promise.all([send(command(1, 'open')), send(command(2, 'guarded', HONEST)), send(command(3, 'put', HONEST))]);
+    expect([await answerTo(2), await answerTo(3)]).toEqual(Array(2).fill([null, LENGTH]));
+
+    const startPosition = commitPositionOf(cluster);
+    const tooSlow = ['INVALID_INPUT', expect.stringContaining('too much time'), 'not-logged'];
+    await send(command(4, 'put', HOSTILE));
+    expect(await answerTo(4)).toEqual(tooSlow);
+    await send([command(5, 'put', HOSTILE)]);
+    expect(await answerTo(5)).toEqual(tooSlow);
+    await send([command(6, 'aeron.publish'), command(7, 'put', HOSTILE)]);
+    expect((await answerTo(null))[0]).toBe('INVALID_MESSAGE');
+    await send([2, 8, 'get', HOSTILE]);
+    expect((await answerTo(8)).slice(0, 2)).toEqual(tooSlow.slice(0, 2));
+    expect(await honest.ping()).toBe('pong');
+    expect(commitPositionOf(cluster) - startPosition).toBeLessThan(LENGTH);
+    expect(await honest.put(HONEST)).toBe(LENGTH);
+  }));
+
+it('does not wait for a commit after each long command of a session', () =>
+  simulateService(OPTIONS, async ({ cluster, connect }) => {
+    const client = await connect();
+    const durationOf = async (act: () => Promise<unknown>) => {
+      const startMs = cluster.nowMs;
+      await act();
+      return cluster.nowMs - startMs;
+    };
+    const count = 20;
+    const oneByOneMs = await durationOf(async () => {
+      for (let i = 0; i < count; i++) {
+        await client.put(HONEST);
+      }
+    });
+    const togetherMs = await durationOf(() => Promise.all(Array.from({ length: count }, () => client.put(HONEST))));
+    expect(togetherMs).toBeLessThan(oneByOneMs / 2);
+  }));
