@@ -271,7 +271,10 @@ export class ServiceLink {
 
 function* chunksOf(bytes: Uint8Array): Generator<{ readonly payload: Uint8Array; readonly isLast: boolean }> {
   for (let start = 0; start < bytes.length; start += CHUNK_LENGTH) {
-    yield { payload: copyOf(bytes, start, CHUNK_LENGTH), isLast: start + CHUNK_LENGTH >= bytes.length };
+    yield {
+      payload: copyOf(bytes.subarray(start, start + CHUNK_LENGTH)),
+      isLast: start + CHUNK_LENGTH >= bytes.length,
+    };
   }
 }
 
