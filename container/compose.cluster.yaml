@@ -14,7 +14,7 @@ x-settings: &settings
     0,node0:9002,node0:9003,node0:9004,node0:9005,node0:9001|\
     1,node1:9002,node1:9003,node1:9004,node1:9005,node1:9001|\
     2,node2:9002,node2:9003,node2:9004,node2:9005,node2:9001"
-  # Short terms, so that 256 MiB of shared memory are enough.
+  # Short terms, so that fast streams can keep their pages in 256 MiB of shared memory.
   AERON_CLUSTER_LOG_CHANNEL: aeron:udp?term-length=4m
   AERON_TERM_BUFFER_LENGTH: 1m
   AERON_IPC_TERM_BUFFER_LENGTH: 4m

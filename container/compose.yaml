@@ -6,7 +6,7 @@ x-driver: &driver
   ipc: shareable
   shm_size: 256m
   environment:
-    # Each publication and each image needs three terms of shared memory.
+    # A fast stream keeps three terms of shared memory.
     AERON_TERM_BUFFER_LENGTH: 4m
 
 x-program: &program

@@ -62,7 +62,8 @@ storage:
 # The heap gets what the others leave of the limit: 2048 MiB by default, and 1280 MiB with a gateway.
 memory:
   limitMiB: 5120
-  # The size of /dev/shm, which counts against the limit. `aeron-cluster config doctor` estimates the need.
+  # The size of /dev/shm, which counts against the limit. The driver uses at most 40 % of the limit, however large
+  # this is. `aeron-cluster config doctor` estimates the need.
   sharedMiB: 2048
   # For buffers, the other threads, and the tools that the pod runs.
   otherMiB: 1024

@@ -63,7 +63,9 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
             for (const channel of ['aeron:ipc', 'aeron:udp?endpoint=127.0.0.1:40123']) {
               const separator = channel.includes('?') ? '|' : '?';
               const add = (term: string) =>
-                refusalOf(client.addPublication(term, `${channel}${separator}term-length=${term}`, STREAM_ID));
+                refusalOf(
+                  client.addPublication(term, `${channel}${separator}term-length=${term}|sparse=false`, STREAM_ID),
+                );
               expect(await add('64k')).toBeUndefined();
               await client.closePublication('64k');
               expect(await add('64m')).toEqual({

@@ -27,7 +27,7 @@ whereMountable('on a disk without room', () => {
     });
   });
 
-  it.each(['sparse=true', 'sparse=false'])('a publication is refused (%s), and existing ones go on', async (sparse) => {
+  it('a publication is refused, and existing ones go on', async () => {
     await onDisk(32 * MIB, async (disk) => {
       const aeronDirectoryName = join(disk, 'aeron');
       const errors: Error[] = [];
@@ -43,12 +43,12 @@ whereMountable('on a disk without room', () => {
       const publication = await aeron.addPublication('aeron:ipc', 1001);
 
       const refusal: unknown = await aeron
-        .addPublication(`aeron:ipc?term-length=16m|${sparse}`, 1002)
+        .addPublication('aeron:ipc?term-length=16m|sparse=false', 1002)
         .catch((error: unknown) => error);
       expect(refusal).toBeInstanceOf(RegistrationError);
       expect(refusal).toMatchObject({ code: 'REGISTRATION', errorCode: 'STORAGE_SPACE' });
       const free = statfsSync(disk).bavail * statfsSync(disk).bsize;
-      expect(String(refusal)).toContain(`length=${3 * 16 * MIB + 4096} usable=${free}`);
+      expect(String(refusal)).toMatch(/new log of length=50\d{6}, because the file system is full: size=32m/);
       expect(String(refusal)).toContain(aeronDirectoryName);
 
       // Existing publications keep working when others fill the rest of the disk.
@@ -63,7 +63,7 @@ whereMountable('on a disk without room', () => {
       for (; received < 1000; await new Promise((resolve) => setImmediate(resolve))) {
         received += subscription.poll(() => undefined, 100);
       }
-      await expect(aeron.addPublication('aeron:ipc?term-length=1m', 1003)).rejects.toMatchObject({
+      await expect(aeron.addPublication('aeron:ipc?term-length=1m|sparse=false', 1003)).rejects.toMatchObject({
         errorCode: 'STORAGE_SPACE',
       });
       rmSync(join(disk, 'ballast'));

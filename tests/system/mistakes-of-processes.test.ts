@@ -86,10 +86,10 @@ await Aeron.connect({ aeronDirectoryName: '${directory}', driverTimeoutMs: ${SHO
         const settings = { 'aeron.ipc.term.buffer.length': '64m', 'aeron.counters.buffer.length': '1m' };
         const driver = await stage.startDriver(directory, settings);
         const aeron = await Aeron.connect({ aeronDirectoryName: directory });
-        await expect(aeron.addPublication('aeron:ipc', 1)).rejects.toMatchObject({
+        await expect(aeron.addPublication('aeron:ipc?sparse=false', 1)).rejects.toMatchObject({
           errorCode: 'STORAGE_SPACE',
           message: expect.stringMatching(
-            /length=\d+ usable=\d+ in \S+: use a smaller term-length.*increase the file system/,
+            /length=\d+, because the file system is full: size=24m directory=\S+: .*increase the file system/,
           ),
         });
         await aeron.close();

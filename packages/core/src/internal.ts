@@ -112,7 +112,6 @@ export type * from './mark-file/mark-file.ts';
 export * from './mark-file/mark-file.ts';
 export * from './mark-file/mark-file-header.ts';
 export * from './platform/durable-files.ts';
-export { type MemoryLimit, overdraftBytesOf } from './platform/memory-limit.ts';
 export * from './platform/newer-files.ts';
 export * from './platform/node/configured-module.ts';
 export { DATAGRAM_TRANSPORTS } from './platform/node/datagram/choose-transport.ts';

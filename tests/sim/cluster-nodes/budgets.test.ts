@@ -146,7 +146,7 @@ it('padding takes no memory, and peers get only a part of the free space', () =>
     await member.addSubscription(CHANNEL, 1);
     await cluster.advance(200);
     await remote.addExclusivePublication(CHANNEL, 1);
-    await cluster.until(() => errorFrames.some((text) => text.includes('shared memory for all peers')));
+    await cluster.until(() => errorFrames.some((text) => text.includes('the file system is full')));
   }));
 
 it('a gap that is never filled is asked for seldom', () =>

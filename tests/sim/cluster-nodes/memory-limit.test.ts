@@ -2,9 +2,16 @@
 /** Members under a memory limit. tests/sim/memory has the tests of the driver alone. */
 import { AeronArchive } from '@aeron/archive/low-level';
 import { Aeron } from '@aeron/client';
+import type { ClusterClient, ClusteredService } from '@aeron/cluster';
+import { AeronCluster } from '@aeron/cluster/low-level';
+import { readProblems } from '@aeron/cluster/status/readiness';
 import { type SimulatedCluster, simulate } from '@aeron/cluster/testing';
+import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
+import { type CountersReader, readCounters } from '@aeron/core/internal';
+import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
 import { planMembers } from '../../../packages/cluster/src/launcher/port-plan.ts';
 import { expectService } from './expect-service.ts';
+import { giveKeys } from './swarm/keys.ts';
 import { createTally as service } from './tally-service.ts';
 
 const MIB = 2 ** 20;
@@ -14,6 +21,16 @@ const sharedMemoryOf = ({ world }: SimulatedCluster) => world.host('node0').disk
 const limitTo = (limitMiB: number) => (cluster: SimulatedCluster) => {
   sharedMemoryOf(cluster).memoryLimitBytes = limitMiB * MIB;
 };
+
+async function connectUntilRefused(
+  cluster: SimulatedCluster,
+  first: ClusterClient,
+  clients: ClusterClient[],
+): Promise<never> {
+  for (;;) {
+    clients.push(await cluster.connect({ aeron: first.aeron, platform: first.config.platform }));
+  }
+}
 
 it('a member restarts under a limit that is lower than the length of its log', () =>
   simulate({ service, nodes: 1, properties: { 'aeron.cluster.log.channel': undefined } }, async (cluster) => {
@@ -27,8 +44,8 @@ it('a member restarts under a limit that is lower than the length of its log', (
 it('refused clients of cluster and archive learn the limit, and existing sessions go on', () =>
   simulate({ service, nodes: 1, stepMs: 8, prepare: limitTo(128) }, async (cluster) => {
     const first = await cluster.connect();
-    sharedMemoryOf(cluster).used += 34 * MIB;
-    await expect(cluster.connect()).rejects.toThrow('memoryLimit=128m');
+    sharedMemoryOf(cluster).used += 30 * MIB;
+    await expect(connectUntilRefused(cluster, first, [])).rejects.toThrow('memoryLimit=128m');
     const platform = cluster.world.platform('clients');
     const connecting = AeronArchive.connect({
       platform,
@@ -40,7 +57,8 @@ it('refused clients of cluster and archive learn the limit, and existing session
     await expectService(cluster, first);
   }));
 
-it('sessions fit a limit at the rate of 1,200 for 2 GiB, and the first refused one learns the limit', () =>
+// peer-budgets.test.ts shows that 2 GiB hold 1,200 sessions. Each may take a 1,200th of that quota of 386 MiB.
+it('the sessions of one address fill its quota, and the first refused one learns the setting', () =>
   simulate(
     {
       service,
@@ -50,14 +68,103 @@ it('sessions fit a limit at the rate of 1,200 for 2 GiB, and the first refused o
       properties: { 'aeron.cluster.peer.max.sessions': '1200', 'aeron.term.buffer.length': '512k' },
     },
     async (cluster) => {
-      const { aeron, config } = await cluster.connect();
-      let count = 1;
-      const connectAll = async (): Promise<void> => {
-        for (; ; count++) {
-          await cluster.connect({ aeron, platform: config.platform });
-        }
-      };
-      await expect(connectAll()).rejects.toThrow('memoryLimit=96m');
-      expect(count).toBeGreaterThan((1200 * 96) / 2048);
+      const first = await cluster.connect();
+      const clients = [first];
+      await expect(connectUntilRefused(cluster, first, clients)).rejects.toThrow('aeron.driver.peer.max.memory.bytes');
+      const quotaMiB = (0.4 * 96 - 11) / 2;
+      expect(clients.length).toBeGreaterThan((1200 * quotaMiB) / 386);
     },
   ));
+
+const LONG_ANSWER = new Uint8Array(2_000_000);
+
+/** Answers a message of one byte with a long one, and all others with themselves. */
+const echo = (): ClusteredService => ({
+  onSessionMessage: (session, _time, buffer, offset, length) =>
+    length === 1 ? session?.send(LONG_ANSWER) : session?.send(buffer, offset, Math.min(length, 100)),
+  onTakeSnapshot: () => [],
+});
+
+const LONG_TERMS = {
+  'aeron.cluster.log.channel': 'aeron:udp?term-length=16m',
+  'aeron.cluster.ingress.ipc.allowed': 'true',
+};
+
+/** Opens a session from the member's own machine, is answered, and closes it. */
+async function expectLocalService(cluster: SimulatedCluster): Promise<void> {
+  const { aeron } = await cluster.awaitLeader();
+  const answerLengths: number[] = [];
+  const channels = { ingressChannel: 'aeron:ipc', egressChannel: 'aeron:ipc' };
+  const client = await AeronCluster.connect(
+    { onMessage: (...answer) => void answerLengths.push(answer[4]) },
+    { aeron, ...channels },
+  );
+  await cluster.until(() => client.offer('hello') > 0, 1000);
+  await cluster.until(() => client.pollEgress() >= 0 && answerLengths.length > 0, 1000);
+  await client.close();
+}
+
+/** What the logs of the member have taken. */
+function logBytesOf({ leader }: SimulatedCluster): number {
+  const reader = leader?.aeron?.countersReader as CountersReader;
+  const lengths = readCounters(reader, DRIVER_COUNTERS.LOG_MEMORY.typeId, (id) => reader.getCounterValue(id));
+  return lengths.reduce((sum, length) => sum + length, 0);
+}
+
+it.each([false, true])(
+  'unread answers stay within the quota of their client, and stop nobody: hasKeys=%s',
+  (hasKeys) => {
+    const prepare = (cluster: SimulatedCluster): void => {
+      limitTo(96)(cluster);
+      if (hasKeys) {
+        giveKeys(cluster);
+      }
+    };
+    const properties = { ...LONG_TERMS, ...(hasKeys && KEY_PROPERTIES) };
+    return simulate({ service: echo, nodes: 1, stepMs: 8, properties, prepare }, async (cluster) => {
+      const first = await cluster.connect();
+      const options = { aeron: first.aeron, ingressEndpoints: `0=${planMembers(['node0'])[0]?.ingressEndpoint}` };
+      const sessions: AeronCluster[] = [];
+      while (sessions.length < 20) {
+        const egressChannel = `aeron:udp?endpoint=clients:${7000 + sessions.length}|term-length=16m`;
+        sessions.push(await AeronCluster.connect({ onMessage: () => undefined }, { ...options, egressChannel }));
+      }
+      for (const session of sessions) {
+        await cluster.until(() => session.offer('?') > 0);
+      }
+      await cluster.until(() => logBytesOf(cluster) > 6 * MIB);
+      // The quota is half of what the CnC file leaves of 40 % of the limit.
+      await cluster.throughout(1500, () => expect(logBytesOf(cluster)).toBeLessThan(14 * MIB));
+      await expectLocalService(cluster);
+      expect(readProblems(cluster.leader?.aeron?.countersReader as CountersReader, 0)).toEqual([]);
+
+      await first.close();
+      await cluster.until(() => cluster.leader?.counter('OPEN_SESSIONS')?.get() === 0);
+      await expectLocalService(cluster);
+    });
+  },
+);
+
+it('without any free memory, sessions still close, and a leader whose log is blocked says why', () =>
+  simulate({ service: echo, nodes: 1, stepMs: 8, properties: LONG_TERMS, prepare: limitTo(96) }, async (cluster) => {
+    const leader = await cluster.awaitLeader();
+    const problems = () => readProblems(leader.aeron?.countersReader as CountersReader, 0);
+    const [client, leaving] = [
+      await cluster.connect({ ingressChannel: 'aeron:udp?term-length=16m' }),
+      await cluster.connect(),
+    ];
+    sharedMemoryOf(cluster).used += 26 * MIB;
+    // The log moves much further than its least window.
+    for (let count = 0; count < 20; count++) {
+      await client.request(new Uint8Array(30_000), () => true);
+    }
+    await leaving.close();
+    await cluster.until(() => leader.counter('OPEN_SESSIONS')?.get() === 1, 2000);
+
+    const answer = client.request(LONG_ANSWER, () => true, { timeoutMs: 60_000 });
+    await cluster.until(() => problems().length > 0);
+    expect(problems()).toEqual([expect.stringMatching(/can't append to its log: .* no shared memory .*LOG_STALLED/)]);
+    sharedMemoryOf(cluster).used -= 26 * MIB;
+    await answer;
+    await cluster.until(() => problems().length === 0);
+  }));

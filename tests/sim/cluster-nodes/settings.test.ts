@@ -127,12 +127,13 @@ it("an empty member says that the cluster's log does not fit its /dev/shm, and j
       await count(await cluster.connect());
       small.wipeDisk();
       small.properties['aeron.cluster.log.channel'] = 'aeron:udp?term-length=256k';
+      small.properties['aeron.term.buffer.sparse.file'] = 'false';
       const memory = small.host.disk.volumeOf('/dev/shm');
       const { capacity } = memory;
       memory.capacity = 40 * 1024 * 1024;
       small.start();
       await cluster.until(() => small.failure !== undefined && !small.isRunning);
-      expect(small.failure?.message).toMatch(/term-length=16777216.*own setting.*usable=\d+ in \/dev\/shm/);
+      expect(small.failure?.message).toMatch(/term-length=16777216.*own setting.*size=40m directory=\/dev\/shm/);
       memory.capacity = capacity;
       await cluster.recover();
       expect(small.service).toMatchObject({ count: 1 });

@@ -1,17 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A driver with its shipped defaults under a memory limit, and a client whose streams check their messages. */
+/** A driver with its shipped defaults with little shared memory, and a client whose streams check their messages. */
 import { Aeron, type Publication, type Subscription } from '@aeron/client';
 import { type SimulatedWorld, testLogger, wokenPlatform } from '@aeron/core/internal-testing';
-import { MediaDriver } from '@aeron/driver';
+import { type DriverOptions, MediaDriver } from '@aeron/driver';
 import { expectThat } from '../model/expect.ts';
 
 export const MIB = 2 ** 20;
-const HOST = 'machine';
+export const HOST = 'machine';
 const DIRECTORY = '/dev/shm/aeron';
 const PAGE_LENGTH = 4096;
 /** The byte at this offset of a page is never 0 once a message has covered it: it is payload, or a frame's type. */
 const PROBE_OFFSET = 6;
 const PAYLOAD = new Uint8Array(8 * MIB).fill(1);
+
+/** Without a value, there is no limit, or the file system is large. */
+export interface MemorySizes {
+  readonly fileSystemMiB?: number | undefined;
+  readonly limitMiB?: number | undefined;
+}
+
+/** The shared memory that the docs allow a driver with these sizes. */
+export function allowedBytesOf({ fileSystemMiB, limitMiB }: MemorySizes): number {
+  return Math.min(fileSystemMiB ?? Number.POSITIVE_INFINITY, 0.4 * (limitMiB ?? Number.POSITIVE_INFINITY)) * MIB;
+}
 
 class Stream {
   sentLength = 0;
@@ -47,10 +58,13 @@ export class LimitedDriver {
   readonly #driver: MediaDriver;
   #nextStreamId = 1;
 
-  static async launch(world: SimulatedWorld, limitBytes: number): Promise<LimitedDriver> {
-    world.host(HOST).disk.volumeOf(DIRECTORY).memoryLimitBytes = limitBytes;
+  static async launch(world: SimulatedWorld, sizes: MemorySizes, options: DriverOptions = {}): Promise<LimitedDriver> {
+    const volume = world.host(HOST).disk.volumeOf(DIRECTORY);
+    volume.memoryLimitBytes = sizes.limitMiB && sizes.limitMiB * MIB;
+    volume.capacity = sizes.fileSystemMiB === undefined ? volume.capacity : sizes.fileSystemMiB * MIB;
     const errors: Error[] = [];
     const driver = await MediaDriver.launch({
+      ...options,
       ...optionsOf(world, errors),
       threadingMode: 'INVOKER',
       logger: testLogger(),
@@ -108,6 +122,16 @@ export class LimitedDriver {
     const stream = new Stream(publication, subscription);
     this.streams.push(stream);
     return stream;
+  }
+
+  /** Sends one message as soon as the stream has the memory for it, and reads it. */
+  transferLong(stream: Stream, length: number): void {
+    const end = stream.sentLength + length;
+    this.until('a long message', () => {
+      stream.send(length, stream.sentLength < end ? 1 : 0);
+      stream.read();
+      return stream.readLength >= end;
+    });
   }
 
   /** Reads what the streams hold, and then `length` more bytes. */

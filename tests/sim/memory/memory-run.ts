@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Streams whose logs are together far longer than a drawn memory limit. None may be refused, the pages in use must stay
- * well below the limit whoever stops reading, and each stream must move again when it is read.
+ * Streams whose logs are together far longer than the shared memory, which a drawn file system and a drawn memory limit
+ * bound. None may be refused, the pages in use must stay within the smaller of both whoever stops reading, and each
+ * stream must move again when it is read. Then a peer attacks drivers with the same sizes.
  */
-import { SimulatedWorld } from '@aeron/core/internal-testing';
+import { type SeededRandom, SimulatedWorld } from '@aeron/core/internal-testing';
 import { expectThat } from '../model/expect.ts';
 import type { RunSummary } from '../simulation.ts';
-import { LimitedDriver, MIB } from './limited-driver.ts';
+import { leaveAnswersUnread, sendPadding } from './attacks.ts';
+import { allowedBytesOf, LimitedDriver, type MemorySizes, MIB } from './limited-driver.ts';
 
 const CHANNELS = [
   ['aeron:ipc'],
@@ -20,8 +22,15 @@ const CHANNELS = [
 ] as const;
 const ROUND_COUNT = 4;
 const STEPS_PER_ROUND = 200;
-/** Messages that pass their publisher limits may fill half of the memory limit, and the last few a little more. */
-const MAX_USED_FRACTION = 0.6;
+
+/** Either size may be the smaller one, by little or by much. */
+function drawSizes(random: SeededRandom): MemorySizes {
+  const smallerMiB = random.nextBetween(28, 64);
+  const largerMiB = random.pick([smallerMiB + 1, 2 * smallerMiB, undefined]);
+  return random.chance(0.5)
+    ? { fileSystemMiB: smallerMiB, limitMiB: largerMiB && Math.ceil(largerMiB / 0.4) }
+    : { fileSystemMiB: largerMiB, limitMiB: Math.ceil(smallerMiB / 0.4) };
+}
 
 export class MemoryRun {
   readonly world: SimulatedWorld;
@@ -33,23 +42,28 @@ export class MemoryRun {
 
   async run(): Promise<RunSummary> {
     const { random } = this.world;
-    const limitMiB = random.nextBetween(64, 160);
-    const driver = await LimitedDriver.launch(this.world, limitMiB * MIB);
-    const streamCount = random.nextBetween(10, Math.floor(limitMiB / 3));
-    this.trace.push(`limitMiB=${limitMiB} streamCount=${streamCount}`);
+    const sizes = drawSizes(random);
+    const allowedBytes = allowedBytesOf(sizes);
+    const driver = await LimitedDriver.launch(this.world, sizes);
+    const streamCount = random.nextBetween(10, Math.floor((0.6 * allowedBytes) / MIB));
+    this.trace.push(`fileSystemMiB=${sizes.fileSystemMiB} limitMiB=${sizes.limitMiB} streamCount=${streamCount}`);
     while (driver.streams.length < streamCount) {
       const [channel, subscribed] = random.pick(CHANNELS);
       driver.add(channel, subscribed);
     }
     for (let round = 0; round < ROUND_COUNT; round++) {
       this.#load(driver);
-      const usedMiB = driver.usedBytes() / MIB;
-      this.trace.push(`usedMiB=${usedMiB}`);
-      expectThat(usedMiB < limitMiB * MAX_USED_FRACTION, () => 'the logs take too much of the memory limit');
+      const usedBytes = driver.usedBytes();
+      this.trace.push(`usedBytes=${usedBytes}`);
+      expectThat(usedBytes <= allowedBytes, () => `the logs take too much memory: allowedBytes=${allowedBytes}`);
     }
     driver.transfer(driver.streams, MIB / 2, 10);
-    const others = driver.errors.filter(({ message }) => !message.includes(`memoryLimit=${limitMiB}m`));
+    const names = [`memoryLimit=${sizes.limitMiB}m`, `size=${sizes.fileSystemMiB}m`, 'aeron.driver.peer.max.memory'];
+    const others = driver.errors.filter(({ message }) => !names.some((name) => message.includes(name)));
     expectThat(others.length === 0, () => `errors that do not name the limit: ${others}`);
+    for (const attack of [leaveAnswersUnread, sendPadding]) {
+      this.trace.push(`${attack.name}: ${await attack(new SimulatedWorld(this.world.seed), sizes)}`);
+    }
     const checkedLength = driver.streams.reduce((sum, { readLength }) => sum + readLength, 0);
     const steps = ROUND_COUNT * STEPS_PER_ROUND;
     const virtualMs = this.world.nowNs / 1e6;

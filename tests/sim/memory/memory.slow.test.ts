@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A driver under a memory limit. `npm run sim -- --scenario memory` runs more seeds. */
+/** A driver with little shared memory. `npm run sim -- --scenario memory` runs more seeds. */
 import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { runSeed } from '../run-seed.ts';
-import { LimitedDriver, MIB } from './limited-driver.ts';
+import { allowedBytesOf, LimitedDriver, type MemorySizes, MIB } from './limited-driver.ts';
 
 const SEED = Number(process.env.AERON_SIM_SEED ?? 1);
 const UDP = 'aeron:udp?endpoint=127.0.0.1:7000';
 const LONG_IPC = 'aeron:ipc?term-length=16m';
 
-async function launch(limitMiB: number) {
+async function launch(sizes: MemorySizes) {
   const world = new SimulatedWorld(SEED);
-  const driver = await LimitedDriver.launch(world, limitMiB * MIB);
+  const driver = await LimitedDriver.launch(world, sizes);
   const add = (count: number, channel: string) => Array.from({ length: count }, () => driver.add(channel));
   /** Runs `work` in each step of the given time. */
   const repeat = (durationMs: number, work: () => void = () => undefined): void => {
@@ -22,20 +22,42 @@ async function launch(limitMiB: number) {
   return { world, driver, add, repeat };
 }
 
-it('random streams stay within a drawn limit, and deliver', async () => {
+it('random streams and the attacks of a peer stay within drawn sizes, and others are served', async () => {
   expect((await runSeed('memory', SEED)).checkedLength).toBeGreaterThan(10 * MIB);
 });
 
-it('500 nearly idle streams fit a limit of 2 GiB', async () => {
-  const { driver, add } = await launch(2048);
+it('500 nearly idle streams fit 512 MiB', async () => {
+  const { driver, add } = await launch({ fileSystemMiB: 512, limitMiB: 2048 });
   // The terms are short only to spare the memory of the simulation. An idle log books the same for longer ones.
   driver.transfer(add(500, `${UDP}|term-length=512k`), 1);
   expect(driver.usedBytes()).toBeLessThan(100 * MIB);
   expect(driver.errors).toEqual([]);
 });
 
+it.each([{ limitMiB: 80 }, { limitMiB: 81 }, { limitMiB: 4096 }, {}])(
+  'publishers whose subscribers have paused are back pressured before a file system of 32 MiB is full, with %j',
+  async (limit) => {
+    const { driver, add, repeat } = await launch({ fileSystemMiB: 32, ...limit });
+    const unread = add(6, LONG_IPC);
+    repeat(400, () => unread.map((stream) => stream.send(1000, 500)));
+    expect(driver.usedBytes()).toBeGreaterThan(20 * MIB);
+    expect(driver.usedBytes()).toBeLessThan(32 * MIB);
+  },
+);
+
+it('with ample memory, the longest message is taken wherever the publisher limit admits one', async () => {
+  const { driver, repeat } = await launch({});
+  const { publication } = driver.add(LONG_IPC);
+  repeat(20);
+  const message = new Uint8Array(publication.maxMessageLength);
+  while (publication.availableWindow > 0) {
+    expect(publication.offer(message)).toBeGreaterThan(0);
+  }
+  expect(publication.position).toBeGreaterThan(8 * MIB);
+});
+
 it('the conductor zeroes a long backlog in steps, without another wake-up', async () => {
-  const { driver, repeat } = await launch(2048);
+  const { driver, repeat } = await launch({ limitMiB: 2048 });
   const stream = driver.add('aeron:ipc?term-length=32m');
   repeat(50, () => stream.send(MIB, 16));
   const usedBytes = driver.usedBytes();
@@ -48,7 +70,7 @@ it('the conductor zeroes a long backlog in steps, without another wake-up', asyn
 });
 
 it('a busy stream among idle ones soon has its whole window, and gives it up when it rests', async () => {
-  const { driver, add, repeat } = await launch(256);
+  const { driver, add, repeat } = await launch({ limitMiB: 256 });
   add(80, 'aeron:ipc?term-length=1m');
   const stream = driver.add(LONG_IPC);
   repeat(300, () => stream.send(4096, Number.POSITIVE_INFINITY));
@@ -58,49 +80,33 @@ it('a busy stream among idle ones soon has its whole window, and gives it up whe
 });
 
 it('a shortage slows publishers down before it refuses a stream, and the refusal names the limit', async () => {
-  const { driver, add, repeat } = await launch(64);
+  const { driver, add, repeat } = await launch({ limitMiB: 64 });
   const unread = add(4, LONG_IPC);
   repeat(300, () => unread.map((stream) => stream.send(100_000, 4)));
-  expect(driver.usedBytes()).toBeLessThan(20 * MIB);
+  expect(driver.usedBytes()).toBeLessThan(23 * MIB);
   driver.transfer(add(5, 'aeron:ipc'), MIB);
   expect(() => add(100, 'aeron:ipc')).toThrow(/memoryLimit=64m: .*raise that limit/);
   driver.transfer(unread, MIB);
 });
 
-it("long messages that nobody reads can't fill the limit, and streams with short terms go on", async () => {
-  const { driver, add, repeat } = await launch(64);
-  const [unread, short] = [add(32, LONG_IPC), add(1, 'aeron:ipc?term-length=64k')];
-  for (const stream of unread) {
-    repeat(30, () => stream.send(2 * MIB));
-  }
-  expect(driver.usedBytes()).toBeLessThan(36 * MIB);
-  expect(String(driver.errors)).toMatch(/publishers wait .*memoryLimit=64m/);
-  driver.transfer(short, MIB);
-  driver.transfer(unread, 1);
-});
-
-it("long messages to many streams within one duty cycle can't fill the limit", async () => {
-  const { world, driver, add } = await launch(64);
-  const streams = add(32, LONG_IPC);
-  const volume = world.host('machine').disk.volumeOf('/dev/shm');
-  const { used } = volume;
-  for (const stream of streams) {
-    stream.send(2 * MIB);
-    volume.used += stream.sentLength; // unlike a kernel, the simulation does not see writes to a mapping
-  }
-  expect(driver.usedBytes()).toBeLessThan(36 * MIB);
-  volume.used = used;
-  driver.transfer(streams, 1);
-  for (const stream of streams.slice(-2)) {
-    driver.until('room for a long message', () => {
-      stream.send(2 * MIB);
-      return stream.sentLength > 2 * MIB;
-    });
-  }
-});
+it.each([{ limitMiB: 64 }, { fileSystemMiB: 26 }])(
+  "long messages to many streams within one duty cycle can't fill %j, and short messages go on",
+  async (sizes) => {
+    const { driver, add, repeat } = await launch(sizes);
+    const [unread, other] = [add(16, LONG_IPC), driver.add(LONG_IPC)];
+    repeat(3500, () => unread.map((stream) => stream.send(2 * MIB)));
+    expect(driver.usedBytes()).toBeLessThan(allowedBytesOf(sizes));
+    expect(String(driver.errors)).toMatch(/a publisher waits .*(memoryLimit=64m|size=26m)/);
+    driver.transfer([other], MIB);
+    driver.transfer(unread, 1);
+    for (const stream of unread.slice(-2)) {
+      driver.transferLong(stream, 2 * MIB);
+    }
+  },
+);
 
 it('in a shortage, neither the data for retransmits nor an untethered subscriber stops a stream', async () => {
-  const { world, driver, repeat } = await launch(64);
+  const { world, driver, repeat } = await launch({ limitMiB: 64 });
   world.host('machine').disk.volumeOf('/dev/shm').used += 7 * MIB;
   const control = 'aeron:udp?control=127.0.0.1:7001';
   const [group, ipc] = [

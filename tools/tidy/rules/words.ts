@@ -47,7 +47,7 @@ const RETIRED_WORDS: readonly (readonly [retired: RegExp, standard: string])[] =
     'quota, resource or usage',
   ],
   [/\b((stream|nonce) ledger|ledger bounds)\b/, 'quotas, or model. Only the sample service is a ledger'],
-  [/\b(log quota|quota end)\b/, 'reservation, or reserved position'],
+  [/\b(log quota|quota end)\b/, 'booking, or booked position'],
   [/\b(suspects|(is|as) suspect|suspect (count|file))\b/, 'possible poison message, or unverified file'],
   [/\boutline[sd]?\b(?!:| offset)/, 'message index, or schema hash'],
   [/\b(leader('s)? notes?|note (queue|subject))\b/, 'leader entry'],

@@ -13,6 +13,7 @@ import {
   logWaitQueue,
   openExclusive,
   PublicationLog,
+  PublisherLimit,
   prepareBlockExclusive,
 } from '@aeron/codecs/internal';
 import { type AtomicBuffer, AtomicCounter, type Job, type WaitQueue, type Watch } from '@aeron/core/internal';
@@ -22,16 +23,18 @@ import type { ReplayDependencies } from './replay-dependencies.ts';
 export class ReplayPublication {
   readonly #buffers: LogBuffers;
   readonly #log: PublicationLog;
-  readonly #limit: AtomicCounter;
+  readonly #limitCounter: AtomicCounter;
+  readonly #limit: PublisherLimit;
   readonly #dataWaitQueue: WaitQueue;
   readonly #windowWatch: Watch;
 
   /** @throws AeronError if the log can't be mapped or is not a publication's. */
   constructor({ mapper, counters, wakeFile }: ReplayDependencies, logFile: string, limitId: number, job: Job) {
-    this.#limit = new AtomicCounter(counters.valuesBuffer, limitId);
+    this.#limitCounter = new AtomicCounter(counters.valuesBuffer, limitId);
     this.#buffers = LogBuffers.map(mapper, logFile);
     this.#log = new PublicationLog(this.#buffers);
     openExclusive(this.#log);
+    this.#limit = new PublisherLimit(this.#log, logWaitQueue(wakeFile, this.#log.metadata, 'consumed'));
     this.#dataWaitQueue = logWaitQueue(wakeFile, this.#log.metadata, 'data');
     this.#windowWatch = job.watch(logWaitQueue(wakeFile, this.#log.metadata, 'window'), 'on-demand');
   }
@@ -61,9 +64,16 @@ export class ReplayPublication {
     return isConnected(this.#log.metadata);
   }
 
-  /** Whether the publisher limit allows another frame. */
-  get hasWindow(): boolean {
-    return this.position < this.#limit.get();
+  /** Whether the publisher limit and the driver's memory allow a frame with this length now. */
+  admits(frameLength: number): boolean {
+    this.#limit.value[0] = this.#limitCounter.get();
+    this.#limit.position[0] = this.position;
+    return this.#limit.admits(frameLength - DATA_HEADER_BLOCK_LENGTH, this.termLength);
+  }
+
+  /** The bytes for which the driver has booked memory, from the position of the last call of `admits`. */
+  get bookedLength(): number {
+    return this.#limit.booking.roomLength(this.#limit.position);
   }
 
   /** Makes the driver wake this thread when the limit moves. */

@@ -188,11 +188,9 @@ export class ReplaySession {
     if (this.#position >= this.#readLimit) {
       return this.#refreshReadLimit() ? 1 : 0;
     }
-    if (!this.#publication.hasWindow) {
-      this.#publication.watchWindow();
+    if (!this.#publication.admits(DATA_HEADER_BLOCK_LENGTH)) {
       return this.#awaitWindow();
     }
-    this.#stallDeadlineNs = undefined;
     if (!this.#reader.open(this.#position)) {
       return this.#fail('recording segment not found');
     }
@@ -216,6 +214,10 @@ export class ReplaySession {
     if ((isPaddingFrame(header, 0) || alignFrame(frameLength) > length) && this.#isFrameDamaged()) {
       return this.#fail(`damaged frame at position=${position}`);
     }
+    if (!this.#publication.admits(frameLength)) {
+      return this.#awaitWindow();
+    }
+    this.#stallDeadlineNs = undefined;
     if (isPaddingFrame(header, 0)) {
       this.#publication.appendPadding(alignFrame(frameLength));
       this.#position += alignFrame(frameLength);
@@ -224,7 +226,8 @@ export class ReplaySession {
     if (alignFrame(frameLength) > length) {
       return this.#refreshReadLimit() ? 1 : 0; // the bound of the replay lies inside this frame, so wait until it moves
     }
-    return this.#sendBlock(frameLength, length);
+    const bookedLength = Math.max(this.#publication.bookedLength, alignFrame(frameLength));
+    return this.#sendBlock(frameLength, Math.min(length, bookedLength));
   }
 
   /** Verifies a frame that is not read as a part of a block. */
@@ -344,6 +347,7 @@ export class ReplaySession {
   }
 
   #awaitWindow(): number {
+    this.#publication.watchWindow();
     const { clock, config } = this.#dependencies;
     const { replayStallTimeoutNs = Number.POSITIVE_INFINITY } = config;
     const nowNs = clock.nanoTime();

@@ -72,7 +72,7 @@ export const clientSettings = settingsTable(
       property: 'aeron.pre.touch.mapped.memory',
       environment: 'AERON_CLIENT_PRE_TOUCH_MAPPED_MEMORY',
       default: false,
-      doc: 'Touch every page of a log after mapping it, so that no later access causes a page fault. Under a memory limit, sparse logs are left out.',
+      doc: 'Touch every page of a log after mapping it, so that no later access causes a page fault. The sparse logs of `aeronmd` are left out, because they may use only memory that is booked.',
     }),
     enableExperimentalFeatures: ignored(
       boolean({

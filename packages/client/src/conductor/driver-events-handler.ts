@@ -169,7 +169,6 @@ export class DriverEventsHandler implements EventHandlers {
           positionLimitId: event.publicationLimitCounterId,
           channelStatusId: event.channelStatusCounterId,
           logBuffers,
-          readMemoryLimit: logBuffers.isSparse ? () => logs.memoryLimit(logFileName) : undefined,
           originalRegistrationId: registrationId,
           registrationId: correlationId,
         }),

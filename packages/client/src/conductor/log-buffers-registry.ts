@@ -4,9 +4,8 @@
  * its last use a log stays mapped until its linger deadline, because the application may still be inside a poll or hold
  * a claim in it.
  */
-import { LogBuffers } from '@aeron/codecs/internal';
+import { LogBuffers, SharedBooking } from '@aeron/codecs/internal';
 import { AeronError, type AeronErrorCode, isAeronError } from '@aeron/core';
-import type { MemoryLimit } from '@aeron/core/internal';
 import type { ClientConfig } from './client-options.ts';
 
 export class LogBuffersRegistry {
@@ -65,17 +64,12 @@ export class LogBuffersRegistry {
     this.unmapExpired(Number.POSITIVE_INFINITY);
   }
 
-  /** The memory limit that the pages of a log count against. */
-  memoryLimit(path: string): MemoryLimit | undefined {
-    return this.#config.platform.files.memoryLimit(path);
-  }
-
   #map(id: number, path: string, channel: string): LogBuffers {
     const { platform, settings } = this.#config;
     try {
       const log = LogBuffers.map(platform.mapper, path);
-      // Touching a sparse log takes memory that the driver has not booked, so a memory limit could end the process.
-      if (settings.preTouchMappedMemory && !(log.isSparse && this.memoryLimit(path) !== undefined)) {
+      // Touching all pages would take memory that the driver has not booked, which could end the process.
+      if (settings.preTouchMappedMemory && !new SharedBooking(log.metadata).isLimiting) {
         log.preTouch();
       }
       this.#logs.set(id, log);

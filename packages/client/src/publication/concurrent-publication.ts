@@ -139,13 +139,12 @@ export class ConcurrentPublication extends Publication {
     if (result < 0) {
       return result;
     }
-    const limit = this.limit.value[0] as number;
-    if (position < limit && (position + length <= limit || this.limit.tryPass(length))) {
+    this.limit.position[0] = position;
+    if (this.limit.admits(length, log.maxMessageLength)) {
       openWindow(log, this.limit.value);
       return 0;
     }
     this.windowWatch.want();
-    this.limit.onReached();
     return backPressureStatus(log, position, length);
   }
 }

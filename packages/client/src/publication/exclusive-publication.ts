@@ -103,7 +103,7 @@ export class ExclusivePublication extends Publication {
     if (length > this.log.maxFramedLength) {
       throwLength('padding exceeds maxFramedLength', length, this.log.maxFramedLength);
     }
-    const refusal = this.#refusal(length);
+    const refusal = this.#refusal(length, this.log.maxFramedLength);
     return refusal < 0 ? refusal : this.signalled(appendPaddingExclusive(this.log, length));
   }
 
@@ -123,7 +123,7 @@ export class ExclusivePublication extends Publication {
     if (exclusivePosition(log) >= log.maxPossiblePosition) {
       return MAX_POSITION_EXCEEDED;
     }
-    const refusal = this.#refusal(length);
+    const refusal = this.#refusal(length, log.termLength);
     return refusal < 0 ? refusal : this.signalled(appendBlockExclusive(log, buffer, offset, length));
   }
 
@@ -197,7 +197,7 @@ export class ExclusivePublication extends Publication {
   }
 
   /** Reads the flow-control limit. @returns 0 if a message may be appended, else the negative result of the offer. */
-  #refusal(length: number): number {
+  #refusal(length: number, maxLength = this.log.maxMessageLength): number {
     if (this.closed) {
       return CLOSED;
     }
@@ -208,13 +208,12 @@ export class ExclusivePublication extends Publication {
     shutWindow(log);
     // The position is computed inline, because V8 would allocate it on the heap if a call returned it.
     const position = log.termBeginPosition + log.termOffset;
-    const limit = this.limit.value[0] as number;
-    if (position < limit && (position + length <= limit || this.limit.tryPass(length))) {
+    this.limit.position[0] = position;
+    if (this.limit.admits(length, maxLength)) {
       openWindow(log, this.limit.value);
       return 0;
     }
     this.windowWatch.want();
-    this.limit.onReached();
     return backPressureStatus(log, position, length);
   }
 }

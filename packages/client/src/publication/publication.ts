@@ -15,6 +15,7 @@ import {
   type LogBuffers,
   logWaitQueue,
   PublicationLog,
+  PublisherLimit,
   positionBehind,
   positionBitsToShift,
   type ReservedValueSupplier,
@@ -43,7 +44,6 @@ import {
   NOT_CONNECTED,
   offerAdvice,
 } from './offer-result.ts';
-import { PublisherLimit, type ReadMemoryLimit } from './publisher-limit.ts';
 
 /** See conductor/deliveries.ts. */
 export interface DeliveryConductor {
@@ -75,8 +75,6 @@ export interface PublicationParameters {
   readonly positionLimitId: number;
   readonly channelStatusId: number;
   readonly logBuffers: LogBuffers;
-  /** For a sparse log. @internal */
-  readonly readMemoryLimit?: ReadMemoryLimit | undefined;
   readonly originalRegistrationId: number;
   readonly registrationId: number;
 }
@@ -203,7 +201,7 @@ export abstract class Publication {
     const { waits } = parameters.conductor;
     this.turns = waits.turns;
     this.dataWaitQueue = logWaitQueue(waits.file, log.metadata, 'data');
-    this.limit = new PublisherLimit(logWaitQueue(waits.file, log.metadata, 'consumed'), parameters.readMemoryLimit);
+    this.limit = new PublisherLimit(log, logWaitQueue(waits.file, log.metadata, 'consumed'));
     this.#window = new WakeSource(waits);
     this.windowWatch = waits.watch(logWaitQueue(waits.file, log.metadata, 'window'), 'on-demand', this.#window);
     this.#queue = new OfferQueue(this, parameters.conductor, this.#window);
@@ -288,6 +286,11 @@ export abstract class Publication {
   /** Stream position up to which flow control allows to publish, in bytes. CLOSED after `close`. */
   get positionLimit(): number {
     return this.closed ? CLOSED : this.counterValues.getInt64Volatile(this.positionLimitOffset);
+  }
+
+  /** Whether the driver has less memory for this stream than it needs. @internal */
+  get isShortOfMemory(): boolean {
+    return !this.closed && this.limit.booking.isShort;
   }
 
   /** Status of the channel endpoint: -1 errored, 0 initializing, 1 active, 2 closing. -1 after `close`. */

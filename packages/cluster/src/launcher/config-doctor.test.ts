@@ -60,14 +60,19 @@ it('finds a port that is in use', async () => {
 });
 
 it.each([
-  [12, /^error +shared memory: too little to run: free=12m/],
-  [1024, /^warning shared memory: elections and snapshots may not fit/],
-])('finds that %i MiB of shared memory are too little', async (mebibytes, expected) => {
-  const found = await problems(GOOD, (world) =>
-    Object.assign(world.host('a').disk.volumeOf('/dev/shm'), { capacity: mebibytes * 2 ** 20 }),
-  );
-  expect(found).toEqual([expect.stringMatching(expected)]);
-});
+  [12, true, [/^error +shared memory: too little to run: free=12m/]],
+  [1024, false, [/^warning shared memory: elections and snapshots may not fit/]],
+  [1024, true, []],
+])(
+  'finds whether %i MiB of shared memory are too little: canFreePages=%s',
+  async (mebibytes, canFreePages, expected) => {
+    const found = await problems(GOOD, (world, platform) => {
+      world.host('a').disk.volumeOf('/dev/shm').capacity = mebibytes * 2 ** 20;
+      Object.assign(platform.host, { canFreePages });
+    });
+    expect(found).toEqual(expected.map((each) => expect.stringMatching(each)));
+  },
+);
 
 it('explains keys: a member that trusts this node, one that does not, and what the own driver has refused', async () => {
   const world = new SimulatedWorld(1);

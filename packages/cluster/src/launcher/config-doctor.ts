@@ -312,7 +312,7 @@ function found(level: Finding['level'], text: string): Finding {
 const MIB = 2 ** 20;
 const TERMS_PER_STREAM = 3;
 
-function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, { files }: Platform): Finding {
+function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, { files, host }: Platform): Finding {
   const freeBytes = files.usableSpace(driver.aeronDirectoryName);
   const limit = files.memoryLimit(driver.aeronDirectoryName);
   const stream = (channel: string): number => streamLength(channel, driver);
@@ -336,11 +336,14 @@ function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, 
   };
   const sizes = Object.entries(lengths).map(([name, length]) => `${name}=${Math.ceil(length / MIB)}m`);
   const details = `${sizes.join(' ')} directory=${driver.aeronDirectoryName}`;
-  // Under a memory limit, sparse logs take only what there is.
-  if (freeBytes >= (limit !== undefined && driver.termBufferSparseFile ? cncFileLength(driver) + 2 * control : peak)) {
+  // Logs that give their pages back take only what there is.
+  const canShrink = driver.termBufferSparseFile && host.canFreePages;
+  const leastBytes = cncFileLength(driver) + 2 * control;
+  if (freeBytes >= (canShrink ? leastBytes : peak)) {
     return { level: 'ok', check: 'shared memory', text: details };
   }
-  const advice = `Raise ${limit === undefined ? 'shm_size' : 'the memory limit'}, or shorten the terms in aeron.cluster.log.channel and aeron.ipc.term.buffer.length.`;
+  const isLimitNearer = limit !== undefined && limit.freeBytes <= freeBytes;
+  const advice = `Raise ${isLimitNearer ? 'the memory limit' : 'shm_size'}, or shorten the terms in aeron.cluster.log.channel and aeron.ipc.term.buffer.length.`;
   return freeBytes < needed
     ? { level: 'error', check: 'shared memory', text: `too little to run: ${details}. ${advice}` }
     : { level: 'warning', check: 'shared memory', text: `elections and snapshots may not fit: ${details}. ${advice}` };

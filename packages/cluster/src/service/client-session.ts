@@ -344,7 +344,10 @@ export class SessionEgress {
     this.#waiting.push(message);
     busy.add(this);
     const ownersLength = this.#count(WAITING_OVERHEAD_LENGTH + message.bytes.length);
-    if (this.#waitingLength > maxWaitingLength || ownersLength > SESSIONS_PER_CALLER * maxWaitingLength) {
+    // If the window is open, the first message waits only until the driver has booked its memory.
+    const isWindowOpen = (this.#publication?.availableWindow ?? 0) > 0;
+    const unreadLength = this.#waitingLength - (isWindowOpen ? (this.#waiting[0]?.bytes.length ?? 0) : 0);
+    if (unreadLength > maxWaitingLength || ownersLength > SESSIONS_PER_CALLER * maxWaitingLength) {
       this.#closeSlowestOf(this.#owner());
     }
     while (waitingTotal.length > maxTotalLength) {

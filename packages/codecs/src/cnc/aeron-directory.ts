@@ -44,10 +44,11 @@ const TERMS_PER_SPACE = 64;
 const FITTING_TERM_MIN_LENGTH = 64 * 1024;
 
 /**
- * The default term length on a small file system, such as the 64 MiB of `/dev/shm` in a container.
+ * The default term length for logs that must fit as a whole into little memory, such as the 64 MiB of `/dev/shm` in a
+ * container.
  *
- * @param totalSpace size of the file system of the driver's directory, bytes.
- * @returns bytes; undefined if the file system is not small.
+ * @param totalSpace the result of `allowedSpace`.
+ * @returns bytes; undefined if there is enough memory for the usual defaults.
  */
 export function fittingTermLength(totalSpace: number): number | undefined {
   return totalSpace >= ROOMY_SPACE
@@ -58,9 +59,10 @@ export function fittingTermLength(totalSpace: number): number | undefined {
 /** The calls that tell how much space the driver's directory has. */
 export type SpaceSource = Pick<Files, 'totalSpace' | 'memoryLimit'>;
 
-/** The bytes that the files of the driver's directory may take, given its file system and a memory limit. */
+/** The bytes that the files of the driver's directory may take, by its file system and by a memory limit. */
 export function allowedSpace(files: SpaceSource, aeronDirectory: string): number {
-  return files.memoryLimit(aeronDirectory)?.allowedBytes ?? files.totalSpace(aeronDirectory);
+  const allowedBytes = files.memoryLimit(aeronDirectory)?.allowedBytes ?? Number.POSITIVE_INFINITY;
+  return Math.min(files.totalSpace(aeronDirectory), allowedBytes);
 }
 
 const NEARBY_MAX = 10;

@@ -52,7 +52,7 @@ export const LIMITS = {
     what: 'streams',
     each: { setting: 'aeron.driver.peer.max.streams', fallback: '4096' },
     all: { setting: 'aeron.driver.all.peers.max.streams', fallback: '8192' },
-    doc: 'The stream is refused in the same way. Images count, and so do the replies and replays that a peer has asked for, until their logs are deleted.',
+    doc: 'The stream is refused in the same way. Images count, and so do the replies and replays that a peer has asked for, until their logs are deleted. A stream counts once for each 16 MiB of its term.',
   },
   INGRESS_IMAGES: {
     owner: 'driver',
@@ -65,11 +65,19 @@ export const LIMITS = {
     what: 'bytes of shared memory',
     each: {
       setting: 'aeron.driver.peer.max.memory.bytes',
-      fallback: '1g, or a quarter of the file system or memory limit',
+      fallback: '1g, or half of the memory budget',
     },
     doc:
-      'Above half of it, streams stop growing and reuse their pages, which costs processor time. At the limit, new streams are refused. ' +
-      'All peers together get at most half of the free space, or a third of a memory limit, and an image holds at most four times what it has received.',
+      'Above half of it, streams stop growing and reuse their pages, which costs processor time. Near the limit, long messages to the peer wait. ' +
+      'At the limit, new streams are refused, and a stream stops when it needs more page tables. An image takes at most four times what it has received.',
+  },
+  LONG_TERMS: {
+    owner: 'driver',
+    what: 'new streams with terms above 128 MiB',
+    each: 8,
+    all: 32,
+    periodMs: 10_000,
+    doc: 'The stream is refused, because each such log costs a full garbage collection.',
   },
   NEW_STREAMS: {
     owner: 'driver',

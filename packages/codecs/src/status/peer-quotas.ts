@@ -88,12 +88,17 @@ export class PeerQuotas {
    * @returns whether the limit allowed the unit to be taken.
    */
   spend(identity: string, nowMs: number): boolean {
+    return this.trySpend(identity, nowMs) === undefined;
+  }
+
+  /** As `spend`. @returns undefined if the unit was taken. Otherwise the reason, for the peer and the error log. */
+  trySpend(identity: string, nowMs: number): string | undefined {
     if (nowMs >= this.#periodEndMs) {
       this.#periodEndMs = nowMs + (this.#row.periodMs ?? 0);
       this.#held.clear();
       this.#total = 0;
     }
-    return isTrusted(identity) || this.tryTake(identity) === undefined;
+    return isTrusted(identity) ? undefined : this.tryTake(identity);
   }
 
   /**

@@ -6,51 +6,37 @@
  * of the limit. The state of a service fills less than half of that heap.
  */
 const SHARED_MEMORY_FRACTION = 2 / 5;
-const OVERDRAFT_FRACTION = 30 / 32;
 
-/** The memory limit of a container (cgroup), and its present use. */
+/** The memory limit of a container (cgroup). */
 export interface MemoryLimit {
   readonly limitBytes: number;
   /** The part of the limit that in-memory files may take. */
   readonly allowedBytes: number;
+  /** What they may still take. */
+  readonly freeBytes: number;
+}
+
+/** What the kernel tells about a cgroup. */
+export interface CgroupMemory {
+  readonly limitBytes: number;
   /** What in-memory files take now. */
   readonly sharedBytes: number;
   /** What the processes take now, for their heaps and stacks. */
   readonly processBytes: number;
-  /** The free space of the file system, regardless of the limit. */
-  readonly fileSystemFreeBytes: number;
 }
 
-/** What the kernel tells about a cgroup. */
-export type CgroupMemory = Pick<MemoryLimit, 'limitBytes' | 'sharedBytes' | 'processBytes'>;
-
-/** See `Files.memoryLimit`. The last two parameters describe the file system, in bytes. */
-export function memoryLimitOf(
-  cgroup: CgroupMemory | undefined,
-  totalBytes: number,
-  freeBytes: number,
-): MemoryLimit | undefined {
-  return cgroup === undefined || allowedBytesOf(cgroup) > totalBytes
-    ? undefined
-    : { ...cgroup, allowedBytes: allowedBytesOf(cgroup), fileSystemFreeBytes: freeBytes };
+/** See `Files.memoryLimit`. */
+export function memoryLimitOf(cgroup: CgroupMemory | undefined): MemoryLimit | undefined {
+  if (cgroup === undefined) {
+    return undefined;
+  }
+  const { limitBytes, sharedBytes, processBytes } = cgroup;
+  const allowedBytes = Math.floor(limitBytes * SHARED_MEMORY_FRACTION);
+  const freeBytes = Math.max(Math.min(allowedBytes, limitBytes - processBytes) - sharedBytes, 0);
+  return { limitBytes, allowedBytes, freeBytes };
 }
 
-/** See `Files.usableSpace`. */
+/** See `Files.usableSpace`. @param freeBytes the free space of the file system. */
 export function usableBytesOf(cgroup: CgroupMemory | undefined, freeBytes: number): number {
-  return cgroup === undefined
-    ? freeBytes
-    : Math.max(0, Math.min(freeBytes, allowedBytesOf(cgroup) - cgroup.sharedBytes));
-}
-
-/**
- * The use of shared memory above which long messages must wait. That is nearly all that is allowed, unless a crash is
- * still far away.
- */
-export function overdraftBytesOf(limit: MemoryLimit, usedBytes = limit.sharedBytes): number {
-  const fatalBytes = Math.min(limit.limitBytes - limit.processBytes, usedBytes + limit.fileSystemFreeBytes);
-  return Math.max(Math.min(limit.allowedBytes, fatalBytes) * OVERDRAFT_FRACTION, fatalBytes / 2);
-}
-
-function allowedBytesOf({ limitBytes }: CgroupMemory): number {
-  return Math.floor(limitBytes * SHARED_MEMORY_FRACTION);
+  return Math.min(freeBytes, memoryLimitOf(cgroup)?.freeBytes ?? freeBytes);
 }

@@ -178,7 +178,7 @@ export interface Files {
   usableSpace(path: string): number;
   /** The total size in bytes of the file system of `path`, or Infinity if it has no limit. */
   totalSpace(path: string): number;
-  /** The memory limit that files at `path` count against. Undefined if there is none, or the file system ends first. */
+  /** The memory limit that files at `path` count against. Undefined if there is none. */
   memoryLimit(path: string): MemoryLimit | undefined;
   /** Absolute path with symbolic links resolved as far as the path exists. Its separator is `/`, also on Windows. */
   canonical(path: string): string;
@@ -501,6 +501,8 @@ export interface Host {
   /** `linux`, `darwin`, `win32`, … */
   readonly operatingSystem: string;
   readonly hasSharedMemoryDirectory: boolean;
+  /** Whether `MappedFile.discard` can work here. A file system may still refuse it. */
+  readonly canFreePages: boolean;
   /** Environment variables. */
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Length of a memory page in bytes. */

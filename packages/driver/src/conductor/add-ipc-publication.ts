@@ -6,20 +6,20 @@ import type { MappedLog } from '../resources/mapped-log.ts';
 import { NO_RESPONSE_CORRELATION_ID, type PublicationParams } from '../rules/publication-params.ts';
 import { newStreamCounter } from '../status/driver-counters.ts';
 import {
+  bookingFor,
   checkSharedPublication,
   isShareable,
   linkPublication,
   newSession,
   readPublicationParams,
-  reservationFor,
   type Session,
 } from './add-publication.ts';
 import { allOrNothing } from './all-or-nothing.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { IPC_CANONICAL_CHANNEL, IpcPublication } from './ipc-publication.ts';
 import { linkSubscriptions } from './link-subscriptions.ts';
+import type { LogBooking } from './log-booking.ts';
 import { ipcLogParameters } from './log-parameters.ts';
-import type { LogReservation } from './log-reservation.ts';
 import type { AddPublicationRequest } from './steps.ts';
 import { resultOf, type Steps } from './steps.ts';
 
@@ -39,15 +39,14 @@ export function* addIpcPublication(request: AddPublicationRequest, dependencies:
   }
   const session = newSession(request, params, IPC_CANONICAL_CHANNEL, dependencies);
   const logId = { logKind: 'publication', registrationId: correlationId } as const;
-  const reservation = reservationFor(params, dependencies);
+  const booking = bookingFor(params, 0, dependencies);
   let publication: IpcPublication | undefined;
   try {
-    const isBooked = reservation?.budget !== undefined && params.isSparse;
-    const log = yield* resultOf(natives.newLog(logId, params.termLength, params.isSparse, isBooked));
-    publication = newPublication(request, params, session, { log, reservation }, dependencies);
+    const log = yield* resultOf(natives.newLog(logId, params.termLength, params.isSparse));
+    publication = newPublication(request, params, session, { log, booking }, dependencies);
   } finally {
     if (publication === undefined) {
-      reservation?.close();
+      booking.close();
     }
   }
   ipcPublications.add(publication);
@@ -62,7 +61,7 @@ function newPublication(
   { streamId, correlationId: registrationId, clientId, channel, isExclusive }: AddPublicationRequest,
   params: PublicationParams,
   { sessionId, start }: Session,
-  { log, reservation }: { readonly log: MappedLog; readonly reservation: LogReservation | undefined },
+  { log, booking }: { readonly log: MappedLog; readonly booking: LogBooking },
   dependencies: ConductorDependencies,
 ): IpcPublication {
   const { clients, config, counters, natives } = dependencies;
@@ -79,7 +78,7 @@ function newPublication(
     );
     const publisherLimit = newCounter(DRIVER_COUNTERS.PUBLISHER_LIMIT);
     const own = { publisherPosition, publisherLimit, logMemory: newCounter(DRIVER_COUNTERS.LOG_MEMORY) };
-    const fields = { ...stream, isExclusive, params, start, log, reservation, counters: own };
+    const fields = { ...stream, isExclusive, params, start, log, booking, counters: own };
     return new IpcPublication(fields, dependencies);
   });
 }

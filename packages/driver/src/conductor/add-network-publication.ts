@@ -23,17 +23,17 @@ import {
 } from '../rules/network-publication-rules.ts';
 import type { PublicationParams } from '../rules/publication-params.ts';
 import { NO_COUNTER, type SenderPublicationSpec } from '../shared/agent-commands.ts';
-import { SharedPublicationState } from '../shared/shared-publication-state.ts';
+import { GROUP_RESEND_LENGTH, SharedPublicationState } from '../shared/shared-publication-state.ts';
 import { stateSlot } from '../shared/state-table.ts';
 import { newStreamCounter } from '../status/driver-counters.ts';
 import { flowControlName } from '../strategies/create-flow-control.ts';
 import {
+  bookingFor,
   checkSharedPublication,
   isShareable,
   linkPublication,
   newSession,
   readPublicationParams,
-  reservationFor,
 } from './add-publication.ts';
 import { allOrNothing, type Keep } from './all-or-nothing.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
@@ -73,13 +73,12 @@ export function* addNetworkPublication(request: AddPublicationRequest, dependenc
   const canonicalChannel = sessionScopeOf(channel);
   const session = newSession(request, params, canonicalChannel, dependencies);
   const logId = { logKind: 'publication', registrationId } as const;
-  const reservation = reservationFor(params, dependencies);
+  const booking = bookingFor(params, hasGroupSemantics(channel) ? GROUP_RESEND_LENGTH : 0, dependencies);
   let log: MappedLog | undefined;
   let publication: NetworkPublication | undefined;
   let endpoint: SendEndpointRecord | undefined;
   try {
-    const isBooked = reservation !== undefined && params.isSparse;
-    log = yield* resultOf(natives.newLog(logId, params.termLength, params.isSparse, isBooked));
+    log = yield* resultOf(natives.newLog(logId, params.termLength, params.isSparse));
     findResponseImage(params, dependencies);
     endpoint = sendEndpoints.find(channel);
     checkMtu(channel, params, endpoint, dependencies);
@@ -91,13 +90,13 @@ export function* addNetworkPublication(request: AddPublicationRequest, dependenc
     endpoint ??= sendEndpoints.open(channel, registrationId);
     yield* whenOpen(endpoint.status);
     const image = findResponseImage(params, dependencies);
-    const spec = { ...request, ...stream, canonicalChannel, flowControl, endpoint, log, reservation };
+    const spec = { ...request, ...stream, canonicalChannel, flowControl, endpoint, log, booking };
     publication = createNetworkPublication(spec, dependencies);
     answer(request, publication, image, dependencies);
     linkSubscriptions(publication, dependencies);
   } finally {
     if (publication === undefined) {
-      reservation?.close();
+      booking.close();
       if (log !== undefined) {
         natives.free(logId, log);
       }

@@ -13,8 +13,9 @@ import {
 import type { StreamPosition } from '../rules/stream-position.ts';
 import { PublicationLink } from './client-links.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
-import type { LogReservation } from './log-reservation.ts';
+import type { LogBooking } from './log-booking.ts';
 import type { Publication } from './publication.ts';
+import { minLeadLength } from './publisher-lead.ts';
 import type { AddPublicationRequest } from './steps.ts';
 import type { StreamList } from './stream-dependencies.ts';
 
@@ -103,16 +104,18 @@ export function linkPublication(
 }
 
 /**
- * Reserves memory for the log, if a peer has asked for the publication or there is a memory limit. The caller must
- * close the reservation.
+ * Books the first memory of the log. The caller must close the booking.
  *
+ * @param resendLength the bytes that the sender always keeps for retransmits.
  * @throws AeronError LIMIT_REACHED, STORAGE_SPACE.
  */
-export function reservationFor(
+export function bookingFor(
   params: PublicationParams,
+  resendLength: number,
   { budgets }: ConductorDependencies,
-): LogReservation | undefined {
-  const { owner, termLength, isSparse, publicationWindowLength: windowLength } = params;
-  const wish = { termLength, isSparse, windowLength };
+): LogBooking {
+  const { owner, termLength, isSparse, publicationWindowLength, mtuLength } = params;
+  const minWindowLength = minLeadLength(publicationWindowLength, mtuLength) + resendLength;
+  const wish = { termLength, isSparse, minWindowLength };
   return owner === undefined ? budgets.admitLocal(wish) : budgets.admit(owner, 'publication', wish);
 }

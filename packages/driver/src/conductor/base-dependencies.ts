@@ -99,9 +99,9 @@ export class BaseDependencies {
     this.receiver = new AgentOutbox(queues.proxy('to-receiver'), () => this.increment('RECEIVER_PROXY_FAILS'));
     this.sender.retriesIn(this.job);
     this.receiver.retriesIn(this.job);
-    this.budgets = new PeerBudgets(resources, this.clock, () => this.logMemories.promisedLength);
+    this.budgets = new PeerBudgets(resources, this.clock);
     this.logMemories = new LogMemories(this.budgets.pageLength, () => this.job.wake());
-    this.natives = new NativeResourceProxy(resources, queues, () => this.budgets.promisedLength);
+    this.natives = new NativeResourceProxy(resources, queues);
     this.exposure = new ExposureGuard(config, resources.logger);
     this.revokedClients = new RevokedClients(resources.security);
     this.stateSlots = new StateSlots(stateMemory);

@@ -10,6 +10,7 @@ import {
   initialiseLog,
   parameterProblem,
   putIdentity,
+  SharedBooking,
 } from '@aeron/codecs/internal';
 import { AeronError, type AtomicCounter, type Clock, isAeronError, toError } from '@aeron/core/internal';
 import { parseChannel } from '../channels/parse-channel.ts';
@@ -31,6 +32,9 @@ import { type NewImageSpec, PublicationImage } from './publication-image.ts';
 import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
 import { resultOf, type Steps } from './steps.ts';
 import type { SubscriptionLink } from './subscription-link.ts';
+
+/** An image always has a window of this length, whatever other streams use. Two frames of the maximum length fit. */
+const MIN_WINDOW_LENGTH = 128 * 1024;
 
 /** @source aeron-driver/DriverConductor (CreatePublicationImageCommand) */
 export function* createImage(request: ImageSetup, dependencies: ConductorDependencies): Steps {
@@ -82,16 +86,16 @@ function* createIfWanted(
   const { isSparse } = oldest.params;
   const correlationId = dependencies.nextId();
   const logId = { logKind: 'image', registrationId: correlationId } as const;
-  const reservation = budgets.admit(request.identity, 'image', {
+  const booking = budgets.admit(request.identity, 'image', {
     termLength,
     isSparse,
-    windowLength: params.receiverWindowLength,
+    minWindowLength: Math.min(params.receiverWindowLength, MIN_WINDOW_LENGTH),
   });
   let freePlace: (() => void) | undefined;
   let image: PublicationImage | undefined;
   try {
     freePlace = budgets.takePlace(request.identity, oldest.params, termLength);
-    const log = yield* resultOf(natives.newLog(logId, termLength, isSparse, isSparse));
+    const log = yield* resultOf(natives.newLog(logId, termLength, isSparse));
     const links = matchingSubscriptions(endpoint, request, dependencies);
     if (links.length === 0) {
       natives.free(logId, log);
@@ -106,14 +110,14 @@ function* createIfWanted(
       isGroup,
       isSparse,
       log,
-      reservation,
+      booking,
       links,
     };
     image = newPublicationImage({ ...spec, freePlace }, dependencies);
     return image;
   } finally {
     if (image === undefined) {
-      reservation.close();
+      booking.close();
       freePlace?.();
     }
   }
@@ -185,7 +189,7 @@ function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependen
     const { terms, termLength } = log;
     const flow = new ImageFlow({
       ...parts,
-      reservation: spec.reservation,
+      booking: spec.booking,
       terms,
       termLength,
       initialTermId,
@@ -193,6 +197,10 @@ function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependen
       state,
       lossDetector,
     });
+    if (state.bookedPosition > 0) {
+      // This tells clients not to touch all pages. The receiver reads the present end from its own state.
+      new SharedBooking(log.metadata).show(state.bookedPosition, false);
+    }
     const fields = { ...spec, sourceIdentity, identity: setup.identity, state, stateIndex, flow, counters, logMemory };
     const image = new PublicationImage(fields, dependencies);
     endpoint.addImage();

@@ -82,7 +82,7 @@ export class DriverConductor implements Agent {
     this.#tickStages = [
       ...ticked.map((list) => (nowNs: number, nowMs: number) => list.onTimeEvent(nowNs, nowMs)),
       (nowNs) => this.#checkBlockedCommands(nowNs),
-      () => dependencies.budgets.memoryBudget?.measure(),
+      () => dependencies.budgets.memoryBudget.measure(),
       () => dependencies.logMemories.onTick(),
     ];
     resources.systemCounters.get('RESOLUTION_CHANGES').appendToLabel(`: driverName=${config.resolverName ?? 'null'}`);

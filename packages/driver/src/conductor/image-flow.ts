@@ -16,8 +16,8 @@ import { type AtomicBuffer, type AtomicCounter, type CycleTime, Int64Cell } from
 import { MAX_COUNTED_LENGTH, type SharedImageState } from '../shared/shared-image-state.ts';
 import type { CongestionControl, RebuildProgress } from '../strategies/congestion-control.ts';
 import type { ImageLossDetector } from '../strategies/image-loss-detector.ts';
+import type { LogBooking } from './log-booking.ts';
 import type { LogUse } from './log-memory.ts';
-import type { LogReservation } from './log-reservation.ts';
 import { SubscribedFlow } from './subscribed-flow.ts';
 
 /**
@@ -33,12 +33,12 @@ const SILENCE_NS = 20_000_000;
 /** While a sender is silent, the interval between scans for gaps doubles, up to this maximum. */
 const MAX_SCAN_INTERVAL_NS = 200_000_000;
 /**
- * An image may hold this many bytes of memory for each byte that has arrived. Without this limit, a sender could use up
+ * An image may use this many bytes of memory for each byte that has arrived. Without this limit, a sender could use up
  * memory with padding and gaps, which cost it nothing to send.
  */
-const HELD_PER_RECEIVED = 4;
+const USED_PER_RECEIVED = 4;
 /**
- * How far the memory reservation runs ahead of the highest position if the sender does not wait for this receiver, as
+ * How far the memory booking runs ahead of the highest position if the sender does not wait for this receiver, as
  * in a multicast group.
  */
 const WIDE_LEAD_LENGTH = 2 * 1024 * 1024;
@@ -55,7 +55,7 @@ export interface ImageFlowFields {
   readonly state: SharedImageState;
   readonly congestionControl: CongestionControl;
   readonly lossDetector: ImageLossDetector;
-  readonly reservation?: LogReservation | undefined;
+  readonly booking?: LogBooking | undefined;
 }
 
 /** @source aeron-driver/PublicationImage (trackRebuild) */
@@ -90,12 +90,12 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
    */
   private isReportWanted = false;
   private rttChangeNumber: number;
-  private readonly reservation: LogReservation | undefined;
-  /** The end of the memory reservation, as last passed to the receiver. */
-  private readonly reservedPosition = new Int64Cell();
-  /** How far the reservation should be ahead of the highest position. */
+  private readonly booking: LogBooking | undefined;
+  /** The end of the memory booking, as last passed to the receiver. */
+  private readonly bookedPosition = new Int64Cell();
+  /** How far the booking should be ahead of the highest position. */
   private leadLength: number;
-  /** The window that congestion control wanted for the last status message. The reservation may have allowed less. */
+  /** The window that congestion control wanted for the last status message. The booking may have allowed less. */
   private wantedWindowLength: number;
   /**
    * `lastPacket` is the time of the last packet, by the receiver's clock. `heard` is the conductor's time at which a
@@ -128,14 +128,14 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     };
     this.highest.value = joinPosition;
     this.smPosition.value = joinPosition;
-    this.reservation = fields.reservation;
+    this.booking = fields.booking;
     this.leadLength = fields.congestionControl.maxWindowLength;
     this.wantedWindowLength = fields.congestionControl.initialWindowLength;
-    this.reservedPosition.value = Number.POSITIVE_INFINITY;
+    this.bookedPosition.value = Number.POSITIVE_INFINITY;
     this.slowest = joinPosition;
-    this.reservation?.begin(joinPosition);
-    this.extendReservation(this.wantedWindowLength);
-    this.smWindowLength = Math.min(this.wantedWindowLength, this.reservedPosition.value - joinPosition);
+    this.booking?.begin(joinPosition);
+    this.extendBooking(this.wantedWindowLength);
+    this.smWindowLength = Math.min(this.wantedWindowLength, this.bookedPosition.value - joinPosition);
     this.cleaner = new TermCleaner('image', this.terms, joinPosition);
     this.fastestPosition = joinPosition;
     this.rttChangeNumber = fields.state.rttChangeNumber;
@@ -186,11 +186,11 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     progress.hasFoundLoss = this.lossDetector.hasFoundLoss && !this.isSilent;
     const isForced = congestionControl.onTrackRebuild(progress, now.ns);
     const wanted = congestionControl.windowLength;
-    if (this.highest.value + this.leadLength > this.reservedPosition.value) {
-      this.extendReservation(wanted);
+    if (this.highest.value + this.leadLength > this.bookedPosition.value) {
+      this.extendBooking(wanted);
     }
     const window =
-      slowest + wanted <= this.reservedPosition.value ? wanted : Math.max(this.reservedPosition.value - slowest, 0) | 0;
+      slowest + wanted <= this.bookedPosition.value ? wanted : Math.max(this.bookedPosition.value - slowest, 0) | 0;
     const step = this.isReportWanted ? Math.min(REPORTED_STEP_LENGTH, window >> 2) : window >> 2;
     this.isReportWanted = false;
     const hasWindowChanged = wanted !== this.wantedWindowLength || window > this.smWindowLength;
@@ -278,8 +278,8 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
   /** Searches for gaps, starting at the position up to which the image is known to be complete. */
   private advance(now: CycleTime): void {
     const { rebuild, termLength, complete } = this;
-    // Scan no further than the reservation, because even reading an unwritten part of a sparse log allocates a page.
-    const hwm = Math.min(this.highest.value, this.reservedPosition.value);
+    // Scan no further than the booking, because even reading an unwritten part of a sparse log allocates a page.
+    const hwm = Math.min(this.highest.value, this.bookedPosition.value);
     const fastest = alignedDown(this.fastestPosition);
     const position = Math.max(complete.value, fastest);
     if (position >= hwm) {
@@ -320,23 +320,24 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
   }
 
   /** @cold */
-  private extendReservation(windowLength: number): void {
-    const { reservation, state } = this;
-    if (reservation === undefined || reservation.end === Number.POSITIVE_INFINITY) {
+  private extendBooking(windowLength: number): void {
+    const { booking, state } = this;
+    if (booking === undefined || booking.end === Number.POSITIVE_INFINITY) {
       return;
     }
     const { receivedLength } = state;
-    const earned = receivedLength < MAX_COUNTED_LENGTH ? HELD_PER_RECEIVED * receivedLength : Number.POSITIVE_INFINITY;
+    const paidLength =
+      receivedLength < MAX_COUNTED_LENGTH ? USED_PER_RECEIVED * receivedLength : Number.POSITIVE_INFINITY;
     const { maxWindowLength } = this.congestionControl;
     const isAhead = this.highest.value > this.smPosition.value + maxWindowLength;
     this.leadLength = isAhead
       ? Math.max(maxWindowLength, Math.min(WIDE_LEAD_LENGTH, this.termLength / 2))
       : maxWindowLength;
-    reservation.onWritten(Math.min(this.highest.value, reservation.end));
-    reservation.extend(this.slowest + windowLength, this.highest.value + this.leadLength, maxWindowLength + earned);
-    if (reservation.end !== this.reservedPosition.value) {
-      this.reservedPosition.value = reservation.end;
-      state.reservedPosition = reservation.end;
+    booking.onWritten(Math.min(this.highest.value, booking.end));
+    booking.extend(this.slowest + windowLength, this.highest.value + this.leadLength, maxWindowLength + paidLength);
+    if (booking.end !== this.bookedPosition.value) {
+      this.bookedPosition.value = booking.end;
+      state.bookedPosition = booking.end;
     }
   }
 

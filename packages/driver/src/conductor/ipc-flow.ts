@@ -10,7 +10,7 @@
  */
 import { PublisherFlow, type PublisherFlowFields } from './publisher-flow.ts';
 
-/** A reservation should last until the next timer tick, because the stream can move without waking the conductor. */
+/** A booking should last until the next timer tick, because the stream can move without waking the conductor. */
 const LEAD_FRACTION = 1;
 
 /** @source aeron-driver/IpcPublication (updatePublisherPositionAndLimit) */
@@ -69,7 +69,7 @@ export class IpcFlow extends PublisherFlow {
     const window = this.bookWindow();
     const newLimit = this.slowest + window;
     if (window < this.windowLength) {
-      // The reservation ends the window, and it moves in steps of its own.
+      // The booking ends the window, and it moves in steps of its own.
       this.tripLimit = this.limit.value + 1;
     }
     if (newLimit < this.tripLimit && !this.isCleaning) {

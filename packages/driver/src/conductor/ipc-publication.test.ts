@@ -4,6 +4,7 @@ import { endOfStreamPosition, isConnected, LOG_METADATA_ACTIVE_TERM_COUNT_OFFSET
 import { AtomicBuffer, CountersManager, ManagedResources, Schedule } from '@aeron/core/internal';
 import type { SubscriptionParams } from '../rules/subscription-params.ts';
 import { NO_DRIVER_EVENTS } from '../status/driver-events.ts';
+import { wholeLogBooking } from '../testing/flow-fixtures.ts';
 import { IpcLog, PLAIN_PARAMS, TERM_LENGTH } from '../testing/ipc-log.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { IpcPublication } from './ipc-publication.ts';
@@ -71,6 +72,7 @@ function fixture(overrides: { isExclusive?: boolean } = {}) {
       params: PLAIN_PARAMS,
       start: log.start,
       log: log.mapped,
+      booking: wholeLogBooking(),
       counters: { logMemory: log.newCounter(), publisherPosition: log.newCounter(), publisherLimit: log.newCounter() },
     },
     environment.dependencies,

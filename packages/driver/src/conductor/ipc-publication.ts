@@ -21,9 +21,7 @@ export class IpcPublication extends Publication<IpcFlow> {
   #coolDownDeadlineNs: number | undefined;
 
   constructor(fields: PublicationFields, dependencies: StreamDependencies) {
-    // Without a memory limit, the reservation need not limit the publisher, because no peer can make the log grow.
-    const reservation = fields.reservation?.budget && fields.reservation;
-    super(fields, new IpcFlow({ ...publisherFlowFields(fields), reservation }), dependencies);
+    super(fields, new IpcFlow(publisherFlowFields(fields)), dependencies);
   }
 
   override get isAcceptingSubscriptions(): boolean {

@@ -72,13 +72,12 @@ describe('the memory of a log', () => {
   });
 
   it('stays with a fast stream, and goes when it has slowed down, except for a margin', () => {
-    const { tick, publish, held, memories } = stream();
+    const { tick, publish, held } = stream();
     publish(9 * 1024 * 1024);
     tick();
     expect(held()).toEqual({ real: RING, shown: RING });
     tick();
     expect(held()).toEqual({ real: TERM_LENGTH / 4, shown: TERM_LENGTH / 4 });
-    expect(memories.promisedLength).toBe(RING - TERM_LENGTH / 4);
     publish(TERM_LENGTH / 2);
     tick();
     expect(held()).toEqual({ real: 0, shown: 0 });

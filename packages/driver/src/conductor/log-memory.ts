@@ -12,7 +12,7 @@
  */
 import { type AtomicCounter, type CycleTime, type ErrorHandler, NS_PER_SECOND, toError } from '@aeron/core/internal';
 import type { MappedLog } from '../resources/mapped-log.ts';
-import type { LogReservation } from './log-reservation.ts';
+import type { LogBooking } from './log-booking.ts';
 
 /** A stream above this rate counts as fast, and keeps its pages. At this rate, page faults take 1.5 % of a core. */
 const FAST_BYTES_PER_SECOND = 8 * 1024 * 1024;
@@ -60,9 +60,8 @@ export interface LogMemoryFields {
   readonly log: Pick<MappedLog, 'terms' | 'termLength' | 'length' | 'discard'>;
   readonly use: LogUse;
   readonly isSparse: boolean;
-  /** Present if the log belongs to a peer, or there is a memory limit. */
-  readonly reservation?: LogReservation | undefined;
-  /** Shows how many bytes the log holds. */
+  readonly booking?: LogBooking | undefined;
+  /** Shows how many bytes the log uses. */
   readonly counter: AtomicCounter;
   /**
    * Gives back pages that the writer can reach. `start` and `end` are the positions that the writer would write to
@@ -90,11 +89,9 @@ export class LogMemory {
   /**
    * The pages below this position were given back, or were kept for the next time that the log wraps around to them.
    */
-  #heldStart: number;
+  #usedStart: number;
   /** The end of the pages that were left for the next lap. */
   #marginEnd = 0;
-  #heldLength = 0;
-  #peakLength = 0;
   #isFast = false;
   #ratePosition: number;
   #rateNs: number;
@@ -108,24 +105,14 @@ export class LogMemory {
     this.#canDiscard = isSparse && pageLength <= log.termLength;
     this.#ratePosition = use.writtenPosition();
     this.#rateNs = nowNs;
-    this.#heldStart = this.#pageDown(this.#ratePosition);
+    this.#usedStart = this.#pageDown(this.#ratePosition);
     this.#show(this.#ratePosition);
   }
 
-  /** The number of bytes by which the log is now below its peak memory use. The log may need these bytes again. */
-  get promisedLength(): number {
-    return this.#hasReservation ? 0 : this.#peakLength - this.#heldLength;
-  }
-
-  /** Whether the log holds unneeded pages that `step` could give back. A fast stream keeps such pages. */
+  /** Whether the log has unneeded pages that `step` could give back. A fast stream keeps such pages. */
   get hasSparePages(): boolean {
     const { use } = this.#fields;
-    return this.#canDiscard && !this.#hasFailed && this.#pageDown(use.neededPosition()) > this.#heldStart;
-  }
-
-  /** Whether a reservation limits the log. Such a log must extend the reservation before it takes pages again. */
-  get #hasReservation(): boolean {
-    return Number.isFinite(this.#fields.reservation?.end);
+    return this.#canDiscard && !this.#hasFailed && this.#pageDown(use.neededPosition()) > this.#usedStart;
   }
 
   /** Whether the publishers have been stopped until the next call of `step`. */
@@ -145,7 +132,7 @@ export class LogMemory {
       const written = this.#fields.use.writtenPosition();
       this.#measure(written, nowNs);
       this.#show(written);
-      const isSlow = this.#canDiscard && (!this.#isFast || this.#fields.reservation?.mustGiveBack === true);
+      const isSlow = this.#canDiscard && (!this.#isFast || this.#fields.booking?.mustGiveBack === true);
       const length = isSlow
         ? this.#discard(Math.min(needed, written), written, nowNs, holdEndNs ?? nowNs + HOLD_NS)
         : 0;
@@ -182,11 +169,11 @@ export class LogMemory {
     const { termLength } = log;
     const ringLength = this.#ringLength;
     const marginEnd = this.#pageUp(written + Math.min(MARGIN_LENGTH, termLength / MARGINS_PER_TERM));
-    if (marginEnd - ringLength > this.#heldStart) {
-      this.#heldStart = marginEnd - ringLength;
+    if (marginEnd - ringLength > this.#usedStart) {
+      this.#usedStart = marginEnd - ringLength;
       this.#marginEnd = marginEnd;
     }
-    const start = this.#heldStart;
+    const start = this.#usedStart;
     const termEnd = start - (start % termLength) + termLength;
     const end = Math.min(this.#pageDown(needed), termEnd, this.#pageUp(start + STEP_LENGTH));
     if (end <= start) {
@@ -208,23 +195,21 @@ export class LogMemory {
       this.isBusy = false;
       return 0;
     }
-    this.#heldStart = end;
+    this.#usedStart = end;
     return end - start;
   }
 
   #show(written: number): void {
-    const { log, counter, isSparse, reservation, hold } = this.#fields;
+    const { log, counter, isSparse, booking, hold } = this.#fields;
     const ringLength = this.#ringLength;
-    // For an image, count nothing beyond the reservation: padding and heartbeats can move its position there without
-    // touching a page. A publisher, in contrast, can really write one message beyond the reservation.
-    const touched = hold === undefined ? Math.min(written, reservation?.end ?? written) : written;
+    // For an image, count nothing beyond the booking: padding and heartbeats can move its position there without
+    // touching a page. A publisher, in contrast, can really write one message beyond the booking.
+    const touched = hold === undefined ? Math.min(written, booking?.end ?? written) : written;
     const usedEnd = Math.max(this.#pageUp(touched), this.#marginEnd);
-    const usedLength = usedEnd - this.#heldStart;
-    reservation?.settle(this.#heldStart, usedEnd, this.#canDiscard);
+    const usedLength = usedEnd - this.#usedStart;
+    booking?.settle(this.#usedStart, usedEnd, this.#canDiscard);
     const termsLength = isSparse ? Math.min(Math.max(usedLength, 0), ringLength) : ringLength;
-    this.#heldLength = termsLength + log.length - ringLength;
-    this.#peakLength = Math.max(this.#peakLength, this.#heldLength);
-    counter.set(this.#heldLength);
+    counter.set(termsLength + log.length - ringLength);
   }
 
   #pageDown(position: number): number {
@@ -255,15 +240,6 @@ export class LogMemories {
     this.#pageLength = pageLength;
   }
 
-  /** Bytes that the logs have given back and may need again. New logs must leave them free. */
-  get promisedLength(): number {
-    let length = 0;
-    for (const memory of this.#all) {
-      length += memory.promisedLength;
-    }
-    return length;
-  }
-
   get isWorking(): boolean {
     return this.#due.size > 0;
   }
@@ -271,8 +247,8 @@ export class LogMemories {
   add(fields: LogMemoryFields, nowNs: number): LogMemory {
     const memory = new LogMemory(fields, this.#pageLength, nowNs);
     this.#all.add(memory);
-    if (fields.reservation !== undefined) {
-      fields.reservation.onShort = () => {
+    if (fields.booking !== undefined) {
+      fields.booking.onShort = () => {
         if (memory.hasSparePages) {
           this.#due.add(memory);
           this.#onDue();

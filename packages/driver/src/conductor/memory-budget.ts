@@ -1,83 +1,127 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The shared memory that the logs may take under a memory limit. Each log books its pages here before they are written.
- * See docs/internals/transport.md#memory-of-logs. Conductor only.
+ * The shared memory that the logs of a driver may take. A byte of it is free, or booked for one log, and it is used
+ * once that log has written it. See docs/internals/transport.md#memory-of-logs. Conductor only.
  */
-import {
-  AeronError,
-  type Clock,
-  formatSize,
-  type MemoryLimit,
-  NS_PER_MS,
-  overdraftBytesOf,
-} from '@aeron/core/internal';
+import { allowedSpace } from '@aeron/codecs/internal';
+import { type Clock, formatSize, NS_PER_MS, NS_PER_SECOND } from '@aeron/core/internal';
 import { cncFileLength } from '../config/driver-config.ts';
 import type { DriverResources } from '../shared/driver-resources.ts';
 
 /**
- * The fraction of the budget that may be in use after a booking, by its purpose. So a shortage first slows down the
- * streams that hold most, and refuses new streams last. The rest is a reserve for messages that pass a publisher limit.
+ * The fraction of the budget that may be booked afterwards, by the purpose of a booking. So a shortage first slows down
+ * the streams that have booked most, and refuses new streams last. No peer can book anything above `shortReply`. The
+ * rest above `stream` is for messages that Java and C publishers write without asking.
  */
 const LEVELS = {
-  growthOfPeer: 16 / 32,
-  growth: 22 / 32,
-  growthWithinShare: 23 / 32,
-  streamOfPeer: 27 / 32,
+  growthOfPeer: 21 / 32,
+  growth: 23 / 32,
+  evenGrowth: 24 / 32,
+  messageOfPeer: 25 / 32,
+  streamOfPeer: 26 / 32,
   /** A server can still tell a client why it is refused, on a stream with the shortest terms. */
-  shortReply: 28 / 32,
-  stream: 29 / 32,
+  shortReply: 27 / 32,
+  message: 29 / 32,
+  stream: 30 / 32,
 } as const;
 /** The fraction of the budget that is divided evenly among the logs, so that a burst finds its window open. */
 const EVEN_FRACTION = 1 / 8;
+/**
+ * Other drivers on the same file system see only what is used, so each must leave room for what the others have booked.
+ * Logs may book these fractions of the unused memory ahead of their need, and for messages that are not written yet.
+ */
+const AHEAD_FRACTION = 1 / 4;
+const REQUESTED_FRACTION = 1 / 8;
+/**
+ * What others take shrinks the budget, but not the room above each level, or several drivers would together leave none.
+ * That holds up to this length, so that a large disk that is nearly full remains usable.
+ */
+const MAX_SHARED_LENGTH = 512 * 1024 * 1024;
+/** A measurement is repeated after this time, or after this fraction of the budget was booked. */
 const MEASUREMENT_LIFETIME_NS = 100 * NS_PER_MS;
+const MEASUREMENT_FRACTION = 1 / 64;
+/** A publisher that waits for memory asks again within this time. */
+const REQUEST_LIFETIME_NS = 2 * NS_PER_SECOND;
 
 export type Purpose = keyof typeof LEVELS;
 
-type Resources = Pick<DriverResources, 'config' | 'platform' | 'onError'>;
+/** The bytes of one log, or of all. The others are parts of `booked`. */
+export interface MemoryLengths {
+  readonly booked: number;
+  readonly used: number;
+  /** What is booked beyond the least window, only so that a stream need not wait for the conductor. */
+  readonly ahead: number;
+  /** What is booked for long messages that are not written yet. */
+  readonly requested: number;
+}
+
+type Resources = Pick<DriverResources, 'config' | 'platform'>;
 
 export class MemoryBudget {
-  /** The logs that have a booking. Each is told when `isOverdrawn` changes. */
-  readonly logs = new Set<{ onRoomChange(): void }>();
-  /** The booked bytes that have been written. */
-  heldLength = 0;
-  /** Whether the reserve is spent. Publishers that can send long messages must then wait. */
-  isOverdrawn = false;
+  /** The length of the budget if no other program takes shared memory. */
+  readonly maxLength: number;
+  logCount = 0;
   readonly #resources: Resources;
   readonly #clock: Pick<Clock, 'nanoTime'>;
-  #limit: MemoryLimit;
-  #length = 0;
-  #overdraftLength = 0;
-  #bookedLength = 0;
-  /** The shared memory outside the logs: the CnC file, closed logs that are still mapped, and other programs' files. */
-  #otherLength = 0;
-  #isFileSystemFuller = false;
-  #measuredAtNs = 0;
+  readonly #total = { booked: 0, used: 0, ahead: 0, requested: 0 };
+  #length = Number.POSITIVE_INFINITY;
+  #measuredAtNs = Number.NEGATIVE_INFINITY;
+  #bookedSinceMeasurement = 0;
+  #messageRefusedAtNs = Number.NEGATIVE_INFINITY;
 
-  constructor(limit: MemoryLimit, resources: Resources, clock: Pick<Clock, 'nanoTime'>) {
-    this.#limit = limit;
+  constructor(resources: Resources, clock: Pick<Clock, 'nanoTime'>) {
     this.#resources = resources;
     this.#clock = clock;
+    this.maxLength = this.#allowedLength();
   }
 
   /** The bytes that a log may book without having shown that it needs them. */
-  get shareLength(): number {
-    return Math.floor((this.#length * EVEN_FRACTION) / this.logs.size);
+  get evenLength(): number {
+    return Math.floor((this.#length * EVEN_FRACTION) / this.logCount);
   }
 
-  /** Whether the logs that hold more than their share must give pages back. */
-  get isTight(): boolean {
-    return this.#usedLength > this.#length * LEVELS.growth;
+  /** What is left of the part that is divided evenly. Older logs give up their larger parts only at a timer tick. */
+  get spareEvenLength(): number {
+    return Math.max(Math.floor(this.#length * EVEN_FRACTION) - this.#total.ahead, 0);
   }
 
-  get #usedLength(): number {
-    return this.#bookedLength + this.#otherLength;
+  /** Whether the logs that have booked more than `evenLength` must give pages back. */
+  get isShort(): boolean {
+    const isAwaited = this.#clock.nanoTime() - this.#messageRefusedAtNs < REQUEST_LIFETIME_NS;
+    return isAwaited || this.#total.booked > this.#levelOf('growth');
   }
 
-  fits(length: number, purpose: Purpose): boolean {
-    if (this.#clock.nanoTime() - this.#measuredAtNs >= MEASUREMENT_LIFETIME_NS) {
+  /**
+   * Whether more is booked than any purpose allows. Only a publisher that does not ask, or another program, does that.
+   */
+  get isExceeded(): boolean {
+    return this.#total.booked > this.#levelOf('stream');
+  }
+
+  /** @param aheadLength the part of `length` that the log does not need yet. */
+  fits(length: number, purpose: Purpose, aheadLength = 0): boolean {
+    const nowNs = this.#clock.nanoTime();
+    if (
+      nowNs - this.#measuredAtNs >= MEASUREMENT_LIFETIME_NS ||
+      this.#bookedSinceMeasurement > this.#length * MEASUREMENT_FRACTION
+    ) {
       this.measure();
     }
-    return this.#usedLength + length <= this.#length * LEVELS[purpose];
+    const { booked, used, ahead } = this.#total;
+    if (aheadLength > 0 && ahead + aheadLength > (this.#length - used) * AHEAD_FRACTION) {
+      return false;
+    }
+    const isFitting = booked + length <= this.#levelOf(purpose);
+    if (!isFitting && (purpose === 'message' || purpose === 'messageOfPeer')) {
+      this.#messageRefusedAtNs = nowNs;
+    }
+    return isFitting;
+  }
+
+  /** Whether the memory for another long message may be booked before the earlier ones are written. */
+  takesRequest(length: number): boolean {
+    const { used, requested } = this.#total;
+    return requested === 0 || requested + length <= (this.#length - used) * REQUESTED_FRACTION;
   }
 
   /** @returns why a new log that needs `length` bytes is refused, or undefined if it fits. */
@@ -85,52 +129,54 @@ export class MemoryBudget {
     this.measure();
     return this.fits(length, purpose)
       ? undefined
-      : `insufficient usable storage for new log of length=${length}, because ${this.#shortage}`;
+      : `insufficient usable storage for new log of length=${length}, because ${this.shortage}`;
   }
 
-  /** A negative length releases memory. */
-  book(length: number): void {
-    this.#bookedLength += length;
-    this.#checkOverdraft();
+  /** Replaces the lengths of one log. */
+  change(before: MemoryLengths, after: MemoryLengths): void {
+    const total = this.#total;
+    total.booked += after.booked - before.booked;
+    total.used += after.used - before.used;
+    total.ahead += after.ahead - before.ahead;
+    total.requested += after.requested - before.requested;
+    this.#bookedSinceMeasurement += Math.max(after.booked - before.booked, 0);
   }
 
-  /** Reads the limit and its use from the operating system. */
+  /**
+   * Asks the operating system how much is free. The budget shrinks by what others take, such as other programs, the
+   * heaps in a container, and closed logs that a client has not unmapped yet.
+   */
   measure(): void {
     const { config, platform } = this.#resources;
-    this.#limit = platform.files.memoryLimit(config.aeronDirectoryName) ?? this.#limit;
     this.#measuredAtNs = this.#clock.nanoTime();
-    const { limitBytes, allowedBytes, sharedBytes, processBytes, fileSystemFreeBytes } = this.#limit;
-    // The logs can hold more than `sharedBytes`, because a page counts for the cgroup that has touched it first.
-    this.#otherLength = Math.max(sharedBytes - this.heldLength, cncFileLength(config));
-    const fileSystemLength = this.#otherLength + this.heldLength + fileSystemFreeBytes;
-    this.#length = Math.min(allowedBytes, limitBytes - processBytes, fileSystemLength);
-    this.#isFileSystemFuller = this.#length === fileSystemLength;
-    this.#overdraftLength = overdraftBytesOf(this.#limit, this.#otherLength + this.heldLength);
-    this.#checkOverdraft();
-  }
-
-  #checkOverdraft(): void {
-    const isOverdrawn = this.#usedLength > this.#overdraftLength;
-    if (isOverdrawn === this.isOverdrawn) {
-      return;
-    }
-    this.isOverdrawn = isOverdrawn;
-    for (const log of this.logs) {
-      log.onRoomChange();
-    }
-    if (isOverdrawn) {
-      const message = `publishers wait until subscribers have read their messages, because ${this.#shortage}`;
-      this.#resources.onError(new AeronError('STORAGE_SPACE', message, { category: 'WARN' }));
+    this.#bookedSinceMeasurement = 0;
+    if (config.performStorageChecks) {
+      const freeLength = platform.files.usableSpace(config.aeronDirectoryName);
+      this.#length = Math.min(this.#allowedLength(), this.#total.used + freeLength);
     }
   }
 
-  /** The text has no values that keep changing, because the error log stores each distinct text. */
-  get #shortage(): string {
+  /**
+   * Names what limits the budget. It has no values that keep changing, because the error log stores each distinct text.
+   */
+  get shortage(): string {
     const { config, platform } = this.#resources;
     const directory = config.aeronDirectoryName;
+    const totalLength = platform.files.totalSpace(directory);
+    const limit = platform.files.memoryLimit(directory);
     const advice = 'close unused publications and subscriptions';
-    return this.#isFileSystemFuller
-      ? `the file system is full: size=${formatSize(platform.files.totalSpace(directory))} directory=${directory}: ${advice}, or increase the file system`
-      : `the memory limit of the media driver's container (cgroup) allows no more shared memory: memoryLimit=${formatSize(this.#limit.limitBytes)}: ${advice}, or raise that limit`;
+    return limit !== undefined && limit.freeBytes <= platform.files.usableSpace(directory)
+      ? `the memory limit of the media driver's container (cgroup) allows no more shared memory: memoryLimit=${formatSize(limit.limitBytes)}: ${advice}, or raise that limit`
+      : `the file system is full: size=${formatSize(totalLength)} directory=${directory}: ${advice}, or increase the file system`;
+  }
+
+  #levelOf(purpose: Purpose): number {
+    const level = LEVELS[purpose];
+    return Math.min(this.#length * level, this.#length - (1 - level) * Math.min(this.maxLength, MAX_SHARED_LENGTH));
+  }
+
+  #allowedLength(): number {
+    const { config, platform } = this.#resources;
+    return Math.max(allowedSpace(platform.files, config.aeronDirectoryName) - cncFileLength(config), 0);
   }
 }

@@ -52,7 +52,6 @@ export class NetworkPublication extends Publication<PublicationFlow> {
       ...publisherFlowFields(fields),
       senderPosition: counters.senderPosition,
       state,
-      reservation: fields.reservation,
     });
     super(fields, flow, dependencies);
     this.endpoint = fields.endpoint;

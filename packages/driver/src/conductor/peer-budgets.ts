@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Limits what the driver spends on peers: images, and the publications that peers have asked for. Such a stream gets a
- * reservation for its log, so network traffic can't fill the file system. Under a memory limit, local publications get
- * one too. See docs/internals/transport.md#limits-for-peers. Conductor only.
+ * Charges each log to its owner, and limits what the driver spends on peers: images, and the publications that peers
+ * have asked for. See docs/internals/transport.md#limits-for-peers. Conductor only.
  */
 import {
   computeLogLength,
@@ -14,121 +13,106 @@ import {
   streamWeight,
   TERM_MIN_LENGTH,
 } from '@aeron/codecs/internal';
-import { AeronError, type CachedClock, NS_PER_MS } from '@aeron/core/internal';
+import { AeronError, type Clock, NS_PER_MS } from '@aeron/core/internal';
 import { ControlProtocolError } from '../channels/control-protocol-error.ts';
 import type { SubscriptionParams } from '../rules/subscription-params.ts';
 import type { LogKind } from '../shared/agent-commands.ts';
 import type { DriverResources } from '../shared/driver-resources.ts';
-import { LogReservation, type LogWish, type PeerAccount } from './log-reservation.ts';
+import { LogBooking, type LogOwner, type LogWish, type Need } from './log-booking.ts';
 import { MemoryBudget, type Purpose } from './memory-budget.ts';
 
 const DEFAULT_MAX_MEMORY = 2 ** 30;
-const DEFAULT_FILE_SYSTEM_FRACTION = 1 / 4;
+const DEFAULT_BUDGET_FRACTION = 1 / 2;
 /** A stream has five to nine counters. */
 const COUNTERS_LENGTH_PER_STREAM = 16 * 128;
-/** A stream with a longer term counts as several, which bounds the address space that the logs of a peer take. */
-const TERM_LENGTH_PER_STREAM = 128 * 1024 * 1024;
-/** Running streams may grow only up to these fractions of a limit. The rest is kept for new streams. */
-const GROWTH_FRACTION_OF_IDENTITY = 1 / 2;
-const GROWTH_FRACTION_OF_FREE_SPACE = 1 / 3;
+/** A log with a longer term does not fit an arena, so mapping it causes a full garbage collection in each thread. */
+const LONG_TERM_LENGTH = 128 * 1024 * 1024;
+/** The fraction of its quota that a peer may have booked afterwards. The rest is kept for its new streams. */
+const QUOTA_FRACTIONS: Readonly<Record<Need, number>> = { growth: 1 / 2, backlog: 1 / 2, message: 15 / 16 };
 /**
- * The fraction of the free space that peers may book. Booked pages may not have been written yet, and so still count as
- * free. Even when they all get written, half of the free space remains for local publications.
+ * A peer within this fraction of its quota gets page tables even if others have booked the rest of the budget, because
+ * its streams would otherwise stop through no fault of its own.
  */
-const FRACTION_OF_FREE_SPACE = 1 / 2;
-const FREE_SPACE_LIFETIME_NS = 100 * NS_PER_MS;
+const MODEST_FRACTION = 1 / 16;
+/** That ends when all peers together have this fraction of the budget, because an attacker may have many addresses. */
+const MODEST_PEERS_FRACTION = 7 / 8;
+/** Other streams leave this much of a quota, so that a server can tell the peer on a short stream why it is refused. */
+const SHORT_REPLY_LENGTH = 256 * 1024;
 
 type Resources = Pick<DriverResources, 'config' | 'platform' | 'limitCounters' | 'onError'>;
 
 export class PeerBudgets {
-  /** Present under a memory limit. It then decides what fits, instead of the free space. */
-  readonly memoryBudget: MemoryBudget | undefined;
+  readonly memoryBudget: MemoryBudget;
   readonly pageLength: number;
-  readonly streams: PeerQuotas;
-  readonly memory: PeerQuotas;
+  readonly #streams: PeerQuotas;
+  readonly #memory: PeerQuotas;
   readonly #terms: PeerQuotas;
+  readonly #longTerms: PeerQuotas;
   readonly #warnings: PeerQuotas;
   readonly #lookups: PeerQuotas;
   readonly #imagesBySubscription = new WeakMap<SubscriptionParams, PeerQuotas>();
   readonly #resources: Resources;
-  readonly #clock: CachedClock;
-  readonly #promisedLength: () => number;
+  readonly #clock: Pick<Clock, 'nanoTime'>;
   #lastRefusal: AeronError | undefined;
-  /** The bytes booked for the sparse logs of peers. */
-  #sparseLength = 0;
-  #freeLength = 0;
-  #freeDeadlineNs = Number.NEGATIVE_INFINITY;
 
-  /** @param promisedLength returns the bytes that local logs have given back and may need again. */
-  constructor(resources: Resources, clock: CachedClock, promisedLength: () => number) {
+  constructor(resources: Resources, clock: Pick<Clock, 'nanoTime'>) {
     const { config, platform, limitCounters } = resources;
     const quotasOf = (name: LimitOf<'driver'>, bounds?: PeerQuotaBounds): PeerQuotas =>
       new PeerQuotas(name, limitCounters(name), bounds);
-    const limit = platform.files.memoryLimit(config.aeronDirectoryName);
-    const space = Math.min(
-      platform.files.totalSpace(config.aeronDirectoryName),
-      limit?.limitBytes ?? Number.POSITIVE_INFINITY,
-    );
-    const fileSystemLength = Math.floor(space * DEFAULT_FILE_SYSTEM_FRACTION);
-    this.memoryBudget = limit && config.performStorageChecks ? new MemoryBudget(limit, resources, clock) : undefined;
+    this.memoryBudget = new MemoryBudget(resources, clock);
     const streamCount =
       config.peerMaxStreams ?? Math.floor(config.counterValuesBufferLength / COUNTERS_LENGTH_PER_STREAM);
+    const memoryLength = Math.floor(this.memoryBudget.maxLength * DEFAULT_BUDGET_FRACTION);
     this.pageLength = Math.max(platform.host.pageSize, config.filePageSize);
-    this.streams = quotasOf('STREAMS', { each: streamCount, all: config.allPeersMaxStreams ?? 2 * streamCount });
-    this.memory = quotasOf('MEMORY', {
-      each: config.peerMaxMemoryBytes ?? Math.min(DEFAULT_MAX_MEMORY, fileSystemLength),
+    this.#streams = quotasOf('STREAMS', { each: streamCount, all: config.allPeersMaxStreams ?? 2 * streamCount });
+    this.#memory = quotasOf('MEMORY', {
+      each: config.peerMaxMemoryBytes ?? Math.min(DEFAULT_MAX_MEMORY, memoryLength),
     });
     this.#terms = quotasOf('TERM_LENGTH', { each: config.peerMaxTermLength });
+    this.#longTerms = quotasOf('LONG_TERMS');
     this.#warnings = quotasOf('DRIVER_WARNINGS');
     this.#lookups = quotasOf('PENDING_LOOKUPS', { exemptsLoopback: true });
     this.#resources = resources;
     this.#clock = clock;
-    this.#promisedLength = promisedLength;
-  }
-
-  /** The free space that a new log must leave for the existing logs, unless the memory budget has seen to that. */
-  get promisedLength(): number {
-    return this.memoryBudget === undefined ? this.#promisedLength() + this.#sparseLength : 0;
   }
 
   /**
-   * Books a stream of a peer before its log is created. The caller must close the reservation.
+   * Books a stream of a peer before its log is created. The caller must close the booking.
    *
    * @throws AeronError LIMIT_REACHED.
    */
-  admit(identity: string, logKind: LogKind, wish: LogWish): LogReservation {
-    const { streams, memory } = this;
-    const streamCount = Math.ceil(wish.termLength / TERM_LENGTH_PER_STREAM);
-    const reservation = this.#newReservation(wish, this.#accountOf(identity, wish.isSparse, streamCount));
-    const { bookedLength } = reservation;
+  admit(identity: string, logKind: LogKind, wish: LogWish): LogBooking {
+    const [streams, memory] = [this.#streams, this.#memory];
+    const weight = streamWeight(wish.termLength);
+    const booking = this.#newBooking(wish, this.#peerOwner(identity, weight));
+    const { bookedLength } = booking;
+    const purpose = purposeOf(identity, logKind, wish);
+    const leftLength = purpose === 'shortReply' ? 0 : SHORT_REPLY_LENGTH;
     this.#refuseIf(
       this.#terms.refusal(identity, wish.termLength) ??
-        streams.refusal(identity, streams.heldBy(identity) + streamCount, streams.total + streamCount) ??
-        memory.refusal(identity, memory.heldBy(identity) + bookedLength) ??
-        this.memoryBudget?.refusal(bookedLength, purposeOf(identity, logKind, wish)) ??
-        (wish.isSparse ? this.#spaceRefusal(identity, bookedLength) : undefined),
+        streams.refusal(identity, streams.heldBy(identity) + weight, streams.total + weight) ??
+        memory.refusal(identity, memory.heldBy(identity) + bookedLength + leftLength) ??
+        this.memoryBudget.refusal(bookedLength, purpose) ??
+        (wish.termLength > LONG_TERM_LENGTH ? this.#longTerms.trySpend(identity, this.#nowMs) : undefined),
     );
-    streams.take(identity, streamCount);
-    reservation.open();
-    return reservation;
+    streams.take(identity, weight);
+    booking.open();
+    return booking;
   }
 
   /**
-   * As `admit`, for a publication that no peer has asked for. It needs a reservation only under a memory limit.
+   * As `admit`, for a publication that no peer has asked for.
    *
    * @throws AeronError STORAGE_SPACE.
    */
-  admitLocal(wish: LogWish): LogReservation | undefined {
-    if (this.memoryBudget === undefined) {
-      return undefined;
-    }
-    const reservation = this.#newReservation(wish, undefined);
-    const refusal = this.memoryBudget.refusal(reservation.bookedLength, 'stream');
+  admitLocal(wish: LogWish): LogBooking {
+    const booking = this.#newBooking(wish, this.#localOwner());
+    const refusal = this.memoryBudget.refusal(booking.bookedLength, 'stream');
     if (refusal !== undefined) {
       throw new AeronError('STORAGE_SPACE', refusal);
     }
-    reservation.open();
-    return reservation;
+    booking.open();
+    return booking;
   }
 
   /**
@@ -150,35 +134,55 @@ export class PeerBudgets {
     return () => places.release(identity, weight);
   }
 
-  /**
-   * Whether a peer's log may book `length` more bytes.
-   *
-   * @param canGiveBack whether the log can give pages back to the file system. If it can't, a refusal would stop the
-   * stream for good, so only the free space limits its growth.
-   */
-  #mayGrow(identity: string, length: number, canGiveBack: boolean): boolean {
-    const isWithinFraction = this.memory.heldBy(identity) + length <= this.memory.each * GROWTH_FRACTION_OF_IDENTITY;
-    return canGiveBack
-      ? (isWithinFraction || isTrusted(identity)) && this.#fits(length, GROWTH_FRACTION_OF_FREE_SPACE)
-      : this.#fits(length, FRACTION_OF_FREE_SPACE);
+  #newBooking(wish: LogWish, owner: LogOwner): LogBooking {
+    const { config, platform } = this.#resources;
+    const logLength = computeLogLength(wish.termLength, config.filePageSize);
+    const pages = { pageLength: this.pageLength, pageTableLength: platform.host.pageSize };
+    return new LogBooking({ ...wish, ...pages, logLength, owner, budget: this.memoryBudget });
   }
 
-  #newReservation(wish: LogWish, peer: PeerAccount | undefined): LogReservation {
-    const logLength = computeLogLength(wish.termLength, this.#resources.config.filePageSize);
-    return new LogReservation({ ...wish, logLength, pageLength: this.pageLength, peer, budget: this.memoryBudget });
-  }
-
-  #accountOf(identity: string, isSparse: boolean, streamCount: number): PeerAccount {
+  #localOwner(): LogOwner {
     return {
-      isTrusted: isTrusted(identity),
-      mayGrow: (length, canGiveBack) => this.#mayGrow(identity, length, canGiveBack),
-      book: (length) => {
-        this.memory.take(identity, length);
-        this.#sparseLength += isSparse ? length : 0;
-      },
-      onShort: () => this.memory.count(),
-      close: () => this.streams.release(identity, streamCount),
+      isTrusted: true,
+      isInDebt: () => this.memoryBudget.isExceeded,
+      mayBook: () => true,
+      mayAddPageTables: () => true,
+      book: () => undefined,
+      onShort: () => undefined,
+      onLongWait: () => this.#warnOfWait('STORAGE_SPACE', this.memoryBudget.shortage),
+      close: () => undefined,
     };
+  }
+
+  #peerOwner(identity: string, streamCount: number): LogOwner {
+    const memory = this.#memory;
+    const isExempt = isTrusted(identity);
+    const isWithin = (length: number, fraction: number): boolean =>
+      isExempt || memory.heldBy(identity) + length <= memory.each * fraction;
+    const mayBook = (length: number, need: Need): boolean => isWithin(length, QUOTA_FRACTIONS[need]);
+    const isModest = (length: number): boolean =>
+      isWithin(length, MODEST_FRACTION) && memory.total + length <= this.memoryBudget.maxLength * MODEST_PEERS_FRACTION;
+    return {
+      isTrusted: isExempt,
+      isInDebt: () => !isWithin(0, 1) || this.memoryBudget.isExceeded,
+      mayBook,
+      mayAddPageTables: (length) =>
+        isExempt || isModest(length) || (isWithin(length, 1) && this.memoryBudget.fits(length, 'streamOfPeer')),
+      book: (length) => memory.take(identity, length),
+      onShort: () => memory.count(),
+      onLongWait: (length) => {
+        if (this.mayWarn(identity)) {
+          const overQuota = mayBook(length, 'message') ? undefined : memory.refusal(identity, Number.POSITIVE_INFINITY);
+          this.#warnOfWait('LIMIT_REACHED', overQuota ?? this.memoryBudget.shortage);
+        }
+      },
+      close: () => this.#streams.release(identity, streamCount),
+    };
+  }
+
+  #warnOfWait(code: 'STORAGE_SPACE' | 'LIMIT_REACHED', reason: string): void {
+    const message = `a publisher waits for the memory of a long message, because ${reason}`;
+    this.#resources.onError(new AeronError(code, message, { category: 'WARN' }));
   }
 
   /** Whether the driver may log one more error that this peer has caused, or answer it with an error frame. */
@@ -216,27 +220,6 @@ export class PeerBudgets {
       }
       throw this.#lastRefusal;
     }
-  }
-
-  #spaceRefusal(identity: string, length: number): string | undefined {
-    if (this.#fits(length, isTrusted(identity) ? 1 : FRACTION_OF_FREE_SPACE)) {
-      return undefined;
-    }
-    this.memory.count();
-    return `the shared memory for all peers together is used up: identity=${identity}: increase the file system of aeron.dir at the other end`;
-  }
-
-  #fits(length: number, fraction: number): boolean {
-    const { config, platform } = this.#resources;
-    if (!config.performStorageChecks || this.memoryBudget !== undefined) {
-      return true;
-    }
-    const nowNs = this.#clock.nanoTime();
-    if (nowNs >= this.#freeDeadlineNs) {
-      this.#freeDeadlineNs = nowNs + FREE_SPACE_LIFETIME_NS;
-      this.#freeLength = platform.files.usableSpace(config.aeronDirectoryName) - this.#promisedLength();
-    }
-    return this.#sparseLength + length <= this.#freeLength * fraction;
   }
 }
 

@@ -13,7 +13,7 @@ import { type AtomicCounter, Int64Cell } from '@aeron/core/internal';
 import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
 import { PublisherFlow, type PublisherFlowFields } from './publisher-flow.ts';
 
-/** A reservation needs only a short lead, because the sender wakes the conductor as the stream moves. */
+/** A booking needs only a short lead, because the sender wakes the conductor as the stream moves. */
 const LEAD_FRACTION = 1 / 8;
 
 export interface PublicationFlowFields extends PublisherFlowFields {

@@ -34,8 +34,8 @@ import { closeEach } from './all-or-nothing.ts';
 import type { ImageFlow } from './image-flow.ts';
 import type { LossTreatment } from './image-strategies.ts';
 import { linksOf, notifyUnavailable, unlinkSubscriptions } from './link-subscriptions.ts';
+import type { LogBooking } from './log-booking.ts';
 import type { LogMemory } from './log-memory.ts';
-import type { LogReservation } from './log-reservation.ts';
 import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
 import type { StreamDependencies } from './stream-dependencies.ts';
 import { StreamJob, type TrackedStream } from './stream-job.ts';
@@ -55,7 +55,7 @@ export interface NewImageSpec extends LossTreatment {
   readonly isSparse: boolean;
   readonly log: MappedLog;
   /** Closed with the image. */
-  readonly reservation: LogReservation;
+  readonly booking: LogBooking;
   /** Releases the image's share of its peer's image quota. Called when the subscriptions no longer poll the image. */
   readonly freePlace: () => void;
   /** The matching subscriptions, at least one. */
@@ -111,7 +111,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   readonly #state: StateMachine<PublicationImageState>;
   readonly #job: StreamJob;
   readonly #memory: LogMemory;
-  readonly #reservation: LogReservation;
+  readonly #booking: LogBooking;
   readonly #freePlace: () => void;
   readonly #consumedStepLength: number;
   /** Undefined if gaps are skipped. */
@@ -143,8 +143,8 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.#consumedStepLength = consumedStepLength(fields.log.metadata);
     this.#timeOfLastStateChangeNs = dependencies.clock.nanoTime();
     this.#state = new StateMachine<PublicationImageState>(`image-${fields.correlationId}`, ALLOWED, 'INIT');
-    const { log, flow: use, isSparse, logMemory: counter, correlationId, reservation } = fields;
-    this.#reservation = reservation;
+    const { log, flow: use, isSparse, logMemory: counter, correlationId, booking } = fields;
+    this.#booking = booking;
     this.#gapWatch = fields.isReliable ? new GapWatch(fields, dependencies.onError) : undefined;
     this.#freePlace = fields.freePlace;
     const discardAhead = (start: number, end: number): boolean => {
@@ -152,10 +152,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
       return true;
     };
     const { logMemories, onError, clock } = dependencies;
-    this.#memory = logMemories.add(
-      { log, use, isSparse, reservation, counter, discardAhead, onError },
-      clock.nanoTime(),
-    );
+    this.#memory = logMemories.add({ log, use, isSparse, booking, counter, discardAhead, onError }, clock.nanoTime());
   }
 
   get state(): PublicationImageState {
@@ -247,7 +244,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
 
   close(): void {
     this.#dependencies.logMemories.remove(this.#memory);
-    this.#reservation.close();
+    this.#booking.close();
     this.#job.close();
     this.#subscribers.closeAll();
     closeEach(this.#counters, this.#dependencies.onError);

@@ -22,9 +22,9 @@ import type { PublicationParams } from '../rules/publication-params.ts';
 import type { StreamPosition } from '../rules/stream-position.ts';
 import { closeEach } from './all-or-nothing.ts';
 import { unlinkSubscriptions } from './link-subscriptions.ts';
+import type { LogBooking } from './log-booking.ts';
 import type { LogMemory } from './log-memory.ts';
 import type { PublicationLogStream } from './log-parameters.ts';
-import type { LogReservation } from './log-reservation.ts';
 import type { PublisherFlow, PublisherFlowFields } from './publisher-flow.ts';
 import type { StreamDependencies } from './stream-dependencies.ts';
 import { StreamJob, type TrackedStream } from './stream-job.ts';
@@ -45,11 +45,8 @@ export interface PublicationFields extends PublicationLogStream {
   readonly log: MappedLog;
   /** Absent for IPC. */
   readonly stateIndex?: number;
-  /**
-   * The memory reservation of the log. It exists under a memory limit, or if a peer has asked for the publication. It
-   * is closed with the publication.
-   */
-  readonly reservation?: LogReservation | undefined;
+  /** Closed with the publication. */
+  readonly booking: LogBooking;
   /** Closed with the publication. */
   readonly counters: PublisherCounters;
 }
@@ -60,8 +57,14 @@ export interface PublisherCounters {
   readonly logMemory: AtomicCounter;
 }
 
-export function publisherFlowFields({ log, start, params, counters }: PublicationFields): PublisherFlowFields {
-  return { ...counters, log, initialTermId: start.initialTermId, windowLength: params.publicationWindowLength };
+export function publisherFlowFields({ log, start, params, counters, booking }: PublicationFields): PublisherFlowFields {
+  return {
+    ...counters,
+    log,
+    booking,
+    initialTermId: start.initialTermId,
+    windowLength: params.publicationWindowLength,
+  };
 }
 
 /** @source aeron-driver/IpcPublication, aeron-driver/NetworkPublication */
@@ -87,7 +90,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   readonly #state: StateMachine<PublicationState>;
   readonly #job: StreamJob;
   readonly #memory: LogMemory;
-  readonly #reservation: LogReservation | undefined;
+  readonly #booking: LogBooking;
   #refCount = 0;
   /** The number of publishers that do not signal their messages. */
   #silentCount = 0;
@@ -114,12 +117,10 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
       clock.nanoTime(),
     );
     this.start = fields.start;
-    this.#reservation = fields.reservation;
+    this.#booking = fields.booking;
     this.stateIndex = fields.stateIndex ?? -1;
     this.#job = new StreamJob(this, this.stateIndex, log.metadata, dependencies);
-    if (fields.reservation !== undefined) {
-      fields.reservation.onRoomChange = () => this.#job.wake();
-    }
+    fields.booking.onRoomChange = () => this.#job.wake();
     this.#counters = Object.values(fields.counters).filter((counter) => counter !== undefined);
     this.#state = new StateMachine<PublicationState>(`publication-${registrationId}`, ALLOWED, 'ACTIVE');
     this.#memory = dependencies.logMemories.add(
@@ -127,7 +128,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
         log,
         use: flow,
         isSparse: params.isSparse,
-        reservation: fields.reservation,
+        booking: fields.booking,
         counter: fields.counters.logMemory,
         discardAhead: (start, end) => this.#discardAhead(start, end),
         hold: (isHeld) => this.#hold(isHeld),
@@ -226,7 +227,8 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
         this.setConnected(hasConsumers);
       }
       const workCount = this.flow.update(hasConsumers);
-      if (workCount > 0) {
+      if (workCount > 0 || this.flow.hasEndedRequest) {
+        this.flow.hasEndedRequest = false;
         this.#job.window.signal();
       }
       return workCount;
@@ -268,7 +270,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   close(): void {
     const { registrationId, log } = this;
     this.dependencies.logMemories.remove(this.#memory);
-    this.#reservation?.close();
+    this.#booking.close();
     this.#job.close();
     this.subscribers.closeAll();
     closeEach(this.#counters, this.dependencies.onError);
@@ -343,6 +345,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   #countSilent(change: number): void {
     this.#silentCount += change;
     this.#job.data.isAnnounced = this.#silentCount === 0;
+    this.flow.hasForeignPublishers = this.#silentCount > 0;
   }
 
   #onRevoked(nowNs: number): void {

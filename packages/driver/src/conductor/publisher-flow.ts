@@ -10,9 +10,9 @@
 import { indexByPosition, ProducerPosition, scanTermBlock, TermCleaner } from '@aeron/codecs/internal';
 import { AeronError, type AtomicBuffer, type AtomicCounter, Int64Cell } from '@aeron/core/internal';
 import type { MappedLog } from '../resources/mapped-log.ts';
+import type { LogBooking } from './log-booking.ts';
 import type { LogUse } from './log-memory.ts';
-import type { LogReservation } from './log-reservation.ts';
-import { PublisherBooking } from './publisher-booking.ts';
+import { PublisherLead } from './publisher-lead.ts';
 import { SubscribedFlow } from './subscribed-flow.ts';
 
 /** The most bytes that one update zeroes, which takes about a millisecond. A consumer can pass half a term at once. */
@@ -26,12 +26,16 @@ export interface PublisherFlowFields {
   readonly publisherPosition: AtomicCounter;
   readonly publisherLimit: AtomicCounter;
   /** If it is present, the publisher limit stays within it. */
-  readonly reservation?: LogReservation | undefined;
+  readonly booking?: LogBooking | undefined;
 }
 
 /** @source aeron-driver/NetworkPublication, aeron-driver/IpcPublication (updatePublisherPositionAndLimit) */
 export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
   override readonly windowLength: number;
+  /** Whether a Java or C client may publish, which writes a long message without asking for its memory. */
+  hasForeignPublishers = false;
+  /** Set when a publisher's request for memory has ended. The caller must wake the publishers, and clear this. */
+  hasEndedRequest = false;
   protected readonly termLength: number;
   protected readonly producers: ProducerPosition;
   protected readonly limit = new Int64Cell();
@@ -40,15 +44,15 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
   private readonly terms: readonly AtomicBuffer[];
   private readonly publisherPosition: AtomicCounter;
   private readonly publisherLimit: AtomicCounter;
-  private readonly booking: PublisherBooking | undefined;
+  private readonly lead: PublisherLead | undefined;
   private isHeld = false;
   /** Whether the last call of `cleanBehind` has left a whole step or more. */
   protected isCleaning = false;
 
-  /** @param leadFraction the part of the recent traffic that a reservation books ahead of the publisher. */
+  /** @param leadFraction the part of the recent traffic that is booked ahead of the publisher. */
   constructor(fields: PublisherFlowFields, leadFraction: number) {
     super();
-    const { log, initialTermId, windowLength, publisherPosition, publisherLimit, reservation } = fields;
+    const { log, initialTermId, windowLength, publisherPosition, publisherLimit, booking } = fields;
     this.windowLength = windowLength;
     this.termLength = log.termLength;
     this.terms = log.terms;
@@ -60,25 +64,27 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
     this.cleaner = new TermCleaner('publication', log.terms, start);
     publisherPosition.set(start);
     publisherLimit.set(start);
-    this.booking = reservation && new PublisherBooking(reservation, start, windowLength, leadFraction);
+    this.lead = booking && new PublisherLead({ booking, log, position: start, windowLength, leadFraction });
   }
 
   /** Whether the log is being zeroed, or a moving stream waits for memory. Nobody signals the next step of either. */
   get needsPolling(): boolean {
-    const { booking } = this;
-    return this.isCleaning || (booking?.reservation.isShort === true && this.producers.value > booking.recentPosition);
+    const { lead } = this;
+    return this.isCleaning || (lead?.booking.isShort === true && this.producers.value > lead.recentPosition);
   }
 
   override get usableWindowLength(): number {
-    const { booking } = this;
-    return booking?.reservation.isShort
-      ? Math.max(this.limit.value - this.slowest, booking.minLength)
+    const { lead } = this;
+    return lead?.booking.isShort
+      ? Math.max(this.limit.value - this.slowest, lead.minLength - lead.mtuLength)
       : this.windowLength;
   }
 
   /** @cold Called at each timer tick, before `update`. */
   reviewBooking(nowNs: number): void {
-    this.booking?.onTick(this.samplePublisherPosition(), this.slowest, nowNs);
+    if (this.lead?.onTick(this.samplePublisherPosition(), this.slowest, nowNs) === true) {
+      this.hasEndedRequest = true;
+    }
   }
 
   /**
@@ -180,15 +186,19 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
    * @returns how far the publisher may be ahead of the slowest consumer.
    */
   protected bookWindow(): number {
-    const { booking } = this;
-    if (booking === undefined) {
+    const { lead } = this;
+    if (lead === undefined) {
       return this.windowLength;
     }
-    const { reservation } = booking;
-    if (this.producers.value + booking.leadLength > reservation.end || reservation.isShort) {
-      booking.extend(this.producers.value);
+    const { booking } = lead;
+    const isDue = this.producers.value + lead.length > booking.end || booking.isShort || lead.hasRequest;
+    if (isDue && lead.extend(this.producers.value, this.slowest)) {
+      this.hasEndedRequest = true;
     }
-    const end = reservation.isSuspended ? Math.min(this.producers.value, reservation.end) : reservation.end;
+    let end = booking.end - lead.mtuLength;
+    if (this.hasForeignPublishers && lead.hasLongMessages && booking.isInDebt) {
+      end = Math.min(end, this.producers.value);
+    }
     const window = Math.min(Math.max(end - this.slowest, 0), this.windowLength) | 0;
     if (end < this.limit.value) {
       this.setWindow(window);

@@ -149,7 +149,7 @@ export const cncSettings = settingsTable(
     performStorageChecks: boolean({
       property: 'aeron.perform.storage.checks',
       default: true,
-      doc: 'Checks for free disk space before a log buffer is created.',
+      doc: 'Keeps the logs within the free space of the file system and within a memory limit. Without that, a process crashes when it writes to a sparse log and the space has run out.',
     }),
     lowStorageWarningThreshold: size({
       property: 'aeron.low.file.store.warning.threshold',

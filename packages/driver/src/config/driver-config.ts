@@ -12,6 +12,7 @@ import {
   defaultAeronDirectory,
   fittingTermLength,
   type SpaceSource,
+  TERM_MIN_LENGTH,
 } from '@aeron/codecs/internal';
 import {
   type Files,
@@ -121,11 +122,11 @@ export function resolveDriverConfig(
   const given = resolveSettings(driverSettings, { ...sources, warn: () => undefined }, DRIVER_RULES);
   const aeronDirectoryName = files.canonical(given.aeronDirectoryName ?? defaultAeronDirectory(host));
   const properties = { ...sources.properties };
-  for (const fitted of fittedDefaults(files, aeronDirectoryName, given.termBufferSparseFile)) {
+  for (const fitted of fittedDefaults({ host, files }, aeronDirectoryName, given.termBufferSparseFile)) {
     properties[settingName(fitted.key)] ??= valueText(fitted);
   }
   if (given.termBufferSparseFile) {
-    // The logs of peers book their pages before writing them, so they can stay sparse even on a small file system.
+    // A peer chooses the length of its logs, so they stay sparse even where local logs are allocated whole.
     properties[settingName('peerSparseFile')] ??= 'true';
   }
   return Object.freeze({
@@ -138,15 +139,17 @@ export function resolveDriverConfig(
  * @returns one warning that lists the defaults that were changed to fit the file system or the memory limit, or an
  * empty list if none was changed.
  */
-export function smallSpaceWarnings(config: DriverConfig, files: SpaceSource): string[] {
+export function smallSpaceWarnings(config: DriverConfig, platform: FittingPlatform): string[] {
+  const { files } = platform;
   const directory = config.aeronDirectoryName;
-  const settings = fittedDefaults(files, directory, config.termBufferSparseFile)
+  const settings = fittedDefaults(platform, directory, config.termBufferSparseFile)
     .filter(({ key, value }) => config[key] === value)
     .map((fitted) => `${settingName(fitted.key)}=${valueText(fitted)}`);
   const limit = files.memoryLimit(directory);
+  const totalLength = files.totalSpace(directory);
   const cause =
-    limit === undefined
-      ? `the file system is small (size=${formatSize(files.totalSpace(directory))} directory=${directory})`
+    limit === undefined || totalLength < limit.allowedBytes
+      ? `the file system is small (size=${formatSize(totalLength)} directory=${directory})`
       : `the memory limit is low (memoryLimit=${formatSize(limit.limitBytes)})`;
   return settings.length === 0 ? [] : [`${cause}, so the driver uses ${settings.join(' ')}`];
 }
@@ -184,8 +187,13 @@ function settingName(key: keyof Resolved): string {
 
 // The defaults on a small file system, such as the 64 MiB of `/dev/shm` in a container, or under a memory limit.
 
-/** One setting, with the default value that it gets on a small file system. */
-export interface FittedDefault {
+interface FittingPlatform {
+  readonly host: Pick<Host, 'canFreePages'>;
+  readonly files: SpaceSource;
+}
+
+/** One setting, with the default value that it gets with little shared memory. */
+interface FittedDefault {
   readonly key:
     | 'publicationTermBufferLength'
     | 'ipcTermBufferLength'
@@ -196,55 +204,39 @@ export interface FittedDefault {
 }
 
 /**
- * The default length of the counter values on a small file system. It has room for 8,192 counters. The CnC file then
- * takes 11 MiB instead of 46 MiB.
+ * The defaults that take at most a fraction of the memory. With these terms, about three fast streams can keep all
+ * their pages. 768 MiB change nothing.
  */
-const COUNTER_VALUES_LENGTH = 2 ** 20;
-/** The threshold of the low-storage warning, in terms. The driver warns when there is room for two logs or fewer. */
-const WARNING_TERM_COUNT = 6;
+const TERM_FRACTION = 1 / 12;
+const COUNTER_VALUES_FRACTION = 1 / 96;
+const WARNING_FRACTION = 1 / 4;
+/** The least length of the counter values. It has room for 8,192 counters, and makes the CnC file 11 MiB long. */
+const MIN_COUNTER_VALUES_LENGTH = 2 ** 20;
+const KIB = 1024;
 
 /**
- * The settings that take at most a fraction of a memory limit. With these terms, about three fast streams can keep all
- * their pages. A limit of 2 GiB changes nothing.
+ * The defaults that differ from the usual ones. They depend only on the allowed space, and none shrinks when it grows.
+ * The counters grow in small steps, because a jump of the CnC file would leave less memory for the logs.
  */
-const FRACTIONS_OF_LIMIT = [
-  ['publicationTermBufferLength', 1 / 32],
-  ['ipcTermBufferLength', 1 / 32],
-  ['counterValuesBufferLength', 1 / 128],
-  ['lowStorageWarningThreshold', 1 / 8],
-] as const;
-
-function fittedDefaults(files: SpaceSource, directory: string, isSparse: boolean): readonly FittedDefault[] {
-  const limit = files.memoryLimit(directory);
-  if (limit === undefined || !isSparse || fittingTermLength(files.totalSpace(directory)) !== undefined) {
-    return smallSpaceDefaults(allowedSpace(files, directory));
-  }
+function fittedDefaults({ host, files }: FittingPlatform, directory: string, isSparse: boolean): FittedDefault[] {
+  const space = allowedSpace(files, directory);
   const usual = resolveSettings(driverSettings, {});
-  const limitBytes = 2 ** Math.floor(Math.log2(limit.limitBytes));
-  return FRACTIONS_OF_LIMIT.map(([key, fraction]) => ({
-    key,
-    value: Math.max(limitBytes * fraction, COUNTER_VALUES_LENGTH),
-  })).filter(({ key, value }) => value < usual[key]);
-}
-
-/**
- * Returns the default settings for a small file system of `totalSpace` bytes. The list is empty if the file system is
- * large enough for the usual defaults.
- */
-function smallSpaceDefaults(totalSpace: number): readonly FittedDefault[] {
-  const termLength = fittingTermLength(totalSpace);
-  if (termLength === undefined) {
-    return [];
-  }
-  return [
+  // A log that keeps all its pages is allocated at once, so that a lack of memory refuses it and does not stop it
+  // later.
+  const wholeTermLength = isSparse && host.canFreePages ? undefined : fittingTermLength(space);
+  const termLength = wholeTermLength ?? Math.max(2 ** Math.floor(Math.log2(space * TERM_FRACTION)), TERM_MIN_LENGTH);
+  const partOfSpace = (fraction: number): number => Math.floor((space * fraction) / KIB) * KIB;
+  const lengths = [
     { key: 'publicationTermBufferLength', value: termLength },
     { key: 'ipcTermBufferLength', value: termLength },
-    // Sparse logs are avoided, because a process that writes to a sparse log dies of SIGBUS when the file system is
-    // full.
-    { key: 'termBufferSparseFile', value: false },
-    { key: 'counterValuesBufferLength', value: COUNTER_VALUES_LENGTH },
-    { key: 'lowStorageWarningThreshold', value: WARNING_TERM_COUNT * termLength },
-  ];
+    {
+      key: 'counterValuesBufferLength',
+      value: Math.max(partOfSpace(COUNTER_VALUES_FRACTION), MIN_COUNTER_VALUES_LENGTH),
+    },
+    { key: 'lowStorageWarningThreshold', value: partOfSpace(WARNING_FRACTION) },
+  ] as const;
+  const shorter: FittedDefault[] = lengths.filter(({ key, value }) => value < usual[key]);
+  return wholeTermLength === undefined ? shorter : [...shorter, { key: 'termBufferSparseFile', value: false }];
 }
 
 /** The value as a user would write it. */

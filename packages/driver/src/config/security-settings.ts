@@ -86,13 +86,13 @@ export const peerSettings = settingsTable(
       default: '1g',
       min: '64k',
       max: '1g',
-      doc: 'Longest term of an image, and of a publication that a peer has asked for. A stream counts against `peerMaxStreams` once for each 128 MiB of its term.',
+      doc: 'Longest term of an image, and of a publication that a peer has asked for. A stream counts against `peerMaxStreams` once for each 16 MiB of its term.',
     }),
     peerMaxMemoryBytes: size({
       property: 'aeron.driver.peer.max.memory.bytes',
       isBasic: true,
       min: '1m',
-      doc: 'Shared memory that the logs of one peer may hold. Default: 1g, but at most a quarter of the file system or memory limit.',
+      doc: 'Shared memory that the logs of one peer may take, with their page tables. Default: 1g, but at most half of the memory budget.',
     }),
     peerMaxStreams: integer({
       property: 'aeron.driver.peer.max.streams',
@@ -106,7 +106,7 @@ export const peerSettings = settingsTable(
     }),
     peerSparseFile: boolean({
       property: 'aeron.driver.peer.sparse.file',
-      doc: 'Whether the logs of these streams are sparse. Default: as `termBufferSparseFile`, but a small file system does not change it.',
+      doc: 'Whether the logs of these streams are sparse. Default: as `termBufferSparseFile`, but little shared memory does not change it.',
     }),
   },
   'Limits for peers',

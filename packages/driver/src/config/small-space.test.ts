@@ -4,12 +4,19 @@ import { resolveDriverConfig, smallSpaceWarnings } from './driver-config.ts';
 
 const MIB = 2 ** 20;
 
-function resolve(mebibytes: number, sources: Parameters<typeof resolveDriverConfig>[0] = {}, limitMiB?: number) {
+function resolve(
+  mebibytes: number,
+  sources: Parameters<typeof resolveDriverConfig>[0] = {},
+  limitMiB?: number,
+  canFreePages = true,
+) {
   const world = new SimulatedWorld(1);
   world.host('h').disk.volumeOf('/dev/shm').capacity = mebibytes * MIB;
   world.host('h').disk.volumeOf('/dev/shm').memoryLimitBytes = limitMiB && limitMiB * MIB;
-  const config = resolveDriverConfig(sources, world.platform('h'));
-  return { config, warnings: smallSpaceWarnings(config, world.platform('h').files) };
+  const { host, files } = world.platform('h');
+  const platform = { host: { ...host, canFreePages }, files };
+  const config = resolveDriverConfig(sources, platform);
+  return { config, warnings: smallSpaceWarnings(config, platform) };
 }
 
 describe('defaults under a memory limit', () => {
@@ -31,13 +38,23 @@ describe('defaults under a memory limit', () => {
 
 describe('defaults on a small file system', () => {
   it.each([
-    [64, MIB, false, 1],
-    [1000, 8 * MIB, false, 1],
-    [1024, 64 * MIB, true, 0],
-  ])('fit %i MiB', (mebibytes, ipcTermBufferLength, termBufferSparseFile, warningCount) => {
-    const { config, warnings } = resolve(mebibytes);
-    expect(config).toMatchObject({ ipcTermBufferLength, termBufferSparseFile });
-    expect(warnings).toHaveLength(warningCount);
+    [64, true, 4 * MIB, true, 1],
+    [512, true, 32 * MIB, true, 1],
+    [768, true, 64 * MIB, true, 0],
+    [64, false, MIB, false, 1],
+    [1000, false, 8 * MIB, false, 1],
+    [1024, false, 64 * MIB, true, 0],
+  ])(
+    'fit %i MiB: canFreePages=%s',
+    (mebibytes, canFreePages, ipcTermBufferLength, termBufferSparseFile, warningCount) => {
+      const { config, warnings } = resolve(mebibytes, {}, undefined, canFreePages);
+      expect(config).toMatchObject({ ipcTermBufferLength, termBufferSparseFile });
+      expect(warnings).toHaveLength(warningCount);
+    },
+  );
+
+  it('are named after the file system if that is smaller than the part of a limit', () => {
+    expect(resolve(512, {}, 2048)).toEqual(resolve(512));
   });
 
   it('never replace what the user has set, even to the usual default', () => {
@@ -51,6 +68,6 @@ describe('defaults on a small file system', () => {
       publicationTermBufferLength: 16 * MIB,
       counterValuesBufferLength: 8 * MIB,
     });
-    expect(warnings).toEqual([expect.stringMatching(/uses aeron.ipc.term.buffer.length=1m aeron.low\S+=6m$/)]);
+    expect(warnings).toEqual([expect.stringMatching(/uses aeron.ipc.term.buffer.length=4m aeron.low\S+=16m$/)]);
   });
 });

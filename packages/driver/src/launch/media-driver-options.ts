@@ -120,7 +120,7 @@ export function planLaunch(options: MediaDriverOptions): LaunchPlan {
         ...clampWarnings,
         ...warnings,
         ...missingAgentNotices(driverEvents, sources, platform),
-        ...smallSpaceWarnings(config, platform.files),
+        ...smallSpaceWarnings(config, platform),
       ].map((text) => ['SETTING_NOT_APPLIED', text] as const),
       ...(isGuest
         ? [['THREAD_MODULE_MISSING', `the driver runs in this event loop, because ${BUNDLED}`] as const]

@@ -171,8 +171,8 @@ describe('the pages of an image', () => {
   it('are written only as far as they are reserved', () => {
     const harness = ReceiverHarness.connected();
     const frame = dataFrame(PAGE - 32, payloadOf(32, 1));
-    const receiveWithin = (reservedPosition: number): Uint8Array => {
-      harness.image.state.reservedPosition = reservedPosition;
+    const receiveWithin = (bookedPosition: number): Uint8Array => {
+      harness.image.state.bookedPosition = bookedPosition;
       harness.peer.send(frame);
       harness.run(1 * MS);
       return logBytes(harness.image, PAGE - 32, 64);

@@ -62,7 +62,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   readonly #packetEnd = new Int64Cell();
   readonly #highest = new Int64Cell();
   /** The reserved position, as it was last read. */
-  readonly #reservedPosition = new Int64Cell();
+  readonly #bookedPosition = new Int64Cell();
   /** Version of the conductor's state that was processed last. */
   #conductorChange: number;
   #lastPacketTimeNs = 0;
@@ -201,18 +201,18 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
         this.#trackConnection(datagram, this.endpoint.now); // a duplicate shows that its transport is alive
       }
     } else {
-      if (position + length > this.#reservedPosition.value) {
-        this.#readReservedPosition();
+      if (position + length > this.#bookedPosition.value) {
+        this.#readBookedPosition();
       }
       const connection = this.#onPacket(datagram);
       if (!connection.isAt(datagram.sourceAddress, datagram.sourcePort)) {
         // Data packets must reveal a new sender address too, because a busy stream sends no heartbeats.
         this.#followSender(connection, datagram);
       }
-      if (position + length <= this.#reservedPosition.value) {
+      if (position + length <= this.#bookedPosition.value) {
         this.#insert(datagram, termCount, termOffset);
       } else {
-        // Drop the packet. It becomes a gap, which is requested again once the memory reservation has been extended.
+        // Drop the packet. It becomes a gap, which is requested again once the memory booking has been extended.
         counters.flowControlOverRuns.incrementRelease();
         this.#isReportDue = true;
       }
@@ -232,12 +232,12 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     const termCount = (buffer.view.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET, true) - this.#initialTermId) | 0;
     const position = termCount * this.#termLength + buffer.view.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET, true);
     this.#dependencies.hwmPosition.getInto(this.#highest);
-    if (position + length > this.#reservedPosition.value) {
-      this.#readReservedPosition();
+    if (position + length > this.#bookedPosition.value) {
+      this.#readBookedPosition();
     }
     return (
       position === this.#highest.value &&
-      position + length <= Math.min(this.feedback.overRunThreshold, this.#reservedPosition.value) &&
+      position + length <= Math.min(this.feedback.overRunThreshold, this.#bookedPosition.value) &&
       this.#timestamp === undefined &&
       packetCover(buffer, offset, length, this.#termLength) === length
     );
@@ -351,8 +351,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   }
 
   /** @cold */
-  #readReservedPosition(): void {
-    this.#reservedPosition.value = this.#state.reservedPosition || Number.POSITIVE_INFINITY;
+  #readBookedPosition(): void {
+    this.#bookedPosition.value = this.#state.bookedPosition || Number.POSITIVE_INFINITY;
   }
 
   #isComplete(): boolean {

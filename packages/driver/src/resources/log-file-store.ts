@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Creates and deletes log buffer files. That can be slow for large files, so it runs in the native-resource agent. */
 
-import { computeLogLength, fittingTermLength, IMAGES_DIRECTORY, PUBLICATIONS_DIRECTORY } from '@aeron/codecs/internal';
+import { computeLogLength, IMAGES_DIRECTORY, PUBLICATIONS_DIRECTORY } from '@aeron/codecs/internal';
 import {
   AeronError,
   type ErrorHandler,
@@ -36,8 +36,6 @@ export class LogFileStore {
   readonly #files: Files;
   readonly #settings: LogFileSettings;
   readonly #onError: ErrorHandler;
-  /** Full lengths of the sparse logs, by path. */
-  readonly #sparseLengths = new Map<string, number>();
 
   constructor({ files }: Pick<Platform, 'files'>, settings: LogFileSettings, onError: ErrorHandler) {
     this.#files = files;
@@ -57,19 +55,11 @@ export class LogFileStore {
    * streams. If it fails or is abandoned, it leaves no file.
    *
    * @param isSparse if false, the file's disk space is reserved now.
-   * @param promisedLength the bytes of free space that must be left for other logs.
-   * @param isBooked whether the log will use only space that `promisedLength` already includes.
    * @throws AeronError STORAGE_SPACE, FILE_ACCESS.
    */
-  *create(
-    log: LogId,
-    termLength: number,
-    isSparse: boolean,
-    promisedLength = 0,
-    isBooked = false,
-  ): Generator<void, void> {
+  *create(log: LogId, termLength: number, isSparse: boolean): Generator<void, void> {
     const logLength = computeLogLength(termLength, this.#settings.filePageSize);
-    this.#checkStorage(isBooked ? 0 : logLength, promisedLength);
+    this.#warnOfLowSpace();
     const path = logFilePath(this.#settings.aeronDirectoryName, log);
     if (this.#files.kind(path) !== 'none') {
       throw new AeronError('FILE_ACCESS', `log buffer file already exists: path=${path}`);
@@ -79,7 +69,6 @@ export class LogFileStore {
     try {
       if (isSparse) {
         file.truncate(logLength);
-        this.#sparseLengths.set(path, isBooked ? 0 : logLength);
       } else {
         yield* allocateInSteps(file, logLength);
       }
@@ -94,9 +83,7 @@ export class LogFileStore {
 
   /** Deletes the file in the background, because freeing its pages takes long. */
   startDelete(log: LogId): FileSync {
-    const path = logFilePath(this.#settings.aeronDirectoryName, log);
-    this.#sparseLengths.delete(path);
-    return this.#files.startDelete(path);
+    return this.#files.startDelete(logFilePath(this.#settings.aeronDirectoryName, log));
   }
 
   exists(log: LogId): boolean {
@@ -112,16 +99,7 @@ export class LogFileStore {
     }
   }
 
-  /**
-   * The space to keep free for the existing sparse logs. On a small file system this is their full length, because they
-   * would soon fill it. On a larger one it is 0, so the space is overcommitted.
-   */
-  #promisedSpace(): number {
-    const isSmall = fittingTermLength(this.#files.totalSpace(this.#settings.aeronDirectoryName)) !== undefined;
-    return isSmall ? [...this.#sparseLengths.values()].reduce((sum, length) => sum + length, 0) : 0;
-  }
-
-  #checkStorage(logLength: number, promisedLength: number): void {
+  #warnOfLowSpace(): void {
     const {
       performStorageChecks,
       aeronDirectoryName: aeronDirectory,
@@ -130,17 +108,7 @@ export class LogFileStore {
     if (!performStorageChecks) {
       return;
     }
-    const usable = Math.max(
-      0,
-      this.#files.usableSpace(aeronDirectory) - Math.max(this.#promisedSpace(), promisedLength),
-    );
-    if (usable < logLength) {
-      throw new AeronError(
-        'STORAGE_SPACE',
-        `insufficient usable storage for new log of length=${logLength} usable=${usable} in ${aeronDirectory}: ` +
-          'use a smaller term-length, close unused publications and subscriptions, or increase the file system',
-      );
-    }
+    const usable = this.#files.usableSpace(aeronDirectory);
     if (usable <= threshold) {
       const limit = this.#files.memoryLimit(aeronDirectory);
       const cause = limit === undefined ? '' : ` with memoryLimit=${formatSize(limit.limitBytes)}`;

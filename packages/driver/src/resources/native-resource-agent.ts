@@ -148,9 +148,9 @@ export class NativeResourceAgent implements Agent {
   }
 
   *#createLog(command: Command<'create-log'>): Generator<void, void> {
-    const { requestId, log, termLength, isSparse, promisedLength, isBooked } = command;
+    const { requestId, log, termLength, isSparse } = command;
     try {
-      yield* this.#dependencies.store.create(log, termLength, isSparse, promisedLength, isBooked);
+      yield* this.#dependencies.store.create(log, termLength, isSparse);
       this.#answers.send({ kind: 'done', requestId });
     } catch (error) {
       this.#answers.send({ kind: 'failed', requestId, ...errorAnswer(error) });

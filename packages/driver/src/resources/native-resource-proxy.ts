@@ -56,19 +56,13 @@ export class NativeResourceProxy {
   /** Deletes files after the agent has ended. */
   readonly #store: LogFileStore;
   readonly #pending = new Map<number, Pending>();
-  readonly #promisedLength: () => number;
   #nextRequestId = 1;
   #isClosed = false;
 
-  /**
-   * @param promisedLength returns how many bytes of free space a new log must leave for the existing logs, which have
-   * released that space and may need it again.
-   */
-  constructor(resources: ProxyResources, queues: DriverQueues, promisedLength: () => number) {
+  constructor(resources: ProxyResources, queues: DriverQueues) {
     const { platform, config, systemCounters, onError } = resources;
     const failedOffers = systemCounters.get('NATIVE_RESOURCE_AGENT_PROXY_FAILS');
     this.#resources = resources;
-    this.#promisedLength = promisedLength;
     this.#outbox = new AgentOutbox(queues.proxy('to-native'), () => void failedOffers.incrementRelease());
     this.#answers = queues.inbox('from-native');
     this.#store = new LogFileStore(platform, config, onError);
@@ -90,18 +84,9 @@ export class NativeResourceProxy {
     return this.#answers.drain(this.#onAnswer, ANSWER_LIMIT);
   }
 
-  /** @param isBooked the log will take only space that was booked for it. */
-  newLog(log: LogId, termLength: number, isSparse: boolean, isBooked = false): LogRequest {
+  newLog(log: LogId, termLength: number, isSparse: boolean): LogRequest {
     return this.#request(
-      (requestId) => ({
-        kind: 'create-log',
-        requestId,
-        log,
-        termLength,
-        isSparse,
-        isBooked,
-        promisedLength: this.#promisedLength(),
-      }),
+      (requestId) => ({ kind: 'create-log', requestId, log, termLength, isSparse }),
       () => this.#map(log, termLength),
       log,
     );

@@ -32,7 +32,6 @@ const IDLE = { doWork: () => 0, close: () => undefined };
 function fixture({
   queueCapacity = 8,
   threshold = 0,
-  checks = true,
   capacity = 16 * 1024 * 1024,
   freeLimit = 1,
   hasOwnWork = false,
@@ -49,7 +48,6 @@ function fixture({
   };
   const options = {
     aeronDirectoryName: DIRECTORY,
-    performStorageChecks: checks,
     lowStorageWarningThreshold: threshold,
   };
   const config = resolveDriverConfig({ options }, platform);
@@ -80,7 +78,7 @@ function fixture({
     'nra',
   );
   const queues = { proxy: () => commands, inbox: () => answers } as Partial<DriverQueues> as DriverQueues;
-  const proxy = new NativeResourceProxy({ config, platform, systemCounters, onError }, queues, () => 0);
+  const proxy = new NativeResourceProxy({ config, platform, systemCounters, onError }, queues);
   agent.onStart();
   return { files: platform.files, disk: host.disk, errors, counts, systemCounters, agent, proxy };
 }
@@ -201,28 +199,12 @@ describe('native resources', () => {
 
   it('answer with STORAGE_SPACE if there is not enough disk space, and leave no file', () => {
     const driver = fixture({ capacity: LOG_LENGTH - 1 });
-    const request = driver.proxy.newLog(LOG, TERM_LENGTH, true);
+    const request = driver.proxy.newLog(LOG, TERM_LENGTH, false);
     driver.agent.doWork();
     const error = failure(request);
     expect(error.errorCode).toBe(ErrorCode.STORAGE_SPACE);
-    expect(error.message).toContain(`insufficient usable storage for new log of length=${LOG_LENGTH}`);
     expect(driver.files.kind(LOG_PATH)).toBe('none');
     expect(driver.systemCounters.get('BYTES_CURRENTLY_MAPPED').get()).toBe(0);
-  });
-
-  it('keep the space of sparse logs free on a small file system', () => {
-    const driver = fixture({ capacity: 2 * LOG_LENGTH - 1 });
-    create(driver);
-    const request = driver.proxy.newLog({ ...LOG, registrationId: LOG.registrationId + 1 }, TERM_LENGTH, true);
-    driver.agent.doWork();
-    expect(failure(request).errorCode).toBe(ErrorCode.STORAGE_SPACE);
-  });
-
-  it('answer with STORAGE_SPACE also without storage checks', () => {
-    const driver = fixture({ capacity: LOG_LENGTH - 1, checks: false });
-    const request = driver.proxy.newLog(LOG, TERM_LENGTH, false);
-    driver.agent.doWork();
-    expect(failure(request).errorCode).toBe(ErrorCode.STORAGE_SPACE);
   });
 
   it('warn if there is little free disk space', () => {

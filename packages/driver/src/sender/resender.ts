@@ -24,7 +24,7 @@ import { longDatagramsWarning, PATH_WARNING_INTERVAL_NS, SHORT_DATAGRAM_LENGTH }
 import type { SenderConfig } from '../config/agent-configs.ts';
 import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
 import type { ConductorOutbox } from '../shared/driver-queues.ts';
-import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
+import { GROUP_RESEND_LENGTH, type SharedPublicationState } from '../shared/shared-publication-state.ts';
 import type { DriverEvents } from '../status/driver-events.ts';
 import type { FlowControl } from '../strategies/flow-control.ts';
 import { MAX_OPEN_GAPS } from '../strategies/open-gaps.ts';
@@ -47,11 +47,6 @@ const REPAIRED_RANGE_NS = 2_000_000_000;
 
 /** How often the conductor is told the position below which no receiver needs the data any more. */
 const RESEND_START_INTERVAL_NS = 50_000_000;
-/**
- * A stream to a group keeps this many bytes for receivers that it does not know yet, such as one that merges a replay
- * with the live stream.
- */
-const GROUP_RESEND_LENGTH = 256 * 1024;
 
 export interface LossRepairOptions extends Omit<DataSenderOptions, 'maxSendsPerPass'> {
   readonly spec: SenderPublicationSpec;

@@ -258,10 +258,6 @@ export type NativeResourceCommand =
       readonly log: LogId;
       readonly termLength: number;
       readonly isSparse: boolean;
-      /** Whether the log will take only space that was booked for it. */
-      readonly isBooked?: boolean;
-      /** The bytes of free space that the new log must leave for other logs, which may need them later. */
-      readonly promisedLength: number;
     }
   | {
       readonly kind: 'resolve-channel';

@@ -11,7 +11,7 @@
  * Each half also has one change number for all of its fields. It is incremented after each write, so that the reader
  * checks a single number per duty cycle.
  *
- *   conductor writes: status message, loss, isSendingEos, rttRequest, reservation, state     receiver writes: the rest
+ *   conductor writes: status message, loss, isSendingEos, rttRequest, booking, state     receiver writes: the rest
  */
 import {
   type AtomicBuffer,
@@ -38,7 +38,7 @@ const IS_CLOSING_OFFSET = 48;
 const CONDUCTOR_CHANGE_OFFSET = 52;
 const GAP_TAIL_OFFSET = 56;
 const LAST_PACKET_TIME_OFFSET = 64;
-const RESERVED_POSITION_OFFSET = 72;
+const BOOKED_POSITION_OFFSET = 72;
 const RTT_OFFSET = 80;
 const RTT_CHANGE_OFFSET = 88;
 const IS_EOS_OFFSET = 92;
@@ -231,12 +231,12 @@ export class SharedImageState {
   }
 
   /** Writer: conductor. The receiver may write the log below this position. 0 if there is no such limit. */
-  get reservedPosition(): number {
-    return this.#buffer.getInt64Volatile(this.#start + RESERVED_POSITION_OFFSET);
+  get bookedPosition(): number {
+    return this.#buffer.getInt64Volatile(this.#start + BOOKED_POSITION_OFFSET);
   }
-  set reservedPosition(position: number) {
+  set bookedPosition(position: number) {
     cell.value = position;
-    storeInt64ReleaseCell(this.#buffer, (this.#start + RESERVED_POSITION_OFFSET) >> 3, cell);
+    storeInt64ReleaseCell(this.#buffer, (this.#start + BOOKED_POSITION_OFFSET) >> 3, cell);
   }
 
   /** Writer: receiver. The total length of the stream's received datagrams. Counting stops at `MAX_COUNTED_LENGTH`. */

@@ -7,6 +7,12 @@ import { type AtomicBuffer, type Int64Cell, storeInt64ReleaseCell } from '@aeron
 import type { StateSlot } from './state-table.ts';
 import { type StreamWakes, streamWakes } from './stream-wakes.ts';
 
+/**
+ * A stream to a group keeps this many bytes for receivers that it does not know yet, such as one that merges a replay
+ * with the live stream.
+ */
+export const GROUP_RESEND_LENGTH = 256 * 1024;
+
 const RECEIVERS_OFFSET = 0;
 const HAS_UNICAST_EOS_OFFSET = 4;
 const RESEND_START_POSITION_OFFSET = 8;

@@ -26,7 +26,7 @@ class Fixture {
   room = Number.POSITIVE_INFINITY;
   hwmPosition = 0;
   rebuildPosition = 0;
-  reservedPosition = Number.POSITIVE_INFINITY;
+  bookedPosition = Number.POSITIVE_INFINITY;
   readonly detector = new WindowLossDetector(new StaticDelayGenerator(DELAY_NS, RETRY_NS), {
     request: (...gap) => this.#ask('!', ...gap),
     requestAgain: (...gap) => this.#ask('', ...gap),
@@ -56,7 +56,7 @@ class Fixture {
   pass(nowNs: number): string[] {
     this.asked.length = 0;
     const { rebuildPosition } = this;
-    const hwmPosition = Math.min(this.hwmPosition, this.reservedPosition);
+    const hwmPosition = Math.min(this.hwmPosition, this.bookedPosition);
     const isCutShort = hwmPosition < this.hwmPosition;
     if (rebuildPosition >= hwmPosition) {
       this.detector.onComplete({ ns: nowNs });
@@ -277,15 +277,15 @@ describe('window loss detector', () => {
     expect(fixture.rebuildPosition).toBe(FRAME);
   });
 
-  it('does not divide a gap where the reservation ended, because that can be inside a frame', () => {
+  it('does not divide a gap where the booking ended, because that can be inside a frame', () => {
     const fixture = new Fixture();
     fixture.receive(0);
     fixture.hwmPosition = 6 * FRAME;
-    fixture.reservedPosition = 3.5 * FRAME;
+    fixture.bookedPosition = 3.5 * FRAME;
     fixture.pass(0);
     expect(fixture.pass(DELAY_NS)).toEqual(['!@1+2.5']);
     fixture.receive(1, 2);
-    fixture.reservedPosition = 100 * FRAME;
+    fixture.bookedPosition = 100 * FRAME;
     fixture.pass(2 * DELAY_NS);
     expect(fixture.pass(2 * LONG_NS)).toEqual(['!@3+3']);
   });

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Test fixtures for the flow class of each kind of stream. Each fixture has a log and counters, but no conductor. */
 import { AtomicBuffer, AtomicCounter } from '@aeron/core/internal';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { ImageFlow } from '../conductor/image-flow.ts';
 import { IpcFlow } from '../conductor/ipc-flow.ts';
+import type { LogBooking } from '../conductor/log-booking.ts';
+import { PeerBudgets } from '../conductor/peer-budgets.ts';
 import { PublicationFlow } from '../conductor/publication-flow.ts';
+import { resolveDriverConfig } from '../config/driver-config.ts';
 import { SharedImageState } from '../shared/shared-image-state.ts';
 import { SharedPublicationState } from '../shared/shared-publication-state.ts';
 import { createStateMemory, stateSlot } from '../shared/state-table.ts';
@@ -16,6 +20,16 @@ export const WINDOW = TERM_LENGTH / 2;
 export const FRAME = 1024;
 /** The initial term id of the image. */
 export const TERM_ID = 9;
+
+/** The booking of a log that is not sparse, which limits nothing. */
+export function wholeLogBooking(): LogBooking {
+  const platform = new SimulatedWorld(1).platform('host');
+  const counter = new AtomicCounter(AtomicBuffer.allocate(128), 0);
+  const config = resolveDriverConfig({}, platform);
+  const resources = { config, platform, limitCounters: () => counter, onError: () => undefined };
+  const wish = { termLength: TERM_LENGTH, isSparse: false, minWindowLength: WINDOW };
+  return new PeerBudgets(resources, platform.clock).admitLocal(wish);
+}
 
 export function ipcFlowFixture(start?: { initialTermId: number; termId: number; termOffset: number }) {
   const log = new IpcLog(start);

@@ -9,6 +9,7 @@ import { ELECTION_STATES, MODULE_STATES, ROLES } from '../../consensus/states.ts
 import type { LogDependencies } from '../log/log-dependencies.ts';
 import type { LogWatch } from '../log/log-watch.ts';
 import type { MemberInbox } from '../peers/member-inbox.ts';
+import { BlockedLogWatch } from './blocked-log.ts';
 import { PeerWatch } from './peer-watch.ts';
 
 /**
@@ -29,6 +30,7 @@ export class StatusDisplay {
   readonly #view: ConsensusView;
   readonly #inbox: MemberInbox;
   readonly #peers: PeerWatch;
+  readonly #blockedLog: BlockedLogWatch;
   /** The leader of the last term in which this member took part. */
   #leaderId = -1;
   #electionMs: () => number;
@@ -50,6 +52,7 @@ export class StatusDisplay {
     this.#view = view;
     this.#inbox = inbox;
     this.#peers = new PeerWatch(dependencies, view, inbox);
+    this.#blockedLog = new BlockedLogWatch(dependencies.config.leaderHeartbeatTimeoutNs / 2);
     this.#electionMs = dependencies.logger.startTimer();
     this.#timeoutCount = dependencies.counters.clientTimeouts.get();
     dependencies.counters.electionCount.increment(); // a member starts with an election
@@ -106,6 +109,8 @@ export class StatusDisplay {
     }
     const { electionState, problem } = this.#view;
     const failures = this.#failures;
+    const log = electionState === 'CLOSED' ? this.#dependencies.publisher.publication : undefined;
+    const blockage = this.#blockedLog.poll(log, nowNs);
     // A member that fails to handle messages hears nobody, and must not blame the others for that.
     if (
       failures !== undefined &&
@@ -114,6 +119,8 @@ export class StatusDisplay {
     ) {
       const text = `the member itself keeps failing; its error log has the stack: ${failures.message}`;
       this.#dependencies.readiness.report('consensus', 'MEMBER_FAILING', text);
+    } else if (problem === undefined && blockage !== undefined) {
+      this.#dependencies.readiness.report('consensus', 'LOG_STALLED', blockage);
     } else if (problem === undefined) {
       this.#dependencies.readiness.clear('consensus');
     } else {

@@ -169,8 +169,7 @@ export class NodeFiles implements Files {
   }
 
   memoryLimit(name: string): MemoryLimit | undefined {
-    const { isInMemory, totalBytes, freeBytes } = fileSystemOf(name);
-    return isInMemory ? memoryLimitOf(this.#readCgroup(), totalBytes, freeBytes) : undefined;
+    return fileSystemOf(name).isInMemory ? memoryLimitOf(this.#readCgroup()) : undefined;
   }
 
   canonical(name: string): string {

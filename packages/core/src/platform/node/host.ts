@@ -9,7 +9,7 @@ import { consoleLogger, errorRecord, passRecord, realTime, toError } from '@aero
 import type { Host, ThreadWatch } from '../platform.ts';
 import { cgroupMemory } from './cgroup.ts';
 import { loadOptionalModule } from './native/bind-koffi.ts';
-import { pageSize } from './native/native-memory.ts';
+import { canFreePages, pageSize } from './native/native-memory.ts';
 import { isBunOrDeno } from './native/runtime.ts';
 import { NodeThreadWatch } from './thread-watch.ts';
 import { runWithin } from './time-limit.ts';
@@ -43,6 +43,7 @@ export class NodeHost implements Host {
     (fs.statSync(SHARED_MEMORY_DIRECTORY, { bigint: true, throwIfNoEntry: false })?.isDirectory() ?? false);
   readonly environment: Readonly<Record<string, string | undefined>> = Object.freeze({ ...process.env });
   readonly pageSize = pageSize();
+  readonly canFreePages = canFreePages();
   readonly threadId = threadId();
   readonly pidNamespace = linkedNumber('/proc/self/ns/pid', /\[(\d+)\]$/);
 

@@ -125,8 +125,7 @@ export class SimulatedFiles implements Files {
   }
 
   memoryLimit(path: string): MemoryLimit | undefined {
-    const { cgroup, capacity, free } = this.#disk.volumeOf(canonicalPath(path));
-    return memoryLimitOf(cgroup, capacity, free);
+    return memoryLimitOf(this.#disk.volumeOf(canonicalPath(path)).cgroup);
   }
 
   totalSpace(path: string): number {

@@ -103,6 +103,7 @@ export class SimulatedPlatform implements Platform {
       temporaryDirectory: '/tmp',
       operatingSystem: 'linux',
       hasSharedMemoryDirectory: true,
+      canFreePages: true,
       environment: options.environment ?? {},
       pageSize: SIMULATED_PAGE_SIZE,
       threadId: owner.pid,

@@ -49,6 +49,11 @@ export function pageSize(): number {
   return native instanceof Error ? FALLBACK_PAGE_SIZE : native.pageSize();
 }
 
+export function canFreePages(): boolean {
+  const native = nativeMemory();
+  return !(native instanceof Error) && native.discard !== undefined;
+}
+
 function load(): NativeMemory | Error {
   if (process.platform === 'win32') {
     const calls = win32();
@@ -114,7 +119,7 @@ function bind(koffi: Koffi): NativeMemory {
       const flags = MAP_PRIVATE | replaceFlags | noReserve;
       return replaceFlags !== 0 && !isFailed(mmap(memory, length, PROTECTION_READ | PROTECTION_WRITE, flags, -1, 0));
     },
-    discard: (memory, length) => canDiscard && madvise(memory, length, MADV_REMOVE) === 0,
+    ...(canDiscard && { discard: (memory, length) => madvise(memory, length, MADV_REMOVE) === 0 }),
     sync: (address, length) => msync(address, length, syncFlag) === 0,
     reserve: (descriptor, offset, length) => {
       if (fallocate === undefined) {

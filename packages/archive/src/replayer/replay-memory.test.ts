@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+import { LogBuffers, SharedBooking } from '@aeron/codecs/internal';
+import { AeronArchive } from '../client/aeron-archive.ts';
+import { ArchiveClient } from '../client/archive-client.ts';
+import { AERON_DIRECTORY, ArchiveStage } from '../testing/archive-stage.ts';
+
+const MESSAGE_COUNT = 100;
+const STREAM_ID = 1001;
+
+it('a replay writes no block beyond the memory that its driver has booked', async () => {
+  const stage = await ArchiveStage.open({ segmentFileLength: '4m' });
+  const aeron = stage.connect();
+  const archive = await stage.settle(ArchiveClient.connect({ aeron }));
+  const lowLevel = await stage.settle(AeronArchive.connect({ aeron }));
+  const recorded = await stage.settle(archive.addRecordedPublication('aeron:ipc?term-length=4m', STREAM_ID));
+  const { recordingId } = recorded.recording;
+  let position = 0;
+  for (let count = 0; count < MESSAGE_COUNT; count++) {
+    position = await stage.settle(recorded.publication.offerAsync(new Uint8Array(10_000)));
+  }
+  await stage.settle(archive.awaitRecorded(recordingId, position));
+  const volume = stage.host.disk.volumeOf(AERON_DIRECTORY);
+  volume.capacity = volume.used + 4 * 1024 * 1024;
+  const { files, mapper } = stage.platform();
+  const folder = `${AERON_DIRECTORY}/publications`;
+  const before = files.list(folder);
+
+  const subscription = await stage.settle(aeron.addSubscription('aeron:ipc', STREAM_ID + 1));
+  await stage.settle(lowLevel.startReplay(recordingId, 'aeron:ipc?sparse=true', STREAM_ID + 1));
+  await stage.until(() => subscription.isConnected);
+  const log = LogBuffers.map(mapper, `${folder}/${files.list(folder).find((name) => !before.includes(name))}`);
+  const booking = new SharedBooking(log.metadata);
+  const term = log.terms[0]?.bytes as Uint8Array;
+  const isDone = (): boolean => {
+    const end = booking.roomLength(new Float64Array(1));
+    expect(term.subarray(end, end + 4096).some((byte) => byte !== 0)).toBe(false);
+    subscription.poll(() => undefined, 20);
+    return subscription.images[0]?.position === position;
+  };
+  expect(booking.isLimiting).toBe(true);
+  await stage.until(isDone);
+});

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Decides whether a publisher may write: a message must begin below the publisher limit, and end within the memory that
+ * the driver has booked. A publisher that is refused wakes the driver's conductor, which may have to book more. Nothing
+ * else would tell the conductor how far the publisher of an IPC stream is.
+ *
+ * @hot
+ */
+import type { WaitQueue } from '@aeron/core/internal';
+import { framedLength, type PublicationLog } from './publication-log.ts';
+import { SharedBooking } from './shared-booking.ts';
+
+export class PublisherLimit {
+  /**
+   * The caller stores the publisher limit in element 0, and its own position in element 0 of `position`. They are
+   * arrays, because V8 would allocate a large number that passes a call.
+   */
+  readonly value = new Float64Array(1);
+  readonly position = new Float64Array(1);
+  readonly booking: SharedBooking;
+  readonly #log: PublicationLog;
+  readonly #conductor: WaitQueue;
+  readonly #signalledLimit = new Float64Array(1);
+
+  constructor(log: PublicationLog, conductor: WaitQueue) {
+    this.booking = new SharedBooking(log.metadata);
+    this.#log = log;
+    this.#conductor = conductor;
+  }
+
+  /**
+   * Whether a message may be appended now. One frame always fits, because the driver books that much beyond the limit.
+   *
+   * @param maxLength a longer message needs no memory, because the append will refuse it.
+   */
+  admits(length: number, maxLength: number): boolean {
+    if ((this.position[0] as number) >= (this.value[0] as number)) {
+      this.#onReached();
+      return false;
+    }
+    const log = this.#log;
+    const isLong = length > log.maxPayloadLength && length <= maxLength;
+    return !isLong || this.#isBooked(Math.min(framedLength(log, length), log.termLength) | 0);
+  }
+
+  #isBooked(length: number): boolean {
+    const roomLength = this.booking.roomLength(this.position);
+    if (length <= roomLength) {
+      if (roomLength < 2 * length) {
+        this.#conductor.signal(); // another such message would not fit
+      }
+      return true;
+    }
+    if (this.booking.request(length)) {
+      this.#conductor.signal();
+    }
+    return false;
+  }
+
+  /** This signals once for each limit, because a publisher may retry without a pause. */
+  #onReached(): void {
+    if (this.#signalledLimit[0] !== this.value[0]) {
+      this.#signalledLimit[0] = this.value[0] as number;
+      this.#conductor.signal();
+    }
+  }
+}
