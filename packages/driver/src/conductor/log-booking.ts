@@ -83,7 +83,7 @@ export class LogBooking {
   /** The used bytes of the terms. */
   #usedLength: number;
   #pageTablesLength: number;
-  /** The end of the last message for which more memory was booked. */
+  /** The end of the last message for which more memory was booked, until the next call of `shorten`. */
   #messageEnd = 0;
   #charged = NO_MEMORY;
   #firstPosition = 0;
@@ -129,7 +129,7 @@ export class LogBooking {
 
   get #requestedLength(): number {
     const unusedLength = this.#length - this.#usedLength;
-    return Math.max(Math.min(Math.min(this.#messageEnd, this.end) - this.#start - this.#usedLength, unusedLength), 0);
+    return Math.max(Math.min(this.#messageEnd - this.#start - this.#usedLength, unusedLength), 0);
   }
 
   /** Books the least window, or the whole log if it is not sparse. The caller has checked that it fits. */
@@ -187,6 +187,8 @@ export class LogBooking {
 
   /** Moves the end back to `position`. The caller must lower the publisher limit, and `settle` frees the memory. */
   shorten(position: number): void {
+    // Its publisher may have given the message up, and then it must not hold up the requests of others.
+    this.#messageEnd = 0;
     if (this.end !== Number.POSITIVE_INFINITY) {
       this.end = Math.min(this.end, this.#pageUp(position));
     }

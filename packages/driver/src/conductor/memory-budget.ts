@@ -58,8 +58,8 @@ export interface MemoryLengths {
 type Resources = Pick<DriverResources, 'config' | 'platform'>;
 
 export class MemoryBudget {
-  /** The length of the budget if no other program takes shared memory. */
-  readonly maxLength: number;
+  /** The length of the budget if nothing else takes shared memory. A file system or a limit can change its size. */
+  maxLength: number;
   logCount = 0;
   readonly #resources: Resources;
   readonly #clock: Pick<Clock, 'nanoTime'>;
@@ -152,7 +152,8 @@ export class MemoryBudget {
     this.#bookedSinceMeasurement = 0;
     if (config.performStorageChecks) {
       const freeLength = platform.files.usableSpace(config.aeronDirectoryName);
-      this.#length = Math.min(this.#allowedLength(), this.#total.used + freeLength);
+      this.maxLength = this.#allowedLength();
+      this.#length = Math.min(this.maxLength, this.#total.used + freeLength);
     }
   }
 
