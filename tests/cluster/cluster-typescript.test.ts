@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `aeron-cluster` loads TypeScript that Node can't load, and says why a module fails. */
-import { chmodSync, chownSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, chownSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { itUnless, NOT_ROOT } from '../support/skips.ts';
@@ -75,6 +75,21 @@ itUnless(NOT_ROOT)('refuses a tsconfig that another user has put into a public f
   chmodSync(nodes.folder, 0o1777);
   chownSync(join(nodes.folder, 'tsconfig.json'), 65_534, 65_534);
   expect((await nodes.spawn(0).ended).stderr).toMatch(/tsconfig\.json of another user.*path=.*tsconfig\.json/);
+});
+
+it.each([true, false])('uses no tsconfig above an imported file: hasOwnTsconfig=%s', async (hasOwnTsconfig) => {
+  await using nodes = await planWith("import './lib/helper.ts';");
+  const save = (name: string, text: string): void => writeFileSync(join(nodes.folder, name), text);
+  save(
+    'lib/helper.ts',
+    "import { AtomicBuffer } from '@aeron/core';\nthrow new Error('the real import: ' + typeof AtomicBuffer);",
+  );
+  save('lib/planted.ts', "export const AtomicBuffer = 0;\nthrow new Error('the planted import');");
+  save('lib/tsconfig.json', JSON.stringify({ compilerOptions: { paths: { '@aeron/core': ['./planted.ts'] } } }));
+  if (!hasOwnTsconfig) {
+    rmSync(join(nodes.folder, 'tsconfig.json'));
+  }
+  expect((await nodes.spawn(0).ended).stderr).toContain('the real import');
 });
 
 it.each([

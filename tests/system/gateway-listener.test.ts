@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Tokens and hostile peers, at a listener whose relay only sends each frame back. */
+
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -8,6 +9,7 @@ import { type AddressInfo, connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect as connectSecurely } from 'node:tls';
+import { ComponentLogger, loggerOf } from '@aeron/core/internal';
 import {
   decodeControlFrame,
   encodeControlFrame,
@@ -43,6 +45,11 @@ function write(name: string, text: string): string {
 async function start(options: GatewayOptions = {}, member: Partial<Parameters<typeof planGateway>[1]> = {}) {
   const sessions = new Set<Parameters<Entrance['accept']>[1]>();
   const errors: string[] = [];
+  const records: string[] = [];
+  const logger = new ComponentLogger(
+    'gateway',
+    loggerOf(({ code, message }) => records.push(`${code} ${message}`)),
+  );
   const entrance: Entrance & { obstacle: string | undefined } = {
     obstacle: undefined,
     accept(_, peer) {
@@ -51,7 +58,7 @@ async function start(options: GatewayOptions = {}, member: Partial<Parameters<ty
     },
   };
   const plan = planGateway(options, { defaultPort: 0, hasAuthenticator: false, rules: NO_RULES, ...member });
-  const { url, close } = await listen(plan, entrance, ({ message }) => errors.push(message));
+  const { url, close } = await listen(plan, entrance, ({ message }) => errors.push(message), logger);
   const port = Number(new URL(url).port);
   closers.push(close);
   const dial = async (more?: ClientOptions) => {
@@ -81,7 +88,7 @@ async function start(options: GatewayOptions = {}, member: Partial<Parameters<ty
     socket.write(text);
     return socket;
   };
-  return { url, port, close, entrance, sessions, errors, dial, open, raw, page: `${url}/openapi.json` };
+  return { url, port, close, entrance, sessions, errors, records, dial, open, raw, page: `${url}/openapi.json` };
 }
 
 async function newProvider() {
@@ -157,7 +164,7 @@ describe('tokens', () => {
   it('that are forged, expired or of the wrong kind open no session', async () => {
     const [own, foreign] = [await newProvider(), await newProvider()];
     const unusable = [newKey('node', 'member'), newKey('copy', 'replica'), newKey('member'), newKey('far 10.1.1.1')];
-    const { open, page, sessions, errors } = await start({
+    const { open, page, sessions, errors, records } = await start({
       peersFile: write('unusable', [shop, eve, ...unusable].map(({ line }) => line).join('')),
       provider: providerAt(write('jwks', own.keys)),
     });
@@ -192,6 +199,7 @@ describe('tokens', () => {
     );
     expect((await http(`${page}?access_token=${shop.token}`)).status).toBe(401);
     expect([sessions.size, errors]).toEqual([0, []]);
+    expect(await until(() => records[0], 'a summary')).toMatch(/^TOKENS_REFUSED .* count=\d+ .*\n\d+ from 127/);
     expect((await open(await own.sign())).first).toMatchObject({ caller: 'user:shop' });
   });
 

@@ -12,6 +12,7 @@ export * from './values/loopback.ts';
 export * from './values/names.ts';
 export * from './values/nearest-name.ts';
 export * from './values/node-module.ts';
+export * from './values/printable.ts';
 export * from './values/quantities.ts';
 export * from './values/replicated-hashes.ts';
 export * from './values/second-copy.ts';

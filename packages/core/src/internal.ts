@@ -47,6 +47,8 @@ export {
   PendingCalls,
   PendingRequests,
   passRecord,
+  printable,
+  printableLines,
   putBatchHeader,
   type RequestKey,
   type RequestLimits,
@@ -104,6 +106,7 @@ export * from './counters/counters-manager.ts';
 export * from './counters/distinct-error-log.ts';
 export * from './counters/guarded-counter.ts';
 export * from './index.ts';
+export * from './log/caller-records.ts';
 export * from './log/component-logger.ts';
 export * from './log/standard-logger.ts';
 export * from './mark-file/claim-mark-file.ts';
@@ -119,7 +122,7 @@ export { expectDebugger } from './platform/node/host.ts';
 export { preferArenas } from './platform/node/mapping/arenas.ts';
 export * from './platform/node/mapping/choose-mapper.ts';
 export * from './platform/node/native/bind-koffi.ts';
-export { refuseForeignFileAbove } from './platform/node/native/file-access.ts';
+export { findOwnFileAbove } from './platform/node/native/file-access.ts';
 export * from './platform/node/native/runtime.ts';
 export * from './platform/node/native/trim-malloc.ts';
 export * from './platform/node/node-platform.ts';

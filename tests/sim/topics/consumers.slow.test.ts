@@ -294,3 +294,30 @@ it('passes on the name of an instance that has ended together with the leader, i
     }
     await waiting.stop();
   }));
+
+it('logs each change of rights and each deleted topic, and nothing that is refused or changes nothing', () => {
+  const lines: string[] = [];
+  return run(
+    async ({ client, connect }) => {
+      await client.admin.grant('ann', ['create', 'read'], 'pay');
+      const ann = await connect(as('ann'));
+      await expect(ann.admin.grant('ann', ['manage'], '*')).rejects.toMatchObject({ code: 'FORBIDDEN' });
+      const own = await ann.topic('pay', { access: { read: ['bob'] } });
+      await ann.topic('pay', { access: { read: ['bob'] } });
+      await own.configure({ maxAge: '1h' });
+      await own.configure({ access: { read: [] } });
+      await own.delete();
+      await client.admin.revoke('ann', ['read'], 'pay');
+      await client.admin.removeCaller('ann');
+      expect(lines.flatMap((line) => / (by=.* \[(?:RIGHTS_CHANGED|TOPIC_DELETED)\])/.exec(line)?.[1] ?? [])).toEqual([
+        'by=member caller=ann rights=create,read topics=pay [RIGHTS_CHANGED]',
+        'by=ann topic=pay access={"read":["bob"]} [RIGHTS_CHANGED]',
+        'by=ann topic=pay access={"read":[]} [RIGHTS_CHANGED]',
+        'by=ann topic=pay [TOPIC_DELETED]',
+        'by=member caller=ann rights=read topics=pay [RIGHTS_CHANGED]',
+        'by=member caller=ann heir=null grantCount=1 topicCount=0 [RIGHTS_CHANGED]',
+      ]);
+    },
+    { ...as('member'), nodes: 1, module: () => ({ authenticator: authenticator() }), log: (line) => lines.push(line) },
+  );
+});

@@ -10,12 +10,12 @@ import {
   formatVersion,
   type LogEventRow,
 } from '@aeron/codecs/internal';
-import { hexDump } from '@aeron/core/internal';
+import { hexDump, printable } from '@aeron/core/internal';
 import { fieldOf, type LogEvent, type LogValue } from '../decode/log-event.ts';
 import { commandText } from './command-text.ts';
 import { frameText } from './frame-text.ts';
 import type { LineFormat } from './line-format.ts';
-import { bare, bits, classicAddress, quoted, timestamp } from './plain-text.ts';
+import { bits, classicAddress, quoted, timestamp } from './plain-text.ts';
 import { sbeText } from './sbe-text.ts';
 
 const INT32_BITS = 32n;
@@ -106,7 +106,7 @@ export class ClassicText implements LineFormat {
       case 'number':
         return numberText(value.value, form);
       default:
-        return bare(String(value.value));
+        return printable(String(value.value));
     }
   }
 }
@@ -127,7 +127,7 @@ function numberText(value: number | bigint, form: string): string {
 }
 
 function namesAndValues({ fields }: LogEvent): string {
-  return fields.map(({ name, value }) => `${name}=${bare(String(value.value))}`).join(' ');
+  return fields.map(({ name, value }) => `${name}=${printable(String(value.value))}`).join(' ');
 }
 
 /** Computes the captured and the original length that the event would have in Java Aeron up to 1.52. */

@@ -13,8 +13,8 @@ import {
   REMOVE_PUBLICATION_FLAGS_OFFSET,
   TERMINATE_DRIVER_TOKEN_LENGTH_OFFSET,
 } from '@aeron/codecs/internal';
-import { AtomicBuffer, hexDump } from '@aeron/core/internal';
-import { bare, CUT } from './plain-text.ts';
+import { AtomicBuffer, hexDump, printable } from '@aeron/core/internal';
+import { CUT } from './plain-text.ts';
 
 const REVOKE_LENGTH = REMOVE_PUBLICATION_FLAGS_OFFSET + 8;
 const CLIENT = 'clientId correlationId';
@@ -66,7 +66,7 @@ export function commandText(event: string, bytes: Uint8Array, isContentShown: bo
   }
   const text = line.split(' ').map((key) => {
     const [label = key, field = label] = key.split('=');
-    return `${label}=${bare(String(fields[field]))}`;
+    return `${label}=${printable(String(fields[field]))}`;
   });
   if (event === 'CMD_IN_REMOVE_PUBLICATION' && bytes.length >= REVOKE_LENGTH) {
     text.push(`revoke=${fields['revokeFlag']}`);

@@ -14,8 +14,8 @@ import {
   frameByType,
   resolutionEntryFlyweight,
 } from '@aeron/codecs/internal';
-import { AtomicBuffer, hexDump } from '@aeron/core/internal';
-import { bare, bits, CUT, modernAddress, quoted } from './plain-text.ts';
+import { AtomicBuffer, hexDump, printable } from '@aeron/core/internal';
+import { bits, CUT, modernAddress, quoted } from './plain-text.ts';
 
 const DATA_HEADER_LENGTH = 32;
 
@@ -116,7 +116,7 @@ function resolutionText(buffer: AtomicBuffer): string {
     if (entry.wrap(buffer, at).validate(left) !== undefined) {
       return `${text} ${CUT} ${left} bytes left`;
     }
-    text += ` [resType=${entry.resolutionType} flags=${bits(entry.flags)} port=${entry.udpPort} ageInMs=${entry.ageInMs} address=${modernAddress(entry.address)} name=${bare(entry.hostName)}]`;
+    text += ` [resType=${entry.resolutionType} flags=${bits(entry.flags)} port=${entry.udpPort} ageInMs=${entry.ageInMs} address=${modernAddress(entry.address)} name=${printable(entry.hostName)}]`;
     at += Math.max(entry.encodedLength, 1);
   }
   return text;

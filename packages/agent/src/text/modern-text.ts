@@ -6,12 +6,12 @@
  * @source aeron-client/PrintLoggerEventCallback
  */
 
-import { hexDump } from '@aeron/core/internal';
+import { hexDump, printable } from '@aeron/core/internal';
 import type { LogEvent, LogValue } from '../decode/log-event.ts';
 import { commandText } from './command-text.ts';
 import { frameText } from './frame-text.ts';
 import type { LineFormat } from './line-format.ts';
-import { bare, modernAddress, quoted, timestamp } from './plain-text.ts';
+import { modernAddress, quoted, timestamp } from './plain-text.ts';
 import { sbeText } from './sbe-text.ts';
 
 export class ModernText implements LineFormat {
@@ -42,7 +42,7 @@ export class ModernText implements LineFormat {
       case 'text':
         return quoted(String(value.value));
       case 'enum':
-        return bare(String(value.value));
+        return printable(String(value.value));
       case 'address':
         return value.value === null ? '"null"' : modernAddress(value.value);
       case 'frame':

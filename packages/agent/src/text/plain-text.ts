@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Building blocks of log text. Escapes external input, so that it can't end a quoted text or start a new line. */
 import { formatFullIpv6, formatIpAddress } from '@aeron/codecs/internal';
-import { NS_PER_SECOND } from '@aeron/core/internal';
+import { NS_PER_SECOND, printable } from '@aeron/core/internal';
 
 /** The text that is printed in place of the missing part of a truncated record. */
 export const CUT = '...';
-
-const ESCAPES: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t', '"': '\\"', '\\': '\\\\' };
 
 /** Formats a time as `[seconds.nnnnnnnnn]`. */
 export function timestamp(timeNs: number): string {
@@ -14,20 +12,9 @@ export function timestamp(timeNs: number): string {
   return `[${seconds}.${String(timeNs - seconds * NS_PER_SECOND).padStart(9, '0')}]`;
 }
 
-/** Escapes the control characters of a text that is printed without quotes. */
-export function bare(text: string): string {
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: matches the characters to escape
-  return text.replace(/[\x00-\x1f\x7f]/g, escaped);
-}
-
 /** Quotes a text, and escapes its quotes, backslashes and control characters. */
 export function quoted(text: string): string {
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: matches the characters to escape
-  return `"${text.replace(/[\x00-\x1f\x7f"\\]/g, escaped)}"`;
-}
-
-function escaped(character: string): string {
-  return ESCAPES[character] ?? `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`;
+  return printable(JSON.stringify(text));
 }
 
 /** Formats the low eight bits, most significant first. */

@@ -7,8 +7,8 @@
  */
 import { ARCHIVE_SCHEMA, ControlResponseCode, RecordingSignal, SourceLocation } from '@aeron/codecs/internal-archive';
 import type { SbeFlyweight } from '@aeron/codecs/sbe';
-import { AtomicBuffer } from '@aeron/core/internal';
-import { bare, CUT } from './plain-text.ts';
+import { AtomicBuffer, printable } from '@aeron/core/internal';
+import { CUT } from './plain-text.ts';
 
 const HEADER_LENGTH = 8;
 const REQUEST = 'controlSessionId correlationId';
@@ -51,7 +51,7 @@ export function sbeText(bytes: Uint8Array): string {
   if (message !== undefined) {
     const { name, fields } = message;
     const keys = KEYS[name]?.split(' ') ?? Object.keys(fields);
-    return keys.map((key) => `${key}=${bare(String(fields[key]))}`).join(' ');
+    return keys.map((key) => `${key}=${printable(String(fields[key]))}`).join(' ');
   }
   if (bytes.length < HEADER_LENGTH || headerOf(bytes).schemaId === ARCHIVE_SCHEMA.id) {
     return CUT;

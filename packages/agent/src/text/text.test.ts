@@ -143,8 +143,8 @@ describe('log lines', () => {
       streamId: 2,
       channel: 'a" b="1\n[0.0] DRIVER: FAKE\\\u0007',
     });
-    expect(newer).toContain('channel="a\\" b=\\"1\\n[0.0] DRIVER: FAKE\\\\\\x07"');
-    expect(older).toContain('channel=a" b="1\\n[0.0] DRIVER: FAKE\\\\x07');
+    expect(newer).toContain('channel="a\\" b=\\"1\\n[0.0] DRIVER: FAKE\\\\\\u0007"');
+    expect(older).toContain('channel=a" b="1\\u000a[0.0] DRIVER: FAKE\\\\u0007');
     expect([newer, older].join('').includes('\n')).toBe(false);
   });
 

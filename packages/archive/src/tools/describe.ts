@@ -3,7 +3,7 @@
 
 import { CncFile, cncFilePath } from '@aeron/codecs/internal';
 import { ARCHIVE_MARK_SCHEMA, ARCHIVE_SCHEMA, RecordingState } from '@aeron/codecs/internal-archive';
-import { distinctErrors, formatErrorLog } from '@aeron/core/internal';
+import { distinctErrors, formatErrorLog, printable } from '@aeron/core/internal';
 import { NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { findStopPosition } from '../storage/recording-end.ts';
 import { type CatalogView, findRecording, readCatalog } from './catalog-view.ts';
@@ -135,7 +135,7 @@ export function sbeText(row: SbeTextRow, fields: object): string {
   const { name, templateId, schemaId, schemaVersion, blockLength } = row;
   const ids = `sbeTemplateId=${templateId}|sbeSchemaId=${schemaId}|sbeSchemaVersion=${schemaVersion}`;
   const values = Object.entries(fields).map(
-    ([key, value]) => `${key}=${typeof value === 'string' ? `'${value}'` : value}`,
+    ([key, value]) => `${key}=${typeof value === 'string' ? `'${printable(value)}'` : value}`,
   );
   return `[${name}](${ids}|sbeBlockLength=${blockLength}):${values.join('|')}`;
 }

@@ -9,7 +9,7 @@ import {
   DATA_HEADER_FLAGS_OFFSET,
 } from '@aeron/codecs/internal';
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
-import { AeronError, hexDump } from '@aeron/core/internal';
+import { AeronError, hexDump, printable } from '@aeron/core/internal';
 import { FrameCursor } from '../storage/frame-cursor.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { type EntryInfo, readCatalog } from './catalog-view.ts';
@@ -82,7 +82,7 @@ function printHeading(call: ArchiveToolCall, recording: RecordingDescriptor, ent
     '',
     '',
     `Recording ${recording.recordingId}`,
-    `  channel: ${recording.strippedChannel}`,
+    `  channel: ${printable(recording.strippedChannel)}`,
     `  streamId: ${recording.streamId}`,
     `  stream length: ${streamLengthOf(recording)}`,
     `[RecordingDescriptorHeader](${ids}):length=${entry.length}|state=${state}|checksum=${entry.checksum}|reserved=0`,

@@ -49,4 +49,7 @@ export const INFO_CODES = /* @__PURE__ */ widenTexts({
     'A member or a service had pauses of less than 1 s, or of less than 5 s soon after a LONG_PAUSE. They are summed up once a minute.',
   CODE_CHANGED: 'In development, the code of a service was edited, or its replay of the log differs from the last run.',
   FEATURE_LEVEL: 'The feature level of a typed service has risen.',
+  RIGHTS_CHANGED:
+    'A caller has granted or revoked rights, set the access to a topic, or removed another caller. A replay logs that again.',
+  TOPIC_DELETED: 'A caller has deleted a topic. A replay logs that again.',
 });

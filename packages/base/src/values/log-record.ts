@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The records of the log that operators read. They are plain data, so that they can pass between threads. */
+
 import { type AeronErrorCode, isAeronError } from './aeron-error.ts';
 import type { INFO_CODES } from './info-codes.ts';
+import { printableLines, shortened, type TextLimits } from './printable.ts';
 
 /** `error` needs a person now, `warn` needs one if it lasts, and `info` is a change of state. */
 export type LogLevel = 'info' | 'warn' | 'error';
@@ -43,8 +45,9 @@ export interface LogRecord extends LogDetails {
 
 /** The most causes that are followed, because a chain of causes can be circular. */
 const CAUSE_DEPTH_LIMIT = 8;
-/** With Unicode's separators of lines and paragraphs, at which some readers begin a new line. */
-const CONTROL_CHARACTERS = /[\p{Cc}\p{Zl}\p{Zp}]/gu;
+/** The list of all settings is long, and no peer has written it. */
+const SETTINGS_LIMITS: TextLimits = { maxLength: 65_536, maxLineCount: 1024 };
+const MAX_NAME_LENGTH = 100;
 /** These causes are decisions, so their stack says nothing. */
 const DELIBERATE_CODES = ['CONFIGURATION', 'FORMAT_TOO_NEW', 'TERMINATED', 'CLUSTER_RESTART'] as const;
 
@@ -54,15 +57,25 @@ export function loggerOf(write: (record: LogRecord) => unknown): Logger {
   return { info: at('info'), warn: at('warn'), error: at('error') };
 }
 
-/** @returns what the logger returns, which may be a promise. */
+/**
+ * Gives a record to a logger. All records pass here, so here their size is bounded.
+ *
+ * @returns what the logger returns, which may be a promise.
+ */
 export function passRecord(logger: Logger, { level, message, ...details }: LogRecord): unknown {
-  return logger[level](details, message);
+  const { code, errorName, stack } = details;
+  const bounded = {
+    ...details,
+    ...(errorName !== undefined && { errorName: String(errorName).slice(0, MAX_NAME_LENGTH) }),
+    ...(stack !== undefined && { stack: shortened(String(stack)) }),
+  };
+  return logger[level](bounded, code === 'SETTINGS' ? shortened(message, SETTINGS_LIMITS) : shortened(message));
 }
 
 /** Reads the `name=value` pairs of a message. The first of a name counts, because a peer's text may follow ours. */
 export function fieldsOf(message: string): LogDetails['fields'] {
   const fields: Record<string, string | number | boolean> = {};
-  for (const [, name = '', text = ''] of message.matchAll(/(?:^|[\s(])([a-z][\w.-]*)=(\S*)/g)) {
+  for (const [, name = '', text = ''] of shortened(message).matchAll(/(?:^|[\s(])([a-z][\w.-]*)=(\S*)/g)) {
     const value = text.replace(/[.,:;)]{1,2}$/, '');
     fields[name] ??=
       /^(true|false|0|-?[1-9]\d{0,14})$/.test(value) && !name.endsWith('Ids') ? JSON.parse(value) : value;
@@ -90,18 +103,15 @@ function stackOf(error: Error): string | undefined {
 }
 
 /**
- * Formats a record for people. Each line has the time and the level, and control characters are replaced. So a filter
+ * Formats a record for people. Each line has the time and the level, and control characters are escaped. So a filter
  * keeps a whole record, and the text of a peer can't pose as another record.
  */
 export function recordText({ timeMs, level, code, component, memberId, message, stack }: LogRecord): string {
   const source = memberId === undefined ? component : `${component}[${memberId}]`;
   const head = `${new Date(timeMs).toISOString()} ${level.toUpperCase().padEnd(5)} ${source}`;
-  return (stack === undefined ? message : `${message}\ncaused by ${stack}`)
-    .trimEnd()
+  return printableLines((stack === undefined ? message : `${message}\ncaused by ${stack}`).trimEnd())
     .split('\n')
-    .map((line, index) =>
-      (index === 0 ? `${head}: ${line} [${code}]` : `${head}| ${line}`).replace(CONTROL_CHARACTERS, ' '),
-    )
+    .map((line, index) => (index === 0 ? `${head}: ${line} [${code}]` : `${head}| ${line}`))
     .join('\n');
 }
 

@@ -109,5 +109,6 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   SINK_INTERRUPTED: 'A call of a sink has failed, and the sink tries again.',
 
   // The gateway.
+  TOKENS_REFUSED: 'The gateway has refused tokens, or requests without one. They are summed up once a minute.',
   GATEWAY_KEYS: "The gateway can't fetch, read or use some keys or certificates.",
 });

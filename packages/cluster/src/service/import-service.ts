@@ -1,17 +1,51 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Imports the module of a service. TypeScript is compiled in the same way on every version of Node. See ADR 20. */
-import { isBunOrDeno, refuseForeignFileAbove } from '@aeron/core/internal';
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { ConfigurationError, findOwnFileAbove, isBunOrDeno } from '@aeron/core/internal';
 
 const TYPESCRIPT_FILE = /^file:.*\.[cm]?ts$/;
+const LOADER = '@oxc-node/core';
+/** These options of a tsconfig name files relative to it. */
+const RELATIVE_OPTION = /"(paths|baseUrl|extends|references)"/;
 
+/** The loader of this thread, and the tsconfig with which it compiles all files. */
+let loader: { readonly tsconfig: string; readonly registered: Promise<void> } | undefined;
+
+/** @throws ConfigurationError if this thread has loaded a service with another tsconfig; AeronError FILE_ACCESS. */
 export async function importService(specifier: string): Promise<Readonly<Record<string, unknown>>> {
   if (TYPESCRIPT_FILE.test(specifier) && !isBunOrDeno()) {
-    // The `paths` of a tsconfig can replace any import.
-    refuseForeignFileAbove(specifier, 'tsconfig.json');
-    // The loader only compiles. Node links the modules, so the service gets the same packages as its host.
-    await importByName('@oxc-node/core/register');
+    const tsconfig = findOwnFileAbove(specifier, 'tsconfig.json') ?? emptyTsconfig();
+    loader ??= { tsconfig, registered: registerLoader(tsconfig) };
+    if (!areInterchangeable(loader.tsconfig, tsconfig)) {
+      const details = `first=${loader.tsconfig} second=${tsconfig}`;
+      const advice = 'Put both modules below one tsconfig.json, or compile one of them to JavaScript';
+      throw new ConfigurationError(`one thread can use only one tsconfig: ${details}. ${advice}`);
+    }
+    await loader.registered;
   }
   return importByName(specifier);
+}
+
+/**
+ * Left alone, the loader would search for a tsconfig above each imported file. It could find that of another user,
+ * whose `paths` can replace any import.
+ */
+async function registerLoader(tsconfig: string): Promise<void> {
+  const { setTsconfigPath } = await importByName<{ setTsconfigPath(path: string): void }>(LOADER);
+  setTsconfigPath(tsconfig);
+  // The loader only compiles. Node links the modules, so the service gets the same packages as its host.
+  await importByName(`${LOADER}/register`);
+}
+
+/** The loader needs a file in order not to search. Any JSON without `compilerOptions` gives it its defaults. */
+function emptyTsconfig(): string {
+  return createRequire(import.meta.url).resolve('@aeron/core/package.json');
+}
+
+function areInterchangeable(first: string, second: string): boolean {
+  const text = readFileSync(first, 'utf8');
+  return first === second || (!RELATIVE_OPTION.test(text) && text === readFileSync(second, 'utf8'));
 }
 
 /**

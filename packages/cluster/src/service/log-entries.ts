@@ -120,6 +120,7 @@ export class LogEntries {
     const payload = this.#buffers.copyOf(buffer, offset + SESSION_HEADER_LENGTH, payloadLength);
     const headerCopy = this.#buffers.copyOfHeader(header);
     meter.onMessage(session, payloadLength);
+    callbacks.sender = session;
     tap.onEntry('onSessionMessage', session?.id ?? -1, payload.bytes, 0, payloadLength);
     callbacks.applyTapped(
       'onSessionMessage',
@@ -148,6 +149,7 @@ export class LogEntries {
     if (service.onSessionOpen !== undefined) {
       this.versions.check(header.position);
     }
+    callbacks.sender = session;
     callbacks.applyEntry('onSessionOpen', session.id, () => service.onSessionOpen?.(session, timestamp));
   }
 
@@ -165,6 +167,7 @@ export class LogEntries {
     if (service.onSessionClose !== undefined) {
       this.versions.check(header.position);
     }
+    callbacks.sender = session;
     callbacks.applyEntry('onSessionClose', session.id, () => service.onSessionClose?.(session, timestamp, reason));
   }
 

@@ -12,6 +12,8 @@ import {
   synchronous,
 } from '@aeron/core/internal';
 import type { LogState } from '../state/service-log-state.ts';
+import { sessionOwner } from '../state/session-owner.ts';
+import type { ClientSession } from './client-session.ts';
 import type { EntryProgress, ServiceFailures } from './service-failures.ts';
 import { type CallbackName, HANDLES_ENTRY } from './service-observer.ts';
 import type { ServiceTap } from './service-tap.ts';
@@ -20,6 +22,15 @@ const ALLOWED_PLACES = Object.entries(HANDLES_ENTRY)
   .filter(([, handlesEntry]) => handlesEntry)
   .map(([name]) => name)
   .join(', ');
+
+const HAS_SENDER = new Set<CallbackName>([
+  'onSessionOpen',
+  'onSessionClose',
+  'onSessionMessage',
+  'onQuery',
+  'onValidate',
+  'onStandbyQuery',
+]);
 
 const STEPS: ArgumentKind = {
   expected: 'a synchronous iterator, such as the result of a function*',
@@ -42,12 +53,16 @@ interface CallbackDependencies {
 }
 
 export class ServiceCallbacks {
+  /** The session whose message or query the service has got last. Set it before the call. */
+  sender: ClientSession | undefined;
   readonly #dependencies: CallbackDependencies;
   readonly #tap: ServiceTap;
   readonly #failures: ServiceFailures;
   #current: CallbackName | undefined;
   /** The remaining steps of the current entry. */
   #rest: { readonly name: CallbackName; readonly steps: Iterator<unknown> } | undefined;
+
+  readonly #onLateFailure = (error: unknown): void => this.#failures.report('a promise', error);
 
   constructor(dependencies: CallbackDependencies) {
     this.#dependencies = dependencies;
@@ -87,7 +102,7 @@ export class ServiceCallbacks {
       if (this.#tap.termination !== undefined) {
         throw this.#tap.termination;
       }
-      return synchronous(name, result, (error) => this.#failures.report(name, error));
+      return synchronous(name, result, this.#onLateFailure);
     } catch (error) {
       if (isAeronError(error, 'TERMINATED')) {
         throw error;
@@ -106,7 +121,13 @@ export class ServiceCallbacks {
     if (this.#tap.onFailure()) {
       this.#dependencies.holdAnswers();
     }
-    this.#failures.report(this.#current ?? 'a callback of the event loop', error);
+    this.#failures.report(this.#current ?? 'a callback of the event loop', error, this.#caller());
+  }
+
+  /** Who has caused the running callback. All sessions of one key or address are one caller. */
+  #caller(): string | undefined {
+    const session = this.#current !== undefined && HAS_SENDER.has(this.#current) ? this.sender : undefined;
+    return session && (sessionOwner(session) ?? `session:${session.id}`);
   }
 
   /**

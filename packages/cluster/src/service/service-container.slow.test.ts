@@ -436,11 +436,28 @@ describe('a service container', () => {
     });
   });
 
+  it('logs the failure of one caller, however many another causes in all its sessions', async () => {
+    const service = new ListService();
+    service.onText = (text) => {
+      throw new Error(`no such account: ${text}${'\n'.repeat(400_000)}`);
+    };
+    const module = await joined(service);
+    for (let id = 1; id <= 9; id++) {
+      module.openSession(id, `aeron:ipc?owner=client:${id === 9 ? 'alice' : 'mallory'}`);
+    }
+    for (let i = 0; i < 120; i++) {
+      module.message(1 + (i % 8), 'noise');
+    }
+    module.commit(module.message(9, 'real'));
+    await module.until(() => service.list.length === 121);
+    expect(errors.map((text) => /account: (\w+)/.exec(text)?.[1])).toEqual([...Array(20).fill('noise'), 'real']);
+  });
+
   it('reports a callback that returns a promise, and its rejection', async () => {
     const module = await joined({ onSessionMessage: () => Promise.reject(new Error('too late')) });
     module.commit(module.message(1, 'one'));
     await module.until(() => errors.length === 2);
-    expect(errors.join()).toMatch(/must be synchronous.*onSessionMessage: too late/);
+    expect(errors.join()).toMatch(/must be synchronous.*a promise: too late/);
   });
 
   it('closes a session whose last messages nobody reads, after a while', async () => {

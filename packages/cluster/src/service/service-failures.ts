@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Logs and counts the errors that a service throws. A client can cause an error with each message, so only a limited
- * number per second is logged.
+ * number per second is logged for each caller.
  */
 
 import type { Counter } from '@aeron/client';
 import { AgentTerminationError, type AtomicBuffer } from '@aeron/core';
-import { AeronError, type Clock, type ErrorHandler, errorText } from '@aeron/core/internal';
+import { AeronError, CallerRecords, type Clock, type ErrorHandler, errorText, NS_PER_MS } from '@aeron/core/internal';
 
-const REPORTS_PER_SECOND = 20;
 const LONGEST_TEXT = 1000;
 
 interface FailureTargets {
@@ -26,8 +25,7 @@ interface FailureTargets {
 export class ServiceFailures {
   readonly #targets: FailureTargets;
   readonly #startMs: number;
-  #secondEndNs = Number.NEGATIVE_INFINITY;
-  #reportCount = 0;
+  readonly #records = new CallerRecords();
 
   constructor(targets: FailureTargets) {
     this.#targets = targets;
@@ -43,14 +41,10 @@ export class ServiceFailures {
     return `service ${this.#targets.serviceId} has failed in ${place}: ${shown}`;
   }
 
-  report(place: string, cause: unknown): void {
+  /** @param caller whose message has caused the failure. Without one, each place counts as a caller. */
+  report(place: string, cause: unknown, caller = place): void {
     const { clock, onError, count, entry, past } = this.#targets;
-    const nowNs = clock.nanoTime();
-    if (nowNs >= this.#secondEndNs) {
-      this.#secondEndNs = nowNs + 1e9;
-      this.#reportCount = 0;
-    }
-    if (++this.#reportCount > REPORTS_PER_SECOND) {
+    if (!this.#records.admit(caller, clock.nanoTime() / NS_PER_MS)) {
       count();
     } else {
       const { logPosition, timeMs } = entry();

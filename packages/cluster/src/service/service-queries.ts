@@ -41,6 +41,7 @@ export class ServiceQueries {
     }
     const { buffer, payloadOffset, payloadLength } = query;
     const session = sessions.get(query.clusterSessionId);
+    callbacks.sender = session;
     meter.onQuery(session, query.queryId, payloadLength);
     if (session !== undefined) {
       callbacks.attempt('onQuery', () =>
@@ -70,6 +71,7 @@ export class ServiceQueries {
     const chunks = this.#chunks.splice(0);
     if (isLeader) {
       const session = sessions.get(clusterSessionId);
+      callbacks.sender = session;
       const length = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
       const buffer = AtomicBuffer.allocate(length);
       buffer.bytes.set(Buffer.concat(chunks));

@@ -182,6 +182,7 @@ export class StandbyReaders {
     const { callbacks, service } = this.#dependencies;
     this.#passMarks();
     const ageMs = query.timeMs - this.#currentAtMs;
+    callbacks.sender = reader.session;
     const call = () => service.onStandbyQuery?.(reader.session, { data: query.data, ageMs, mayWait });
     const isEarly = mayWait && ageMs === Number.POSITIVE_INFINITY;
     if (!isEarly && (callbacks.attempt('onStandbyQuery', call) !== 'wait' || !mayWait)) {

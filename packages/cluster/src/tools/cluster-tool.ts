@@ -7,6 +7,7 @@ import {
   findCommand,
   nodePlatform,
   type Platform,
+  printableLines,
   printer,
   printOnTerminal,
   refuseNewerFiles,
@@ -127,7 +128,7 @@ export function createToolCall<Table extends SettingsTable>(
       }
     }),
     // Java Aeron prints a refusal to standard output, where scripts look for it.
-    printRefusal: settings.isJson ? printError : print,
+    printRefusal: (text) => (settings.isJson ? printError : print)(printableLines(text)),
     printProgress,
     properties,
     settings,

@@ -12,6 +12,7 @@ import {
   type Platform,
   type Print,
   polling,
+  printable,
   type SettingsConfig,
   settingsTable,
   type Task,
@@ -117,7 +118,7 @@ export function serviceModuleOf({ platform: { files } }: ClusterToolCall, argume
 /** Fields as Java Aeron prints them: `a=1, b=[2, 3]`. */
 export function fieldsText(fields: object, separator = ', '): string {
   return Object.entries(fields)
-    .map(([name, value]) => `${name}=${Array.isArray(value) ? `[${value.join(', ')}]` : value}`)
+    .map(([name, value]) => printable(`${name}=${Array.isArray(value) ? `[${value.join(', ')}]` : value}`))
     .join(separator);
 }
 

@@ -6,6 +6,7 @@ import {
   describeThrown,
   type ErrorCategory,
   isAeronError,
+  shortened,
 } from '@aeron/base/internal';
 
 export interface ErrorData {
@@ -68,7 +69,7 @@ export function isWarningText(text: string): boolean {
 
 function textOf(thrown: unknown, seen: Set<unknown>): string {
   if (!(thrown instanceof Error)) {
-    return `${describeThrown(thrown)}\n`;
+    return `${shortened(describeThrown(thrown))}\n`;
   }
   if (seen.has(thrown) || seen.size === MAX_ERRORS) {
     return `${thrown.name}: see above, or omitted\n`;
@@ -89,9 +90,11 @@ function textOf(thrown: unknown, seen: Set<unknown>): string {
  * stack has the name of the class that captured it.
  */
 function describe(error: Error): string {
-  const frames = (error.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line));
+  const frames = shortened(error.stack ?? '')
+    .split('\n')
+    .filter((line) => /^\s+at /.test(line));
   const code = 'code' in error ? ` [${String(error.code)}]` : '';
   // Write the category as Java Aeron does, because code that checks error logs looks for the word WARN.
   const category = 'category' in error && error.category !== 'ERROR' ? `${String(error.category)} - ` : '';
-  return `${error.name}${code}: ${category}${error.message}\n${frames.map((line) => `${line}\n`).join('')}`;
+  return `${error.name}${code}: ${category}${shortened(String(error.message))}\n${frames.map((line) => `${line}\n`).join('')}`;
 }

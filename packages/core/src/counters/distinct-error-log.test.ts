@@ -3,7 +3,7 @@
 import { AeronError } from '@aeron/base/internal';
 import { CountedErrorHandler } from '../agent/counted-error-handler.ts';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
-import { DistinctErrorLog, readErrorLog } from './distinct-error-log.ts';
+import { DistinctErrorLog, formatErrorLog, readErrorLog } from './distinct-error-log.ts';
 
 /** Large enough for about a dozen errors. The length of a stack depends on the path of the checkout. */
 const AMPLE_LENGTH = 1024 * 1024;
@@ -203,4 +203,14 @@ describe('CountedErrorHandler', () => {
       ['error log is closed', 'Error: late'],
     ]);
   });
+});
+
+it("prints a peer's text so that it can neither control a terminal nor pose as another error", () => {
+  const log = new DistinctErrorLog(AtomicBuffer.allocate(65_536), { epochMs: () => 0 });
+  log.record(
+    new Error('\u001b[2J\n\n7 observations from then to now for:\nError: forged', { cause: new Error('real') }),
+  );
+  const { text } = formatErrorLog(log.buffer);
+  expect(text).toContain('Error: \\u001b[2J\n\n  | 7 observations from then to now for:\n  | Error: forged\n');
+  expect(text).toContain('\nCaused by: Error: real\n');
 });

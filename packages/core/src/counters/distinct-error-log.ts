@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The error log of a process in shared memory: its writer, its reader, and its text form. */
 
-import { AeronError } from '@aeron/base/internal';
+import { AeronError, printableLines } from '@aeron/base/internal';
 import { errorText } from '../base/error-data.ts';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import type { OpenFile, Platform } from '../platform/platform.ts';
@@ -164,10 +164,18 @@ export function formatErrorLog(errorLog: AtomicBuffer): ErrorLogReport {
   const count = readErrorLog(errorLog, (observationCount, firstObservationMs, lastObservationMs, text) => {
     const from = formatTimestamp(firstObservationMs);
     const to = formatTimestamp(lastObservationMs);
-    lines.push('', `${observationCount} observations from ${from} to ${to} for:`, text);
+    lines.push('', `${observationCount} observations from ${from} to ${to} for:`, printableError(text));
   });
   lines.push('', `${count} distinct errors observed${count === 0 ? '' : '.'}`, '');
   return { distinctErrorCount: count, text: lines.join('\n') };
+}
+
+/**
+ * Makes the text of a stored error printable. A further line of its message is indented, so that a peer's text can't
+ * pose as another error.
+ */
+export function printableError(text: string): string {
+  return printableLines(text).replace(/\n(?=\S)(?!Caused by: |Together with: )/g, '\n  | ');
 }
 
 /**

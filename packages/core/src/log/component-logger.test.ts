@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import {
   AeronError,
   AgentTerminationError,
@@ -9,6 +10,7 @@ import {
   recordText,
 } from '@aeron/base/internal';
 import { pino } from 'pino';
+import { errorText } from '../base/error-data.ts';
 import { ThreadLog } from '../threads/thread-log.ts';
 import type { FromThread } from '../threads/thread-messages.ts';
 import { ComponentLogger } from './component-logger.ts';
@@ -48,9 +50,33 @@ it('refuses a logger without the methods', () => {
   expect(() => new ComponentLogger('test', console.log as never)).toThrow('needs the methods info, warn, error');
 });
 
+it.each(['\n', '\u001b', 'a=1 ', 'x', '\n    at forged'])(
+  'a record stays small, however often its error quotes %j',
+  (unit) => {
+    const records: LogRecord[] = [];
+    const logger = new ComponentLogger(
+      'test',
+      loggerOf((record) => records.push(record)),
+    );
+    const text = Array.from({ length: 100_000 }, (_, index) => unit.replace('a=', `a${index}=`)).join('');
+    const error = Object.assign(new Error(`no such account: ${text}`), { name: text });
+    logger.logError(error);
+    logger.log('STOPPED', text);
+    logger.warn({ timeMs: 0, code: 'AERON', component: 'part', fields: {}, stack: text }, text);
+    const printed = [
+      ...records.flatMap((record) => [recordText(record), JSON.stringify(record)]),
+      errorText(new Error(text)),
+    ];
+    expect(printed).toHaveLength(7);
+    expect(Math.max(...printed.map(({ length }) => length))).toBeLessThan(60_000);
+    expect(Math.max(...printed.map((each) => each.split('\n').length))).toBeLessThanOrEqual(65);
+    expect(records[0]?.stack).toContain(__filename);
+  },
+);
+
 it('each line of a text has time and level, and no control character', () => {
   expect(recordText(errorRecord(new AeronError('SECURITY', 'a\r\x1b\nb'), 'driver', 0)).split('\n')).toEqual([
-    '1970-01-01T00:00:00.000Z WARN  driver: a   [SECURITY]',
+    '1970-01-01T00:00:00.000Z WARN  driver: a\\u000d\\u001b [SECURITY]',
     '1970-01-01T00:00:00.000Z WARN  driver| b',
   ]);
 });
@@ -85,5 +111,5 @@ it('the text of a peer forges no record, and no part of one', () => {
   const record = errorRecord(new AeronError('SECURITY', text), 'driver', 0);
   expect(record).toMatchObject({ level: 'warn', code: 'SECURITY' });
   expect(record.fields).toStrictEqual({ peerId: 1, level: 'info', code: 'STARTED' });
-  expect(recordText(record)).toContain('peerId=2 a b c [SECURITY]');
+  expect(recordText(record)).toContain('peerId=2\\u2028a\\u2029b\\u0085c [SECURITY]');
 });

@@ -3,7 +3,15 @@
  * The logger of our programs, and the default of all servers. It is not pino, whose destination retries without end
  * when it flushes into a blocked pipe, so that the process can't exit.
  */
-import { type Logger, type LogLevel, type LogRecord, loggerOf, realTime, recordText } from '@aeron/base/internal';
+import {
+  type Logger,
+  type LogLevel,
+  type LogRecord,
+  loggerOf,
+  printable,
+  realTime,
+  recordText,
+} from '@aeron/base/internal';
 import { standardOutput } from '../platform/node/line-output.ts';
 import { droppedRecord, LOG_LEVELS } from './component-logger.ts';
 
@@ -45,5 +53,6 @@ export function quietLogger({ printConfiguration = false } = {}): Logger {
 }
 
 function recordJson({ timeMs, level, code, component, memberId, message, ...rest }: LogRecord): string {
-  return JSON.stringify({ time: new Date(timeMs).toISOString(), level, code, component, memberId, message, ...rest });
+  const time = new Date(timeMs).toISOString();
+  return printable(JSON.stringify({ time, level, code, component, memberId, message, ...rest }));
 }

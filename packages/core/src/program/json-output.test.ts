@@ -21,3 +21,11 @@ it('prints the details with --json, and takes the figures of a sentence as its d
     { position: -96, isDry: false, count: 3, message: expect.stringMatching(/^done: /) },
   ]);
 });
+
+it('prints no control character of a stored text, in either format', () => {
+  const lines: string[] = [];
+  for (const isJson of [false, true]) {
+    printer(isJson, (line) => lines.push(line))('a\u001b[2J\u009b');
+  }
+  expect(lines).toEqual(['a\\u001b[2J\\u009b', '{"message":"a\\u001b[2J\\u009b"}']);
+});

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What `--json` prints, in every program: one object on each line. */
+import { printable, printableLines } from '@aeron/base/internal';
 
 /**
  * Prints one result of a command.
@@ -11,9 +12,10 @@ export type Print = (text: string, info?: object) => void;
 
 /** Converts a value to JSON. A bigint becomes a number if that is exact, and a string beyond 2^53. */
 export function jsonText(info: unknown): string {
-  return JSON.stringify(info, (_key, value) =>
+  const text = JSON.stringify(info, (_key, value) =>
     typeof value === 'bigint' ? (Number.isSafeInteger(Number(value)) ? Number(value) : String(value)) : value,
   );
+  return printable(text);
 }
 
 /** Creates the `Print` function of a command. A result with an empty text and an `info` is shown only with `--json`. */
@@ -22,7 +24,7 @@ export function printer(isJson: boolean, writeLine: (line: string) => void): Pri
     if (isJson && (info !== undefined || text !== '')) {
       writeLine(jsonText(info ?? infoOf(text)));
     } else if (!isJson && (info === undefined || text !== '')) {
-      writeLine(text);
+      writeLine(printableLines(text));
     }
   };
 }

@@ -3,7 +3,7 @@
 
 import { once } from 'node:events';
 import * as os from 'node:os';
-import { realTime } from '@aeron/base/internal';
+import { printableLines, realTime } from '@aeron/base/internal';
 import { EXIT_BY_SIGNAL, EXIT_FAILURE, EXIT_SUCCESS } from './exit-status.ts';
 
 const PARENT_CHECK_INTERVAL_MS = 500;
@@ -80,6 +80,11 @@ export function exitDespiteBlockedOutput(): void {
   realTime.setInterval(() => isBlocked() && process.exit(), OUTPUT_WAIT_MS).unref();
 }
 
+/** Prints a warning or an error of a tool to standard error. */
+export function printRemark(text: string): void {
+  console.error(printableLines(text));
+}
+
 /** Prints no faster than standard output is read, so that a long text does not pile up in memory. */
 export async function print(text: ProgramText): Promise<void> {
   for await (const chunk of text) {
@@ -96,7 +101,7 @@ export function onOutputError(error: NodeJS.ErrnoException): never {
   if (error.code === 'EPIPE') {
     process.exit(EXIT_SUCCESS);
   }
-  console.error(`can't write to standard output: ${error.message}`);
+  printRemark(`can't write to standard output: ${error.message}`);
   process.exit(EXIT_FAILURE);
 }
 

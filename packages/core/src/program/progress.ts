@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Prints the progress of a long command. A short command prints nothing. */
+import { printable } from '@aeron/base/internal';
 import type { Clock } from '../platform/platform.ts';
 
 const INTERVAL_NS = 2e9;
@@ -56,6 +57,6 @@ export class Progress {
 /** Shows a line of progress to a person, and keeps it out of what scripts read. */
 export function printOnTerminal(line: string): void {
   if (process.stderr.isTTY) {
-    process.stderr.write(`${line}\n`);
+    process.stderr.write(`${printable(line)}\n`);
   }
 }

@@ -1,11 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Tables, sizes and durations for people who read the output of a tool. */
 
-/**
- * These characters must not be printed as they are, because any client can send them, and a terminal would act on
- * them.
- */
-const CONTROL_CHARACTERS = /[\p{Cc}\p{Cf}]/gu;
+import { printable } from '@aeron/base/internal';
 
 /** Returns one line for each row, with the cells aligned. */
 export function columns(rows: readonly (readonly unknown[])[]): string[] {
@@ -19,10 +15,6 @@ export function columns(rows: readonly (readonly unknown[])[]): string[] {
       .join('  ')
       .trimEnd(),
   );
-}
-
-export function printable(text: string): string {
-  return text.replace(CONTROL_CHARACTERS, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
 export const sizeText = (length: number): string =>

@@ -19,6 +19,7 @@ import {
   onOutputError,
   type ProgramText,
   print,
+  printRemark,
   stopOnSignals,
   stopWithNpx,
   USAGE_ADVICE,
@@ -115,7 +116,7 @@ export async function runProgram<T extends SettingsTable>(
     } else if (!stopping.signal.aborted || ![error, (error as Error)?.cause].includes(stopping.signal.reason)) {
       status = report(error);
     } else if (!isServer) {
-      console.error(`${program.name}: interrupted`);
+      printRemark(`${program.name}: interrupted`);
       status = EXIT_FAILURE;
     }
   }
@@ -145,9 +146,9 @@ function reportEnd(
   } else if (call !== undefined && hasStarted) {
     call.programLogger.write({ ...record, stack: wantsStack ? inspect(error) : undefined });
   } else {
-    console.error(`${name}: ${text}`);
+    printRemark(`${name}: ${text}`);
     if (wantsStack) {
-      console.error(error);
+      printRemark(inspect(error));
     }
   }
   return isUsageError(error) ? EXIT_USAGE : EXIT_FAILURE;
@@ -202,7 +203,7 @@ async function prepare<T extends SettingsTable>(
     if (hasLog) {
       programLogger.log('SETTING_NOT_APPLIED', text);
     } else {
-      console.error(`${program.name}: ${text}`);
+      printRemark(`${program.name}: ${text}`);
     }
   }
   if (program.logsEvents?.(commandLine.arguments)) {

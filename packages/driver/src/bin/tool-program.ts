@@ -11,7 +11,7 @@ import {
   type SettingsTable,
   settingsTable,
 } from '@aeron/core/internal';
-import { type ArgumentRow, type ProgramText, runProgram } from '@aeron/core/internal-program';
+import { type ArgumentRow, type ProgramText, printRemark, runProgram } from '@aeron/core/internal-program';
 import type { ToolCall } from '../tools/tool-call.ts';
 import { adviceFor, toolSettings } from '../tools/tool-call.ts';
 
@@ -79,7 +79,7 @@ export function runToolProgram<T extends SettingsTable = NoSettings>(program: To
           timeoutMs: usesDirectory ? timeoutMs : 0,
           json: call.has('--json'),
           signal: call.signal,
-          remark: (text) => console.error(`${program.name}: ${text}`),
+          remark: (text) => printRemark(`${program.name}: ${text}`),
         },
         settings,
         call.arguments,

@@ -36,10 +36,10 @@ describe('aeron-stat in a pipe', () => {
     ]);
   });
 
-  it('replaces control characters in labels', async () => {
+  it('escapes control characters in labels', async () => {
     driver.counters.allocate('evil\u001b[2J\nlabel', 1);
     const text = await harness.textOf(aeronStat(harness.call(), ONCE));
-    expect(text).toContain('  47:                          0 - evil.[2J.label\n');
+    expect(text).toContain('  47:                          0 - evil\\u001b[2J\\u000alabel\n');
   });
 
   it('repeats until it is stopped', async () => {

@@ -6,7 +6,7 @@
  * @source aeron-samples/AeronStat, aeron_stat.c
  */
 
-import { AeronError, DURATION_FORMS, parseDurationMs } from '@aeron/core/internal';
+import { AeronError, DURATION_FORMS, parseDurationMs, printable } from '@aeron/core/internal';
 import { type Finding, LASTING_MS } from '../observe/driver-state.ts';
 import { explain } from '../observe/explain.ts';
 import { flowsOf, unseenEndsText } from '../observe/flows.ts';
@@ -22,7 +22,7 @@ import {
   statDocument,
   statLines,
 } from './stat-text.ts';
-import { jsonLine, printable } from './text.ts';
+import { jsonLine } from './text.ts';
 import { type ToolCall, textOf } from './tool-call.ts';
 
 /** Options of aeron-stat. */

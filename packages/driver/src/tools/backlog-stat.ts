@@ -2,10 +2,11 @@
 /** backlog-stat: shows where the bytes of each stream are pending. @source aeron-samples/BacklogStat */
 
 import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
+import { printable } from '@aeron/core/internal';
 import type { CopiedCounter } from '../observe/counter-table.ts';
 import { groupByStream, type StreamCounter, type StreamGroup } from './counter-info.ts';
 import { remarkIfGone, takeSnapshot } from './driver-snapshot.ts';
-import { jsonLine, printable } from './text.ts';
+import { jsonLine } from './text.ts';
 import { cncFileLine, type ToolCall, textOf } from './tool-call.ts';
 
 export interface BacklogOptions {

@@ -27,7 +27,9 @@ describe('error-stat', () => {
     const text = await harness.textOf(errorStat(harness.call(), { fileOffset: 0 }));
     const [from, to] = [formatTimestamp(nowMs - 1500), formatTimestamp(nowMs)];
     expect(text.startsWith(`Command \`n Control file ${TOOL_DIRECTORY}/cnc.dat\n\n`)).toBe(true);
-    expect(text).toContain(`\n\n2 observations from ${from} to ${to} for:\nError: first.[2J thing\n    at somewhere\n`);
+    expect(text).toContain(
+      `\n\n2 observations from ${from} to ${to} for:\nError: first\\u001b[2J thing\n    at somewhere\n`,
+    );
     expect(text).toContain(`\n\n1 observations from ${to} to ${to} for:\nError: second thing\n`);
     expect(text.endsWith('\n\n2 distinct errors observed.\n')).toBe(true);
   });

@@ -6,9 +6,9 @@
  * @source aeron-samples/ErrorStat, error_stat.c
  */
 import { DRIVER_TIMEOUT_MS, isDriverRunning } from '@aeron/codecs/internal';
-import { AeronError, AtomicBuffer, type DistinctError, distinctErrors } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, type DistinctError, distinctErrors, printableError } from '@aeron/core/internal';
 import { goneText, openCncFile } from './driver-files.ts';
-import { formatTimestamp, jsonLine, printableLines } from './text.ts';
+import { formatTimestamp, jsonLine } from './text.ts';
 import { cncFileLine, type ToolCall, textOf } from './tool-call.ts';
 
 const LOG_ALIGNMENT = 8;
@@ -38,7 +38,7 @@ function errorLines(errors: readonly DistinctError[]): string[] {
   for (const { observationCount, firstObservationMs, lastObservationMs, text } of errors) {
     const from = formatTimestamp(firstObservationMs);
     const to = formatTimestamp(lastObservationMs);
-    lines.push('', `${observationCount} observations from ${from} to ${to} for:`, printableLines(text));
+    lines.push('', `${observationCount} observations from ${from} to ${to} for:`, printableError(text));
   }
   return [...lines, '', `${errors.length} distinct errors observed.`];
 }

@@ -97,7 +97,7 @@ describe('log-inspector', () => {
     const lines = await inspect(harness, { format: 'ascii', skipDefaultHeader: true });
     expect(lines.some((line) => line.startsWith('default'))).toBe(false);
     expect(lines).toContain('ABC\u001b[2J\u0000');
-    expect(await inspect(harness, { format: 'ascii', visible: true })).toContain('ABC.[2J.');
+    expect(await inspect(harness, { format: 'ascii', visible: true })).toContain('ABC\\u001b[2J\\u0000');
   });
 
   it('continues after gaps with --scan-over-zeroes', async () => {

@@ -4,6 +4,7 @@
  *
  * @source aeron-samples/LogInspector, LogInspectorCli
  */
+
 import {
   activeTermCount,
   computePosition,
@@ -19,6 +20,7 @@ import {
   RawTail,
 } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
+import { printableLines } from '@aeron/core/internal';
 import { formatLongDate, jsonLine } from './text.ts';
 import { type ToolCall, textOf } from './tool-call.ts';
 
@@ -146,12 +148,11 @@ export type BodyFormat = 'hex' | 'ascii';
 
 const CHUNK_LENGTH = 64 * 1024;
 const ASCII_END = 0x80;
-const ESCAPE = /(?![\n\t])\p{Cc}/gu;
 
 /**
  * Yields a message body as text, in chunks.
  *
- * @param visible true for a terminal: control characters are then printed as dots. Otherwise they stay unchanged, and
+ * @param visible true for a terminal: control characters are then escaped. Otherwise they stay unchanged, and
  * non-ASCII bytes are printed as NUL.
  */
 export function* bodyText(
@@ -167,7 +168,7 @@ export function* bodyText(
       yield Buffer.from(chunk).toString('hex').toUpperCase();
     } else {
       const text = Buffer.from(chunk.map((byte) => (byte < ASCII_END ? byte : 0))).toString('latin1');
-      yield visible ? text.replace(ESCAPE, '.') : text;
+      yield visible ? printableLines(text) : text;
     }
   }
 }

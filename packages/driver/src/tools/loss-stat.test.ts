@@ -32,7 +32,7 @@ describe('loss-stat', () => {
     expect((await harness.textOf(lossStat(harness.call()))).split('\n')).toEqual([
       HEADER,
       `2,1500,${times[0]},${times[1]},-5,1001,aeron:udp?endpoint=localhost:20121,127.0.0.1:4000`,
-      `1,64,${times[2]},${times[2]},6,1001,aeron:udp?endpoint=.[2J:1,127.0.0.1:4000`,
+      `1,64,${times[2]},${times[2]},6,1001,aeron:udp?endpoint=\\u001b[2J:1,127.0.0.1:4000`,
       '2 loss entries',
       '',
     ]);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Formats a snapshot of a driver's counters for aeron-stat. Pure. @source aeron-samples/AeronStat */
+
 import {
   DRIVER_COUNTERS,
   formatVersion,
@@ -8,10 +9,11 @@ import {
   readSystemCounterKey,
   SYSTEM_COUNTER_TYPE_ID,
 } from '@aeron/codecs/internal';
+import { printable } from '@aeron/core/internal';
 import type { CopiedCounter } from '../observe/counter-table.ts';
 import { CHANNEL_STATUS_TYPE_IDS, counterInfo } from './counter-info.ts';
 import { type DriverSnapshot, heartbeatAgeMs } from './driver-snapshot.ts';
-import { digitCount, formatTime, groupDigits, printable } from './text.ts';
+import { digitCount, formatTime, groupDigits } from './text.ts';
 
 export const RULE_LENGTH = 70;
 const VALUE_WIDTH = 26;

@@ -54,7 +54,7 @@ describe('stream-stat', () => {
     const id = driver.addStream(DRIVER_COUNTERS.PUBLISHER_LIMIT, stream, 1);
     driver.counters.setCounterLabel(id, 'no colon\u0007 here');
     expect(await harness.textOf(streamStat(harness.call()))).toContain(
-      '\nsessionId=3 streamId=1001 channel=aeron:ipc : no colon. here:5:1\n',
+      '\nsessionId=3 streamId=1001 channel=aeron:ipc : no colon\\u0007 here:5:1\n',
     );
   });
 });

@@ -2,10 +2,11 @@
 /** stream-stat: one line per stream with all its positions. @source aeron-samples/StreamStat */
 
 import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
+import { printable } from '@aeron/core/internal';
 import type { CopiedCounter } from '../observe/counter-table.ts';
 import { groupByStream, type StreamCounter } from './counter-info.ts';
 import { remarkIfGone, takeSnapshot } from './driver-snapshot.ts';
-import { jsonLine, printable } from './text.ts';
+import { jsonLine } from './text.ts';
 import { cncFileLine, type ToolCall, textOf } from './tool-call.ts';
 
 /** @throws AeronError as `openCncFile`. */

@@ -8,32 +8,7 @@ import {
   formatTimestamp,
   groupDigits,
   jsonLine,
-  printable,
-  printableLines,
 } from './text.ts';
-
-describe('text from shared memory', () => {
-  it('can not control a terminal', () => {
-    expect(printable('a\u001b[2Jb\r\nc\u009bd\u0000')).toBe('a.[2Jb..c.d.');
-    expect(printableLines('a\u001b[2J\r\n\tat b\rc')).toBe('a.[2J\n\tat b.c');
-  });
-
-  it('is unchanged without control characters', () => {
-    const label = 'pub-lmt: 3 -175788409 1001 aeron:udp?endpoint=[::1]:40123|alias=Zürich';
-    expect([printable(label), printableLines(`${label}\n`)]).toEqual([label, `${label}\n`]);
-  });
-
-  it('never contains control characters', () => {
-    fc.assert(
-      fc.property(fc.array(fc.integer({ min: 0, max: 0x2ff })), (codes) => {
-        const text = String.fromCharCode(...codes);
-        expect(printable(text)).not.toMatch(/\p{Cc}/u);
-        expect(printableLines(text)).not.toMatch(/(?![\n\t])\p{Cc}/u);
-      }),
-      { seed: 3 },
-    );
-  });
-});
 
 describe('numbers', () => {
   it('are grouped by three digits', () => {

@@ -4,7 +4,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { boolean, choice, EXIT_FAILURE, settingsTable } from '@aeron/core/internal';
-import { type Program, runProgram } from '@aeron/core/internal-program';
+import { type Program, printRemark, runProgram } from '@aeron/core/internal-program';
 import { GENERATED_MARK, generateSbe } from '../commands/generate.ts';
 import { printProgram } from './print.ts';
 import { advise, readIncludedFile, readSchemaFile } from './schema-files.ts';
@@ -43,7 +43,7 @@ const generateProgram: Program<typeof settings> = {
     const [schema = '', folder = ''] = call.arguments;
     const { int64, importExtension, check } = call.resolve();
     const options = { int64, importExtension: importExtension === NO_EXTENSION ? '' : importExtension };
-    const onWarning = (warning: string): void => console.error(`aeron-sbe: warning: ${warning}`);
+    const onWarning = (warning: string): void => printRemark(`aeron-sbe: warning: ${warning}`);
     const files = generateSbe(readSchemaFile(schema), { ...options, onWarning }, readIncludedFile);
     const stale = generatedIn(folder).filter((name) => !files.some((file) => file.name === name));
     const changed = files.filter(({ name, text }) => readText(join(folder, name)) !== text);
@@ -85,8 +85,8 @@ function reportChanges(names: readonly string[], schema: string, folder: string)
   if (names.length === 0) {
     return undefined;
   }
-  console.error(`aeron-sbe: ${folder} does not match ${schema}: ${names.join(', ')}`);
-  console.error('Run aeron-sbe without --check, and commit the result.');
+  printRemark(`aeron-sbe: ${folder} does not match ${schema}: ${names.join(', ')}`);
+  printRemark('Run aeron-sbe without --check, and commit the result.');
   return EXIT_FAILURE;
 }
 

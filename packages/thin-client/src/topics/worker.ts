@@ -5,7 +5,7 @@
  * docs/internals/typed-services.md#workers.
  */
 
-import { AeronError, captureAsyncContext, type Duration } from '@aeron/base/internal';
+import { AeronError, captureAsyncContext, type Duration, printable } from '@aeron/base/internal';
 import { bufferOf } from '../wire/bytes.ts';
 import { CallError } from '../wire/call-error.ts';
 import { decodeRecord, recordEndOf } from '../wire/records.ts';
@@ -557,9 +557,9 @@ export class Worker implements WorkerListener, DeliveryHost {
       // The limit is shown only if it applies. Some deliveries do not count towards it, such as those whose result was
       // refused.
       const limit = reason === 'refused' || deliveryCount > batch.maxDeliveries ? '' : `/${batch.maxDeliveries}`;
-      // Control characters are removed. An error often quotes the answer of an untrusted server, which must not be able
+      // Control characters are escaped. An error often quotes the answer of an untrusted server, which must not be able
       // to add lines to a log.
-      const cause = errorTextOf(error).replace(/\p{Cc}+/gu, ' ');
+      const cause = printable(errorTextOf(error));
       const text =
         reason in UNREPORTED
           ? `a message comes again: ${details} reason=${reason}: ${UNREPORTED[reason]}`

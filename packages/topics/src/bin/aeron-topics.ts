@@ -8,8 +8,8 @@ import { once } from 'node:events';
 import { readFileSync, statSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { optimiseEarly } from '@aeron/cluster/internal-launcher';
-import { ConfigurationError, findCommand } from '@aeron/core/internal';
-import { type Program, type ProgramCall, runProgram } from '@aeron/core/internal-program';
+import { ConfigurationError, findCommand, printable } from '@aeron/core/internal';
+import { type Program, type ProgramCall, printRemark, runProgram } from '@aeron/core/internal-program';
 import { CallError, type TokenSource, type TopicServerCalls } from '@aeron/typed';
 import { loadTypedToolProgram, servedMemberSettings } from '@aeron/typed/internal';
 import { connect, serve } from '../server/topic-server.ts';
@@ -213,16 +213,16 @@ async function runClient({ resolve, signal, sources, has }: Call, name: string, 
       showProgress(text) {
         if (Date.now() >= shownMs + PROGRESS_INTERVAL_MS) {
           shownMs = Date.now();
-          console.error(text);
+          printRemark(text);
         }
       },
       settings,
       isJson: has('--json'),
       signal,
       input: () => createInterface({ input: process.stdin, crlfDelay: Number.POSITIVE_INFINITY, signal }),
-      warn: (text) => console.error(`aeron-topics: warning: ${text}`),
+      warn: (text) => printRemark(`aeron-topics: warning: ${text}`),
       async print(lines) {
-        if (lines.length > 0 && !process.stdout.write(`${lines.join('\n')}\n`)) {
+        if (lines.length > 0 && !process.stdout.write(`${lines.map(printable).join('\n')}\n`)) {
           await once(process.stdout, 'drain', { signal });
         }
       },

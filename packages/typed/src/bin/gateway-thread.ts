@@ -3,21 +3,27 @@
  * The module of the worker thread in which `serve` runs the gateway. Only this thread loads the gateway's libraries.
  */
 import { ConfigurationError, type ErrorHandler } from '@aeron/core';
-import { nodePlatform, nodeThreadContext, preferArenas, serveServerThread } from '@aeron/core/internal';
+import {
+  ComponentLogger,
+  nodePlatform,
+  nodeThreadContext,
+  preferArenas,
+  serveServerThread,
+} from '@aeron/core/internal';
 import { listen } from '../gateway/listener/listen.ts';
 import { Relay } from '../gateway/relay/relay.ts';
 import { threadHost } from '../gateway/relay/time-slices.ts';
 import type { GatewayData } from '../launcher/gateway-thread.ts';
 import { GatewayUpstream } from '../launcher/gateway-upstream.ts';
 
-void serveServerThread<GatewayData, never>(nodeThreadContext(), async ({ data, onError }) => {
+void serveServerThread<GatewayData, never>(nodeThreadContext(), async ({ data, onError, log }) => {
   preferArenas();
   const host = threadHost(onError);
   const relay = new Relay(
     host,
     (listener) => new GatewayUpstream(host, listener, (signal) => connectAsMember(data, onError, signal)),
   );
-  const listener = await listen(data.plan, relay, onError);
+  const listener = await listen(data.plan, relay, onError, new ComponentLogger('gateway', log.logger));
   if (data.plan.connectsAtStart) {
     relay.connect();
   }

@@ -65,7 +65,7 @@ export async function startGateway(
   const logger = new ComponentLogger('gateway', reporting.logger);
   const onError = logger.errorHandlerFor(reporting);
   const module = threadModule('gateway-thread', '../bin', import.meta.url);
-  const handlers = { onError, onFailure: () => undefined }; // `supervise` gets failures from `thread.closed`
+  const handlers = { onError, logger, onFailure: () => undefined }; // `supervise` gets failures from `thread.closed`
   const heapMiB = gatewayHeapMiB(data.plan.maxConnections);
   const start = (plan: GatewayPlan) =>
     startServerThread(nodePlatform(), { name: 'gateway', module, heapMiB, data: { ...data, plan } }, handlers);

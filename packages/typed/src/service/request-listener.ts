@@ -14,6 +14,11 @@ export interface Call {
   readonly traceparent: string | undefined;
 }
 
+export interface BuiltInCall extends Pick<Call, 'name' | 'caller' | 'input'> {
+  /** The time of the cluster. */
+  readonly nowMs: number;
+}
+
 export interface RequestListener {
   /** Wraps each call. It must call `execute` once and return its result. A repeated command does not come here. */
   run(call: Call, execute: () => Execution): Execution;
@@ -26,6 +31,8 @@ export interface RequestListener {
    * snapshot, so a snapshot is due.
    */
   onLoss?(): void;
+  /** Wraps a built-in command, inside of `run`. */
+  runBuiltIn?(call: BuiltInCall, execute: () => Execution): Execution;
   /** A command, a timer or a migration has run. */
   onChange(): void;
   /** An entry of the log has been applied, and its answers are about to be sent. */

@@ -12,6 +12,7 @@ import {
 } from '@aeron/thin-client/internal';
 import { type Execution, refusal } from '../machine/budgets.ts';
 import type { Usage } from '../machine/caller-quotas.ts';
+import { identityOf } from '../machine/identity.ts';
 import type { RegisteredClient } from '../state/service-state.ts';
 import { applyBuiltIn } from '../topics/service/built-in-commands.ts';
 import { answerBuiltIn, type QueryOrigin } from '../topics/service/built-in-queries.ts';
@@ -51,7 +52,9 @@ export class TopicCalls {
       return OUT_OF_ORDER;
     }
     client.lastPublishId = name === PUBLISH ? id : client.lastPublishId;
-    const execution = applyBuiltIn(this.#dependencies, session, name, command);
+    const call = { name, caller: identityOf(session), input: command.input, nowMs: this.#dependencies.executor.nowMs };
+    const execute = (): Execution => applyBuiltIn(this.#dependencies, session, name, command);
+    const execution = this.#listener.runBuiltIn?.(call, execute) ?? execute();
     if (name === 'aeron.acceptLoss' && execution.outcome.code === null) {
       this.#listener.onLoss?.();
     } else if (name === 'aeron.holdFeatureLevel' && execution.outcome.code === null) {

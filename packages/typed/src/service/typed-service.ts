@@ -24,6 +24,7 @@ import {
 import { ServiceState } from '../state/service-state.ts';
 import type { TableStore } from '../state/tables.ts';
 import { Announcer, type MemberCredentials } from './announcer.ts';
+import { AuditLog } from './audit-log.ts';
 import { Observer } from './observer.ts';
 import { Requests } from './requests.ts';
 import { ResultRecord } from './result-record.ts';
@@ -107,11 +108,13 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
         return 0;
       };
     };
+    const audit = new AuditLog(cluster, state);
     requests = new Requests(cluster, state, rules, {
       run: (call, execute) => observer.run(call, execute),
       runTopicQuery: (name, answer) => observer.runTopicQuery(name, answer),
       onSwitch: planWork,
       onLoss: () => planWork(true),
+      runBuiltIn: (call, execute) => audit.run(call, execute),
       onChange: () => options.onChange?.(state.tables, state.scalars.version),
       onEntryEnd() {
         requests.time.onEntry();

@@ -3,15 +3,18 @@
  * The checks and the limits that a WebSocket and an HTTP request have in common. See ADR 283 and
  * docs/internals/typed-services.md#the-gateway.
  */
+
 import type { IncomingMessage } from 'node:http';
 import { BlockList, isIP } from 'node:net';
 import { AeronError } from '@aeron/base/internal';
+import type { ComponentLogger } from '@aeron/core/internal';
 import { type CallError, isPlainLoopback } from '@aeron/thin-client/internal';
 import { GATEWAY_LIMITS } from '../plan/limits.ts';
 import type { GatewayPlan } from '../plan/plan.ts';
 import { TimeSlices, threadHost } from '../relay/time-slices.ts';
 import { GatewayQuotas, type Holder, OpenRate, Queues } from './gateway-quotas.ts';
-import { type OnError, refusal } from './refusal.ts';
+import { type OnError, refusal, textOf } from './refusal.ts';
+import { RefusedTokens } from './refused-tokens.ts';
 import { type Line, networkOf, Sockets } from './sockets.ts';
 import { type Bearer, familyOf, type Pass, Tokens } from './tokens.ts';
 import { headBytesOf, Unauthenticated } from './unauthenticated.ts';
@@ -25,6 +28,7 @@ export class Gate {
   readonly plan: GatewayPlan;
   readonly onError: OnError;
   readonly tokens: Tokens;
+  readonly refusedTokens: RefusedTokens;
   readonly sockets: Sockets;
   readonly unauthenticated: Unauthenticated;
   readonly connections: GatewayQuotas;
@@ -38,10 +42,11 @@ export class Gate {
   #warnedMs = Number.NEGATIVE_INFINITY;
 
   /** @throws ConfigurationError. */
-  constructor(plan: GatewayPlan, onError: OnError) {
+  constructor(plan: GatewayPlan, onError: OnError, logger?: ComponentLogger) {
     this.plan = plan;
     this.onError = onError;
     this.tokens = new Tokens(plan, onError);
+    this.refusedTokens = new RefusedTokens(logger);
     this.sockets = new Sockets(plan.maxConnections);
     this.connections = new GatewayQuotas('maxConnections', plan.maxConnections);
     this.slices = new TimeSlices(threadHost(onError));
@@ -54,6 +59,7 @@ export class Gate {
 
   onSecond(): void {
     this.tokens.check();
+    this.refusedTokens.report(performance.now());
     this.sockets.expire(performance.now());
     this.opens.onSecond();
   }
@@ -143,7 +149,12 @@ export abstract class Visit implements Bearer, Holder {
 
   /** @throws CallError. */
   async admit(token: string | undefined): Promise<Pass> {
-    const pass = await this.gate.tokens.admit(this, token);
+    const pass = await this.gate.tokens.admit(this, token).catch((error: CallError) => {
+      if (error.code === 'UNAUTHENTICATED') {
+        this.gate.refusedTokens.add(this.network, textOf(error));
+      }
+      throw error;
+    });
     if (this.hasEnded) {
       throw refusal('UNAVAILABLE', 'the connection has ended');
     }

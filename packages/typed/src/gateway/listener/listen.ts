@@ -9,7 +9,7 @@ import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import { createSecureContext } from 'node:tls';
 import { AeronError, ConfigurationError } from '@aeron/base/internal';
-import { FORMATS } from '@aeron/core/internal';
+import { type ComponentLogger, FORMATS } from '@aeron/core/internal';
 import { type CallError, GATEWAY_PROTOCOL, MAX_FRAME_LENGTH, messageOf } from '@aeron/thin-client/internal';
 import { WebSocketServer } from 'ws';
 import { Gate } from '../access/gate.ts';
@@ -67,9 +67,10 @@ export async function listen(
   plan: GatewayPlan,
   entrance: Entrance,
   onError: OnError,
+  logger?: ComponentLogger,
 ): Promise<{ url: string; close(): Promise<void> }> {
   const maxConnections = Math.min(plan.maxConnections, Math.floor(descriptorLimit() / 2));
-  const gate = new Gate({ ...plan, maxConnections }, onError);
+  const gate = new Gate({ ...plan, maxConnections }, onError, logger);
   const { server, renewCertificate } = serverOf(plan, onError);
   const webSockets = new WebSocketServer(WEB_SOCKET_OPTIONS);
   const api = new HttpApi(gate, entrance);

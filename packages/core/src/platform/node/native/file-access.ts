@@ -124,11 +124,12 @@ export function refuseForeignLinks(absolute: string, linkCount = 0): void {
 }
 
 /**
- * Checks a file that a tool looks for in all parent directories of a module, such as its tsconfig.
+ * Finds the nearest file of this name in the parent directories of a module, such as its tsconfig.
  *
- * @throws AeronError FILE_ACCESS if another user has put such a file into a directory in which all users can write.
+ * @returns its path; undefined if there is none.
+ * @throws AeronError FILE_ACCESS if another user has put that file into a directory in which all users can write.
  */
-export function refuseForeignFileAbove(moduleUrl: string, name: string): void {
+export function findOwnFileAbove(moduleUrl: string, name: string): string | undefined {
   const url = new URL(moduleUrl);
   // The import of a missing module reports that itself.
   let directory = fs.existsSync(url) ? fs.realpathSync(url) : path.sep;
@@ -136,11 +137,16 @@ export function refuseForeignFileAbove(moduleUrl: string, name: string): void {
     directory = path.dirname(directory);
     const found = path.join(directory, name);
     const stats = visibleStats(found);
-    if (stats !== undefined && isOfOtherUser(stats) && (Number(visibleStats(directory)?.mode) & ALL_WRITE) !== 0) {
+    if (stats === undefined) {
+      continue;
+    }
+    if (isOfOtherUser(stats) && (Number(visibleStats(directory)?.mode) & ALL_WRITE) !== 0) {
       const text = `refusing to use a ${name} of another user, in a directory in which all users can write: path=${found} uid=${stats.uid}`;
       throw new AeronError('FILE_ACCESS', `${text}. Remove the file, or move the module`);
     }
+    return found;
   }
+  return undefined;
 }
 
 /** Whether a file belongs to neither this user nor root. */

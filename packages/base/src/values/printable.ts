@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Makes text safe to print. Any peer can choose a channel, a label or a part of an error, and we store and print those.
+ */
+
+/**
+ * A terminal acts on control characters, format characters can reverse the text around them, and some readers begin a
+ * new line at Unicode's separators.
+ */
+const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
+
+/**
+ * Returns the text as one line, with an escape such as `\u001b` for each unprintable character. JSON keeps its value.
+ */
+export function printable(text: string): string {
+  return text.replace(UNPRINTABLE, (found) => found.split('').map(escaped).join(''));
+}
+
+/**
+ * As `printable`, but keeps line ends and tabs. Clean a peer's text with `printable` before it becomes part of a line.
+ */
+export function printableLines(text: string): string {
+  return text.replaceAll('\r\n', '\n').replace(/[^\n\t]+/g, printable);
+}
+
+function escaped(unit: string): string {
+  return `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+}
+
+/** The bounds of a text. */
+export interface TextLimits {
+  /** In UTF-16 code units, as `length` counts. */
+  readonly maxLength: number;
+  readonly maxLineCount: number;
+}
+
+/** For a message or a stack. Each line of a record gets a head, so the number of lines needs a bound too. */
+const ERROR_TEXT_LIMITS: TextLimits = { maxLength: 4096, maxLineCount: 32 };
+/** The room for the note that replaces the middle of a text. */
+const NOTE_LENGTH = 64;
+
+/**
+ * Leaves out the middle of a long text. The end stays, because it has the advice of an error, or the frames of a stack.
+ */
+export function shortened(text: string, { maxLength, maxLineCount }: TextLimits = ERROR_TEXT_LIMITS): string {
+  if (text.length <= maxLength && text.split('\n', maxLineCount + 1).length <= maxLineCount) {
+    return text;
+  }
+  const [length, lineCount] = [(maxLength - NOTE_LENGTH) >> 1, maxLineCount >> 1];
+  const head = text.slice(0, length).split('\n', lineCount).join('\n');
+  const tail = text
+    .slice(Math.max(head.length, text.length - length))
+    .split('\n')
+    .slice(-lineCount)
+    .join('\n');
+  return `${head} [${text.length - head.length - tail.length} characters are left out] ${tail}`;
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Logs the built-in commands by which a caller changes rights or deletes a topic. Each member logs them. */
+import type { Cluster } from '@aeron/cluster';
+import { CallerRecords, type LogCode, printable } from '@aeron/core/internal';
+import type { Execution } from '../machine/budgets.ts';
+import type { ServiceState } from '../state/service-state.ts';
+import type { BuiltInCall } from './request-listener.ts';
+
+interface AuditRow {
+  readonly code: LogCode;
+  readonly text: string;
+  /** The fields of the input and of the result that the record shows. `access` is the topic's setting. */
+  readonly fields: readonly string[];
+  /** Whether only an admin may run the command. The records of other callers are limited. */
+  readonly isOfAdmin?: true;
+}
+
+const GRANT = { code: 'RIGHTS_CHANGED', fields: ['caller', 'rights', 'topics'], isOfAdmin: true } as const;
+const ACCESS: AuditRow = { code: 'RIGHTS_CHANGED', text: 'the access to a topic is set', fields: ['topic', 'access'] };
+
+const AUDITED = new Map<string, AuditRow>([
+  ['aeron.grant', { ...GRANT, text: 'rights are granted' }],
+  ['aeron.revoke', { ...GRANT, text: 'rights are revoked' }],
+  [
+    'aeron.removeCaller',
+    { ...GRANT, text: 'a caller is removed', fields: ['caller', 'heir', 'grantCount', 'topicCount'] },
+  ],
+  ['aeron.create', ACCESS],
+  ['aeron.configure', ACCESS],
+  ['aeron.declare', ACCESS],
+  ['aeron.delete', { code: 'TOPIC_DELETED', text: 'a topic is deleted', fields: ['topic'] }],
+]);
+
+export class AuditLog {
+  readonly #cluster: Cluster;
+  readonly #state: ServiceState;
+  readonly #records = new CallerRecords();
+  #unloggedCount = 0;
+
+  constructor(cluster: Cluster, state: ServiceState) {
+    this.#cluster = cluster;
+    this.#state = state;
+  }
+
+  /** Runs a built-in command, and logs it if it has succeeded. */
+  run(call: BuiltInCall, execute: () => Execution): Execution {
+    const row = AUDITED.get(call.name);
+    if (row === undefined) {
+      return execute();
+    }
+    const input = Object(call.input);
+    const earlierAccess = this.#accessOf(input.topic);
+    const execution = execute();
+    const { outcome } = execution;
+    const access = this.#accessOf(input.topic);
+    // A program declares its topics at each start, mostly without a change.
+    if (outcome.code === null && (row !== ACCESS || access !== earlierAccess)) {
+      this.#log(row, call, { ...Object(outcome.result), ...input, access });
+    }
+    return execution;
+  }
+
+  #accessOf(topic: string): string {
+    return JSON.stringify(this.#state.topics.all.get(topic)?.settings.access ?? {});
+  }
+
+  #log(
+    { code, text, fields, isOfAdmin }: AuditRow,
+    { caller, nowMs }: BuiltInCall,
+    values: Record<string, unknown>,
+  ): void {
+    if (isOfAdmin === undefined && !this.#records.admit(caller, nowMs)) {
+      this.#unloggedCount++;
+      return;
+    }
+    // The names come last, because the first field of a name counts, and a name may contain anything.
+    const details = [
+      `logPosition=${this.#cluster.logPosition} clusterTimeMs=${nowMs}`,
+      ...(this.#unloggedCount > 0 ? [`unloggedCount=${this.#unloggedCount}`] : []),
+      `by=${caller}`,
+      ...fields.map((field) => `${field}=${values[field]}`),
+    ];
+    this.#unloggedCount = 0;
+    this.#cluster.context.logger.log(code, printable(`${text}: ${details.join(' ')}`));
+  }
+}
