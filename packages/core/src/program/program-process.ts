@@ -9,7 +9,7 @@ import { EXIT_BY_SIGNAL, EXIT_FAILURE, EXIT_SUCCESS } from './exit-status.ts';
 const PARENT_CHECK_INTERVAL_MS = 500;
 const OUTPUT_WAIT_MS = 2000;
 /**
- * A terminal sends Ctrl-C to a whole process group. A parent such as npx or `node --watch` passes it on as well, so it
+ * A terminal sends Ctrl-C to a whole process group. A parent such as npm or `node --watch` passes it on as well, so it
  * arrives twice.
  */
 const SAME_REQUEST_MS = 1000;
