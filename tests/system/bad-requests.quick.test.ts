@@ -162,8 +162,8 @@ describeUnless(NOT_POSIX)('a subscription is refused for', () => {
 
 describeUnless(NOT_POSIX)('a counter is refused for', () => {
   it.each([
-    ['a key that is too long', { label: 'x', key: new Uint8Array(113) }, 'keyLength=113 max=112'],
-    ['a label that is too long', 'x'.repeat(381), 'labelLength=381 max=380'],
+    ['a key that is too long', { label: 'x', key: new Uint8Array(113) }, '0 to 112: keyLength=113'],
+    ['a label that is too long', 'x'.repeat(381), '0 to 380: labelLength=381'],
   ])('%s, without asking the driver', async (_what, details, words) => {
     await expect(aeron.addCounter(1001, details)).rejects.toMatchObject({
       code: 'INVALID_ARGUMENT',

@@ -77,7 +77,7 @@ describe('finding the driver', () => {
     expect(said).toMatch(/^CONFIGURATION /);
     expect(said).toContain('threadingMode=FAST: expected one of DEDICATED, SHARED_NETWORK, SHARED, INVOKER');
     expect(said).toContain('ipcTermBufferLength=100: less than 64k');
-    expect(said).toContain('termLenght=64k: no such option');
+    expect(said).toContain('no such option: termLenght=');
   });
 });
 

@@ -4,6 +4,7 @@ import { emitDefinition, emitIndex, emitSchemaFile, type Target } from '../../pa
 import type { Definition, Message } from '../../packages/sbe/src/model/model.ts';
 import { kebab } from '../../packages/sbe/src/model/names.ts';
 import { emitLayout, header } from './emit.ts';
+import { emitFieldTypes } from './emit-field-types.ts';
 import type { MessageLayout } from './model.ts';
 import { wrapDocstrings } from './wrap-docstrings.ts';
 
@@ -56,6 +57,14 @@ function generateFolder(folder: string, tables: readonly TableSource[]): Generat
   for (const schema of new Set(messages.map((message) => message.schema))) {
     const own = messages.filter((message) => message.schema === schema).sort((a, b) => a.templateId - b.templateId);
     files.push(emitSchemaFile(schema, own, target(`${TABLE_ROOT}/${folder}`)));
+  }
+  const fieldTypes = emitFieldTypes(
+    folder,
+    tables.flatMap(({ exports }) => layoutsOf(exports)),
+    messages,
+  );
+  if (fieldTypes !== undefined) {
+    files.push({ name: 'field-types.ts', text: fieldTypes });
   }
   const twice = files.find(({ name }, index) => files.findIndex((file) => file.name === name) !== index);
   if (twice !== undefined) {

@@ -17,6 +17,9 @@ Search this page for a name of Aeron 1.51, of its agent 1.44, or of Agrona. [Com
 
 - A member with Java's name is a method if it is shown with \`()\`, and otherwise a property or an option: \`publication.isConnected\`.
 - A method that blocks in Java returns a promise.
+- What Java's compiler refuses is refused at run time, with \`INVALID_ARGUMENT\`: \`undefined\`, \`NaN\`, a text or a fraction for an integer, and an unknown option. A bad or unknown setting of a \`connect\` or a \`launch\` has the code \`CONFIGURATION\`. \`AtomicBuffer\`, the flyweights and the descriptors of logs and frames check no types.
+- A \`long\` is a number up to 2^53, and a bigint beyond. \`Infinity\` and any huge number stand for \`MAX_VALUE\` as a count, a limit of a poll, the length of a replay, a \`timeoutMs\` or the deadline of a timer.
+- A negative limit of a poll, and a channel that is not ASCII, are refused. Java reads nothing, and writes \`?\` for such characters.
 - A \`Context\` is a plain object of [options](CONFIG.md).
 - \`(client)\` after a name means that \`@aeron/client\` exports it.
 

@@ -4,6 +4,7 @@
  * may change in any release.
  */
 export { continueCrc32, createChecksum } from './checksum/checksum.ts';
+export { checkArchiveClientOptions } from './client/control/archive-client-options.ts';
 export { findOwnAddress } from './client/control/own-address.ts';
 export { replayFields, replicationFields } from './client/control/replay-params.ts';
 export { canVerify, listDamage, protectRecordings, verifyRecording } from './client/recording/integrity.ts';

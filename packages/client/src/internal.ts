@@ -5,16 +5,23 @@ export { onAbort, type PendingCall, PendingCalls } from '@aeron/core/internal';
 export { MAX_CLIENT_NAME_LENGTH } from './conductor/client-settings.ts';
 export * from './index.ts';
 export * from './low-level.ts';
-export { vectorOf } from './publication/message-parts.ts';
+export { checkMessage, checkMessageAndRange, vectorOf } from './publication/message-parts.ts';
 export { MessageText } from './publication/message-text.ts';
 export { OfferQueue } from './publication/offer-queue.ts';
+export { checkOfferResult } from './publication/offer-result.ts';
 export { checkCredentialsSupplier } from './servers/authenticator.ts';
 export * from './servers/authorisation-service.ts';
 export { resolveConnectOptions } from './servers/connect-dependencies.ts';
 export { CounterWatch } from './servers/counter-watch.ts';
 export * from './servers/limit-counters.ts';
 export { PeerReader } from './servers/peer-reader.ts';
-export { addCounter, addPublication, addSubscription, PendingResource } from './servers/pending-resource.ts';
+export {
+  addCounter,
+  addDescribedCounter,
+  addPublication,
+  addSubscription,
+  PendingResource,
+} from './servers/pending-resource.ts';
 export * from './servers/reconnecting-link.ts';
 export {
   hasInvokedAgents,
@@ -27,6 +34,7 @@ export {
 export { Header } from './subscription/header.ts';
 export { MessageReader, type ReadMode } from './subscription/message-reader.ts';
 export { MAX_RUN_COUNT, MessageRun } from './subscription/message-run.ts';
+export { checkPoll } from './waiting/arguments.ts';
 export { DriverShutdownError } from './waiting/client-errors.ts';
 export { delay } from './waiting/delay.ts';
 export * from './waiting/resource-conductor.ts';

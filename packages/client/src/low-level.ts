@@ -3,6 +3,8 @@
  * The layer below the main entry: controlled polling, idle strategies, counters, and authentication for servers. It is
  * for code that is ported from Java, and for programs with their own duty cycle. Applications begin with `Aeron`.
  *
+ * `FrameDescriptor`, `LogBufferDescriptor` and the readers and scanners of terms check no types, like `AtomicBuffer`.
+ *
  * @packageDocumentation
  */
 

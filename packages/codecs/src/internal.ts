@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The entry point for sister packages; no promise of stability. */
 
+export * from './base/field-types.ts';
 export * from './base/flyweight.ts';
 export * from './base/semantic-version.ts';
 export * from './cnc/aeron-directory.ts';

@@ -10,6 +10,7 @@ export {
   callKind,
   captureAsyncContext,
   checkArgument,
+  checkListener,
   checkOptions,
   checkSynchronous,
   consoleLogger,
@@ -21,7 +22,6 @@ export {
   Expect,
   FNV_OFFSET_BASIS,
   fail,
-  findMisspeltNames,
   fnv1a,
   formatDurationNs,
   formatSize,
@@ -55,11 +55,14 @@ export {
   realTime,
   refuseArgument,
   refuseSecondCopy,
+  rejecting,
+  showValue,
   skipPackedValues,
   synchronous,
   TURN_BUDGET_NS,
   Turns,
   toError,
+  unknownOption,
   WAIT_OPTIONS,
   waitOptionsOf,
   widenTexts,
@@ -77,6 +80,7 @@ export * from './agent/managed-resource.ts';
 export * from './agent/schedule.ts';
 export { ignoring, polling, settledPromise, type Task, until, watchProgress, within } from './agent/task.ts';
 export * from './base/error-data.ts';
+export * from './base/expect-object.ts';
 export * from './base/formats.ts';
 export * from './base/hex-dump.ts';
 export * from './base/is-approved.ts';
@@ -98,6 +102,7 @@ export * from './config/idle-strategy-settings.ts';
 export * from './config/log-settings.ts';
 export * from './config/properties.ts';
 export * from './config/resolve-settings.ts';
+export { PORT_KINDS, SERVER_DEPENDENCIES } from './config/server-dependencies.ts';
 export * from './config/setting-kinds.ts';
 export * from './config/settings.ts';
 export * from './config/settings-text.ts';

@@ -8,11 +8,22 @@
 import { Aeron, type ConcurrentPublication, type ExclusivePublication } from '@aeron/client';
 import { ownAeronOptions, pollUntil, SessionRunner, untilConnected } from '@aeron/client/internal';
 import { ChannelUri, NULL_VALUE } from '@aeron/codecs/internal';
-import { millisecondsOf, NS_PER_MS, type Task, within } from '@aeron/core/internal';
+import {
+  checkArgument,
+  checkOptions,
+  Expect,
+  INT32_MAX,
+  millisecondsOf,
+  NS_PER_MS,
+  type Task,
+  WAIT_OPTIONS,
+  waitOptionsOf,
+  within,
+} from '@aeron/core/internal';
 import { ArchiveError } from '../common/archive-error.ts';
 import { segmentBasePosition } from '../common/segment-files.ts';
 import type { StorageSpace } from '../common/storage-space.ts';
-import { type ArchiveClientOptions, resolveArchiveClientOptions } from './control/archive-client-options.ts';
+import { type ArchiveClientOptions, resolveConnecting } from './control/archive-client-options.ts';
 import type { ArchiveClientSettings } from './control/archive-client-settings.ts';
 import { ArchiveOperations, type ArchiveWaitOptions } from './control/archive-operations.ts';
 import type { ArchiveRequestFields, ArchiveRequestName } from './control/archive-proxy.ts';
@@ -24,13 +35,20 @@ import type { RecordingSignalEvent } from './control/recording-descriptor.ts';
 import {
   REPLAY_ALL_AND_FOLLOW,
   REPLAY_ALL_AND_STOP,
+  REPLAY_PARAMS,
   type ReplayParams,
   replayFields,
   replayRequestName,
 } from './control/replay-params.ts';
 import { requestOf } from './control/request-of.ts';
 import { checkReplayChannel } from './following/replay-channel.ts';
-import { type RecordOptions, recordFields, type SourceLocationName } from './recording/start-recording.ts';
+import {
+  RECORD_OPTIONS,
+  type RecordOptions,
+  recordFields,
+  SOURCE_LOCATION,
+  type SourceLocationName,
+} from './recording/start-recording.ts';
 import { openReplay, type ReplayTarget, startResponseReplay } from './replay/open-replay.ts';
 import type { Replay } from './replay/replay.ts';
 
@@ -101,8 +119,8 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
    * signal.
    */
   static async connect(options: ArchiveClientOptions & Pick<ArchiveWaitOptions, 'signal'> = {}): Promise<AeronArchive> {
-    const { signal, ...others } = options;
-    const config = resolveArchiveClientOptions(others);
+    const config = resolveConnecting(options);
+    const { signal } = options;
     const aeron = config.aeron ?? (await Aeron.connect(ownAeronOptions(config, signal)));
     const connecting = new AsyncConnect(aeron, config);
     try {
@@ -123,6 +141,10 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     termBufferLength: number,
     segmentFileLength: number,
   ): number {
+    checkArgument('startPosition', startPosition, Expect.natural);
+    checkArgument('position', position, Expect.natural);
+    checkArgument('termBufferLength', termBufferLength, Expect.integer(1, INT32_MAX));
+    checkArgument('segmentFileLength', segmentFileLength, Expect.integer(1, INT32_MAX));
     return segmentBasePosition({ startPosition, termBufferLength, segmentFileLength }, position);
   }
 
@@ -181,9 +203,9 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     sourceLocation: SourceLocationName,
     autoStopOrOptions: boolean | RecordOptions = {},
   ): Promise<number> {
-    const options = recordOptionsOf(autoStopOrOptions);
+    const options = recordOptionsOf(sourceLocation, autoStopOrOptions);
     const fields = recordFields(channel, streamId, sourceLocation, options);
-    return (await this.request('StartRecordingRequest2', fields, options)).relevantId;
+    return (await this.request('StartRecordingRequest2', fields, waitOptionsOf(options))).relevantId;
   }
 
   /**
@@ -200,9 +222,9 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     sourceLocation: SourceLocationName,
     autoStopOrOptions: boolean | RecordOptions = {},
   ): Promise<number> {
-    const options = recordOptionsOf(autoStopOrOptions);
+    const options = recordOptionsOf(sourceLocation, autoStopOrOptions);
     const fields = { recordingId, ...recordFields(channel, streamId, sourceLocation, options) };
-    return (await this.request('ExtendRecordingRequest2', fields, options)).relevantId;
+    return (await this.request('ExtendRecordingRequest2', fields, waitOptionsOf(options))).relevantId;
   }
 
   /**
@@ -215,6 +237,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     streamId: number,
     options?: ArchiveWaitOptions,
   ): Promise<ConcurrentPublication> {
+    checkOptions('options', options, WAIT_OPTIONS);
     const publication = await this.aeron.addPublication(channel, streamId);
     if (!publication.isOriginal) {
       publication.close();
@@ -233,6 +256,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     streamId: number,
     options?: ArchiveWaitOptions,
   ): Promise<ExclusivePublication> {
+    checkOptions('options', options, WAIT_OPTIONS);
     return this.#recorded(await this.aeron.addExclusivePublication(channel, streamId), options);
   }
 
@@ -258,7 +282,8 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     replayStreamId: number,
   ): Promise<bigint>;
   async startReplay(recordingId: number, ...given: ReplayByParams | ReplayByRange): Promise<bigint> {
-    const [replayChannel, replayStreamId, params = {}, options] = byParams(given);
+    const [replayChannel, replayStreamId, params = {}, options] = byParams(recordingId, given);
+    checkOptions('options', options, WAIT_OPTIONS);
     if (ChannelUri.parse(replayChannel).hasControlModeResponse) {
       return await this.#startResponseReplay({ recordingId, replayChannel, replayStreamId, params }, options);
     }
@@ -271,7 +296,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
    *
    * @throws as `startReplay`.
    */
-  startBoundedReplay(
+  async startBoundedReplay(
     recordingId: number,
     position: number,
     length: number,
@@ -279,8 +304,11 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     replayChannel: string,
     replayStreamId: number,
   ): Promise<bigint> {
+    checkRange(position, length);
+    checkArgument('limitCounterId', limitCounterId, Expect.int32);
+    checkArgument('replayChannel', replayChannel, Expect.ascii);
     const params = { position, length, boundingLimitCounterId: limitCounterId };
-    return this.startReplay(recordingId, replayChannel, replayStreamId, params);
+    return await this.startReplay(recordingId, replayChannel, replayStreamId, params);
   }
 
   /**
@@ -307,10 +335,11 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     replayStreamId: number,
   ): Promise<Replay>;
   async replay(recordingId: number, ...given: ReplayByParams | ReplayByRange): Promise<Replay> {
-    const [replayChannel, replayStreamId, params = {}, { signal } = {}] = byParams(given);
+    const [replayChannel, replayStreamId, params = {}, options] = byParams(recordingId, given);
+    checkOptions<Pick<ArchiveWaitOptions, 'signal'>>('options', options, { signal: Expect.signal });
     checkReplayChannel(replayChannel, this.#session.config.channels);
     const target = { recordingId, replayChannel, replayStreamId, params };
-    return await this.#run(openReplay(this.#session, target), signal);
+    return await this.#run(openReplay(this.#session, target), options?.signal);
   }
 
   /**
@@ -372,16 +401,33 @@ type ReplayByParams = [
 ];
 type ReplayByRange = [position: number, length: number, channel: string, streamId: number];
 
-function byParams(given: ReplayByParams | ReplayByRange): ReplayByParams {
-  if (typeof given[0] === 'string') {
-    return given as ReplayByParams;
-  }
-  const [position, length, channel, streamId] = given as ReplayByRange;
+/** Checks the arguments here, because a replay may add a subscription before it makes its request. */
+function byParams(recordingId: number, given: ReplayByParams | ReplayByRange): ReplayByParams {
+  const result = typeof given[0] === 'string' ? (given as ReplayByParams) : fromRange(given as ReplayByRange);
+  const [replayChannel, replayStreamId, params] = result;
+  checkArgument('recordingId', recordingId, Expect.safeInteger);
+  checkArgument('replayChannel', replayChannel, Expect.ascii);
+  checkArgument('replayStreamId', replayStreamId, Expect.int32);
+  checkOptions('params', params, REPLAY_PARAMS);
+  return result;
+}
+
+function fromRange([position, length, channel, streamId]: ReplayByRange): ReplayByParams {
+  checkRange(position, length);
   return [channel, streamId, { position, length }];
 }
 
-function recordOptionsOf(given: boolean | RecordOptions): RecordOptions {
-  return typeof given === 'boolean' ? { autoStop: given } : given;
+/** As parameters they are required, so undefined must not stand for their defaults. */
+function checkRange(position: number, length: number): void {
+  checkArgument('position', position, REPLAY_PARAMS.position);
+  checkArgument('length', length, REPLAY_PARAMS.length);
+}
+
+function recordOptionsOf(sourceLocation: SourceLocationName, given: boolean | RecordOptions): RecordOptions {
+  checkArgument('sourceLocation', sourceLocation, SOURCE_LOCATION);
+  const options = typeof given === 'boolean' ? { autoStop: given } : given;
+  checkOptions('autoStopOrOptions', options, RECORD_OPTIONS);
+  return options;
 }
 
 /**

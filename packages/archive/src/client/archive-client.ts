@@ -6,7 +6,18 @@
 
 import { Aeron, type Message, type Subscription } from '@aeron/client';
 import { ownAeronOptions, SessionRunner, type WaitLimits } from '@aeron/client/internal';
-import { AeronError, isAeronError, millisecondsOf, NS_PER_MS, NULL_COUNTER_ID } from '@aeron/core/internal';
+import {
+  AeronError,
+  checkArgument,
+  checkOptions,
+  Expect,
+  isAeronError,
+  millisecondsOf,
+  NS_PER_MS,
+  NULL_COUNTER_ID,
+  rejecting,
+  waitOptionsOf,
+} from '@aeron/core/internal';
 import type { ArchiveError } from '../common/archive-error.ts';
 import type { StorageSpace } from '../common/storage-space.ts';
 import type { RecordingFilter } from './control/archive-access.ts';
@@ -22,14 +33,20 @@ import type { ArchiveRequest, RequestFollower } from './control/archive-request.
 import type { ArchiveSession } from './control/archive-session.ts';
 import type { DescriptorOf } from './control/listing-requests.ts';
 import type { RecordingDescriptor, RecordingSignalEvent } from './control/recording-descriptor.ts';
-import { requestOf } from './control/request-of.ts';
+import { checkAwaitedRequest, requestOf } from './control/request-of.ts';
 import { SaveQueue } from './following/checkpoint.ts';
 import { type ConsumeOptions, Consumer } from './following/consumer.ts';
-import { type RecordingMessagesOptions, recordingMessages } from './following/recording-messages.ts';
-import { listRecordings } from './recording/list-recordings.ts';
 import {
+  checkReplayOptions,
+  type RecordingMessagesOptions,
+  recordingMessages,
+} from './following/recording-messages.ts';
+import { listRecordings, RECORDING_FILTER } from './recording/list-recordings.ts';
+import {
+  checkPositionWait,
   OwnPublications,
   type PositionWaitOptions,
+  RESUME_OPTIONS,
   type ResumeOptions,
   type WatchedPublication,
 } from './recording/own-publications.ts';
@@ -44,7 +61,13 @@ import { RecordedWaits } from './recording/recorded-waits.ts';
 import { RecordingPos } from './recording/recording-pos.ts';
 import type { ResumingPublication } from './recording/resuming-publication.ts';
 import type { RecordOptions, SourceLocationName } from './recording/start-recording.ts';
-import { type StartedRecording, startRecording } from './recording/start-recording.ts';
+import {
+  checkStream,
+  RECORD_OPTIONS,
+  SOURCE_LOCATION,
+  type StartedRecording,
+  startRecording,
+} from './recording/start-recording.ts';
 
 /** Requests that change nothing, so that they can be made again if the connection is lost meanwhile. */
 const QUERIES: readonly ArchiveRequestName[] = [
@@ -131,8 +154,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   static async connect(
     options: ArchiveClientOptions & Pick<ArchiveWaitOptions, 'signal'> = {},
   ): Promise<ArchiveClient> {
-    const { signal, ...others } = options;
-    const config = await resolveWithOwnAddress(others, signal);
+    const config = await resolveWithOwnAddress(options);
+    const { signal } = options;
     const aeron = config.aeron ?? (await Aeron.connect(ownAeronOptions(config, signal)));
     const client = new ArchiveClient(config, aeron);
     try {
@@ -189,6 +212,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     fields: Omit<ArchiveRequestFields<Name>, 'correlationId'>,
     options: ArchiveWaitOptions & RequestFollower = {},
   ): Promise<ArchiveRequest<DescriptorOf<Name>>> {
+    checkAwaitedRequest(name, fields, options);
     const { clock } = this.config.platform;
     const deadlineNs = this.#deadlineNs(options);
     for (;;) {
@@ -218,12 +242,15 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * @throws AeronError TIMEOUT if nobody publishes in time. Add the publication before, or use
    * `addRecordedPublication`.
    */
-  startRecording(
+  async startRecording(
     channel: string,
     streamId: number,
     options: RecordOptions & { readonly sourceLocation?: SourceLocationName } = {},
   ): Promise<StartedRecording> {
-    return startRecording(this, { channel, streamId, sourceLocation: options.sourceLocation }, options);
+    checkStream(channel, streamId);
+    checkOptions('options', options, { ...RECORD_OPTIONS, sourceLocation: SOURCE_LOCATION });
+    const { sourceLocation, ...recordOptions } = options;
+    return await startRecording(this, { channel, streamId, sourceLocation }, recordOptions);
   }
 
   /**
@@ -246,8 +273,15 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     streamId: number,
     options: ArchiveWaitOptions & ResumeOptions,
   ): Promise<RecordedPublication<ResumingPublication>>;
-  addRecordedPublication(channel: string, streamId: number, options = {}): Promise<RecordedPublication<unknown>> {
-    return this.#publications.add(options, () => addRecordedPublication(this, channel, streamId, options));
+  async addRecordedPublication(
+    channel: string,
+    streamId: number,
+    options: ArchiveWaitOptions = {},
+  ): Promise<RecordedPublication<unknown>> {
+    checkStream(channel, streamId);
+    checkOptions('options', options, RESUME_OPTIONS);
+    const add = () => addRecordedPublication(this, channel, streamId, waitOptionsOf(options));
+    return await this.#publications.add(options as Partial<ResumeOptions>, add);
   }
 
   /**
@@ -265,9 +299,13 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     recordingId: number,
     options: ExtendOptions & ResumeOptions,
   ): Promise<RecordedPublication<ResumingPublication>>;
-  extendRecording(recordingId: number, options = {}): Promise<RecordedPublication<unknown>> {
-    const extend = async () => addExtendingPublication(this, await awaitStopped(this, recordingId, options), options);
-    return this.#publications.add(options, extend);
+  async extendRecording(recordingId: number, options: ExtendOptions = {}): Promise<RecordedPublication<unknown>> {
+    checkArgument('recordingId', recordingId, Expect.safeInteger);
+    checkOptions('options', options, { ...RESUME_OPTIONS, channel: Expect.ascii });
+    const wait = waitOptionsOf(options);
+    const extend = async () =>
+      addExtendingPublication(this, await awaitStopped(this, recordingId, wait), { ...wait, channel: options.channel });
+    return await this.#publications.add(options as Partial<ResumeOptions>, extend);
   }
 
   /**
@@ -280,7 +318,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * an interruption, and fails with NOT_RECORDED if the publication does.
    */
   awaitRecorded(recordingId: number, position: number, options: PositionWaitOptions = {}): Promise<number> {
-    return this.aeron.waits.turns.pass(this.#publications.wait('recorded', recordingId, position, options));
+    return this.#awaitPosition('recorded', recordingId, position, options);
   }
 
   /**
@@ -291,7 +329,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * positions, as is the case with a Java archive.
    */
   awaitDurable(recordingId: number, position: number, options: PositionWaitOptions = {}): Promise<number> {
-    return this.aeron.waits.turns.pass(this.#publications.wait('durable', recordingId, position, options));
+    return this.#awaitPosition('durable', recordingId, position, options);
   }
 
   /**
@@ -302,6 +340,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * @throws as `request`.
    */
   recordings(filter: RecordingFilter = {}): AsyncGenerator<RecordingDescriptor, undefined> {
+    checkOptions('filter', filter, RECORDING_FILTER);
     return listRecordings(this, filter);
   }
 
@@ -314,6 +353,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * the archive stays away for `reconnectTimeoutNs`.
    */
   replay(recordingId: number, options: RecordingMessagesOptions = {}): AsyncGenerator<Message, undefined> {
+    checkArgument('recordingId', recordingId, Expect.safeInteger);
+    checkReplayOptions(options);
     return recordingMessages(this, recordingId, options);
   }
 
@@ -401,6 +442,14 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   /** @internal */
   get isAwaited(): boolean {
     return this.#recorded.isAwaited || this.#link.session?.isAwaited === true;
+  }
+
+  #awaitPosition(stage: 'recorded' | 'durable', recordingId: number, position: number, options: PositionWaitOptions) {
+    const reached = rejecting(() => {
+      checkPositionWait(recordingId, position, options);
+      return this.#publications.wait(stage, recordingId, position, options);
+    });
+    return this.aeron.waits.turns.pass(reached);
   }
 
   async #awaitEnd({ recordingId, publication, isSettled }: WatchedPublication): Promise<void> {

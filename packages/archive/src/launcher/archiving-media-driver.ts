@@ -6,10 +6,11 @@
  * @source aeron-archive/ArchivingMediaDriver
  */
 
-import { boolean, settingsTable } from '@aeron/core/internal';
+import { boolean, checkOptions, Expect, SERVER_DEPENDENCIES, settingsTable } from '@aeron/core/internal';
 import type { MediaDriver, MediaDriverOptions } from '@aeron/driver';
 import { Archive } from '../server/archive.ts';
 import type { ArchiveDependencies, ArchiveOptions } from '../server/archive-options.ts';
+import { checkArchiveOptions } from '../server/archive-options.ts';
 
 /**
  * Lets spies count as subscribers, which Java Aeron does not do by default. Otherwise a UDP publication that only the
@@ -24,6 +25,13 @@ export interface ArchivingMediaDriverOptions
   readonly driver?: MediaDriverOptions;
   /** The options of `Archive.launch`. */
   readonly archive?: Omit<ArchiveOptions, 'aeronDirectoryName' | 'driverAgentInvoker'>;
+}
+
+/** The archive starts second, so its options are checked before the driver starts. */
+function checkLaunchOptions(options: ArchivingMediaDriverOptions): void {
+  const { platform: _, ...common } = SERVER_DEPENDENCIES;
+  checkOptions('options', options, { ...common, driver: Expect.record, archive: Expect.record });
+  checkArchiveOptions(options.archive ?? {});
 }
 
 /** A media driver with an archive that this process has launched. */
@@ -50,6 +58,7 @@ export class ArchivingMediaDriver implements AsyncDisposable {
    * runs.
    */
   static async launch(options: ArchivingMediaDriverOptions = {}): Promise<ArchivingMediaDriver> {
+    checkLaunchOptions(options);
     const { MediaDriver } = await import('@aeron/driver');
     return ArchivingMediaDriver.#launch(options, (driverOptions) => MediaDriver.launch(driverOptions));
   }
@@ -62,6 +71,7 @@ export class ArchivingMediaDriver implements AsyncDisposable {
    * @throws AeronError as `launch`.
    */
   static async launchEmbedded(options: ArchivingMediaDriverOptions = {}): Promise<ArchivingMediaDriver> {
+    checkLaunchOptions(options);
     const { MediaDriver } = await import('@aeron/driver');
     const { archive = {} } = options;
     const properties = {

@@ -7,11 +7,17 @@ import { ConfigurationError, type ErrorHandler, type ServerDependencies } from '
 import {
   ComponentLogger,
   checkSynchronous,
+  Expect,
+  ExpectObject,
   ignoredSettingNotices,
   isModulePresent,
   nodePlatform,
+  type OptionKinds,
   type Platform,
   quietLogger,
+  resolveSettings,
+  SERVER_DEPENDENCIES,
+  splitOptions,
   type ThreadUse,
 } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
@@ -60,6 +66,15 @@ export interface ArchiveDependencies extends ServerDependencies {
   readonly platform?: Platform;
 }
 
+const DEPENDENCIES: OptionKinds<ArchiveDependencies> = {
+  ...SERVER_DEPENDENCIES,
+  callingThread: Expect.oneOf('guest', 'owner'),
+  authenticator: ExpectObject.authenticator,
+  authorisationService: ExpectObject.authorisationService,
+  checksum: Expect.function,
+  driverAgentInvoker: ExpectObject.agentInvoker,
+};
+
 /** All options of an archive. */
 export type ArchiveOptions = ArchiveSettingsOptions & ArchiveDependencies;
 
@@ -81,20 +96,9 @@ const LOCAL_DEPENDENCIES = [
 
 /** @throws ConfigurationError, which names all invalid settings. */
 export function planArchive(options: ArchiveOptions): ArchivePlan {
-  const {
-    errorHandler,
-    logger: target,
-    callingThread,
-    authenticator,
-    authorisationService,
-    checksum,
-    driverAgentInvoker,
-    properties = {},
-    signal,
-    platform = nodePlatform(),
-    environment = platform.host.environment,
-    ...settings
-  } = options;
+  const { settings } = splitOptions(options, archiveSettings, DEPENDENCIES);
+  const { logger: target, properties = {}, platform = nodePlatform() } = options;
+  const { environment = platform.host.environment } = options;
   const hasThreads = isModulePresent(archiveThreadModule());
   const defaults = hasThreads ? {} : { 'aeron.archive.threading.mode': 'SHARED' };
   const sources = { options: settings, environment, properties: { ...defaults, ...properties } };
@@ -148,4 +152,9 @@ function refuseUnusable({ threadingMode }: ArchiveConfig, dependencies: ArchiveD
   if (dependencies.driverAgentInvoker !== undefined && threadingMode !== 'INVOKER') {
     throw new ConfigurationError(`driverAgentInvoker needs threadingMode=INVOKER: threadingMode=${threadingMode}`);
   }
+}
+
+/** Checks what can be checked before a driver runs. @throws as `planArchive`. */
+export function checkArchiveOptions(options: ArchiveOptions): void {
+  resolveSettings(archiveSettings, { options: splitOptions(options, archiveSettings, DEPENDENCIES).settings });
 }

@@ -2,11 +2,20 @@
 /** `checksum`: computes the checksums of frames and descriptions, and stores them. */
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_SESSION_ID_OFFSET } from '@aeron/codecs/internal';
 import type { OpenFile, Progress } from '@aeron/core/internal';
+import { checkOptions, Expect } from '@aeron/core/internal';
 import { type Checksum, isBuiltIn, loadChecksum } from '../checksum/checksum.ts';
 import { FrameCursor } from '../storage/frame-cursor.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
-import { type ArchiveToolCall, isProtected, progressOver, segmentsOf, whileStopped } from './tool-call.ts';
+import {
+  type ArchiveToolCall,
+  checkToolCall,
+  FRAME_OPTIONS,
+  isProtected,
+  progressOver,
+  segmentsOf,
+  whileStopped,
+} from './tool-call.ts';
 
 /** Options of `addChecksums`. */
 export interface AddChecksumsOptions {
@@ -23,8 +32,10 @@ export interface AddChecksumsOptions {
  *
  * @throws as `verify`.
  */
-export function addChecksums(call: ArchiveToolCall, options: AddChecksumsOptions): Promise<void> {
-  return whileStopped(call, async () => {
+export async function addChecksums(call: ArchiveToolCall, options: AddChecksumsOptions): Promise<void> {
+  checkToolCall(call);
+  checkOptions('options', options, { ...FRAME_OPTIONS, checksum: Expect.required(FRAME_OPTIONS.checksum) });
+  return await whileStopped(call, async () => {
     const checksum = await loadChecksum('checksum', options.checksum);
     const { recordings } = readCatalog(call);
     const { recordingId } = options;

@@ -113,7 +113,8 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     group: 'Free disk space',
     doc: 'Deletes the oldest data beyond the limits.',
     options: ['maxAgeNs', 'maxBytes', 'maxCount', 'dryRun', 'yes', 'force'],
-    run: (call, _args, options) => retain(call, options),
+    run: (call, _args, { isDryRun, maxAgeMs, maxBytes, maxCount }) =>
+      retain(call, { isDryRun, maxAgeMs, maxBytes, maxCount }),
   },
   compact: {
     group: 'Free disk space',

@@ -1,17 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `mark-invalid` and `mark-valid`: hides a recording from clients, and shows it again. */
 import { RecordingState } from '@aeron/codecs/internal-archive';
+import { checkArgument, Expect } from '@aeron/core/internal';
 import { ArchiveError } from '../common/archive-error.ts';
 import { changeCatalog } from './catalog-view.ts';
 import { stateName } from './describe.ts';
-import { type ArchiveToolCall, unknownRecording, whileStopped } from './tool-call.ts';
+import { type ArchiveToolCall, checkToolCall, unknownRecording, whileStopped } from './tool-call.ts';
 
 /**
  * Sets the state of a recording. It does nothing if the recording already has that state.
  * @throws ArchiveError if there is no such recording, or it was deleted.
  */
-export function changeState(call: ArchiveToolCall, recordingId: number, target: 'VALID' | 'INVALID'): Promise<void> {
-  return whileStopped(call, () =>
+export async function changeState(
+  call: ArchiveToolCall,
+  recordingId: number,
+  target: 'VALID' | 'INVALID',
+): Promise<void> {
+  checkToolCall(call);
+  checkArgument('recordingId', recordingId, Expect.natural);
+  checkArgument('target', target, Expect.oneOf('VALID', 'INVALID'));
+  return await whileStopped(call, () =>
     changeCatalog(call, (catalog) => {
       const state = catalog.describe(recordingId)?.state;
       if (state === undefined) {

@@ -4,15 +4,17 @@
  * first.
  */
 import { RecordingState } from '@aeron/codecs/internal-archive';
+import { checkArgument, Expect } from '@aeron/core/internal';
 import { segmentBasePosition, segmentFileName } from '../common/segment-files.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { descriptorProblem, NULL_POSITION } from '../storage/recording-descriptor.ts';
 import { timeIndexFileName } from '../storage/time-index.ts';
 import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
-import { type ArchiveToolCall, segmentsOf, whileStopped } from './tool-call.ts';
+import { type ArchiveToolCall, checkToolCall, segmentsOf, whileStopped } from './tool-call.ts';
 
 /** Removes recordings that are not VALID from the catalog, with their segment files. @throws as `verify`. */
 export async function compact(call: ArchiveToolCall): Promise<void> {
+  checkToolCall(call);
   const hidden = readCatalog(call).recordings.filter(({ state }) => state === RecordingState.INVALID);
   const details = `hiddenRecordingIds=${hidden.map(({ recordingId }) => recordingId).join() || 'none'}`;
   const question = `All recordings that are not VALID will be deleted with their segment files: ${details}. This can not be undone. Continue?`;
@@ -42,6 +44,8 @@ export async function compact(call: ArchiveToolCall): Promise<void> {
 
 /** Deletes segment files before the start or after the end of their recording. @throws as `verify`. */
 export async function deleteOrphanedSegments(call: ArchiveToolCall, recordingId?: number): Promise<void> {
+  checkToolCall(call);
+  checkArgument('recordingId', recordingId, Expect.optional(Expect.natural));
   if (recordingId !== undefined) {
     findRecording(readCatalog(call).recordings, recordingId);
   }

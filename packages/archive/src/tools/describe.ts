@@ -3,11 +3,11 @@
 
 import { CncFile, cncFilePath } from '@aeron/codecs/internal';
 import { ARCHIVE_MARK_SCHEMA, ARCHIVE_SCHEMA, RecordingState } from '@aeron/codecs/internal-archive';
-import { distinctErrors, formatErrorLog, printable } from '@aeron/core/internal';
+import { checkArgument, distinctErrors, Expect, formatErrorLog, printable } from '@aeron/core/internal';
 import { NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { findStopPosition } from '../storage/recording-end.ts';
 import { type CatalogView, findRecording, readCatalog } from './catalog-view.ts';
-import { type ArchiveToolCall, isArchiveRunning, readOwner, segmentsOf } from './tool-call.ts';
+import { type ArchiveToolCall, checkToolCall, isArchiveRunning, readOwner, segmentsOf } from './tool-call.ts';
 
 const DESCRIPTOR = {
   name: 'RecordingDescriptor',
@@ -54,6 +54,7 @@ export function printArchive(call: ArchiveToolCall): void {
 
 /** `describe`: all VALID recordings. */
 export function describe(call: ArchiveToolCall): void {
+  checkToolCall(call);
   printArchive(call);
   const { recordings } = readCatalog(call);
   const valid = recordings.filter(({ state }) => state === RecordingState.VALID);
@@ -65,6 +66,7 @@ export function describe(call: ArchiveToolCall): void {
 
 /** `describe-all`: recordings of all states, and damage of the catalog. */
 export function describeAll(call: ArchiveToolCall): void {
+  checkToolCall(call);
   printArchive(call);
   const { recordings, problems } = readCatalog(call);
   for (const recording of recordings) {
@@ -82,6 +84,8 @@ export function printCatalogProblems(call: ArchiveToolCall, problems: CatalogVie
 
 /** `describe <id>`: one recording of any state. */
 export function describeRecording(call: ArchiveToolCall, recordingId: number): void {
+  checkToolCall(call);
+  checkArgument('recordingId', recordingId, Expect.natural);
   const recording = findRecording(readCatalog(call).recordings, recordingId);
   call.print(descriptorText(recording), descriptorInfo(recording));
   printAbandoned(call, [recording]);
@@ -147,6 +151,7 @@ export function sbeText(row: SbeTextRow, fields: object): string {
  * case.
  */
 export function printErrors(call: ArchiveToolCall): void {
+  checkToolCall(call);
   const { header, errorLog } = readOwner(call);
   call.print(`Archive error log:\n${formatErrorLog(errorLog).text}`, {
     component: 'ARCHIVE',

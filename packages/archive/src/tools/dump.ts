@@ -9,12 +9,12 @@ import {
   DATA_HEADER_FLAGS_OFFSET,
 } from '@aeron/codecs/internal';
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
-import { AeronError, hexDump, printable } from '@aeron/core/internal';
+import { checkArgument, Expect, hexDump, printable } from '@aeron/core/internal';
 import { FrameCursor } from '../storage/frame-cursor.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { type EntryInfo, readCatalog } from './catalog-view.ts';
 import { descriptorInfo, descriptorText, printArchive, stateName } from './describe.ts';
-import { type ArchiveToolCall, segmentsOf } from './tool-call.ts';
+import { type ArchiveToolCall, checkToolCall, segmentsOf } from './tool-call.ts';
 
 /** The largest int64, as Java Aeron prints it. */
 const NO_LIMIT_TEXT = '9223372036854775807';
@@ -27,10 +27,9 @@ const NO_LIMIT_TEXT = '9223372036854775807';
  * @throws AeronError INVALID_ARGUMENT if `limit` is less than 1.
  */
 export async function dump(call: ArchiveToolCall, limit?: number): Promise<void> {
+  checkToolCall(call);
+  checkArgument('limit', limit, Expect.optional(Expect.limit(1)));
   const frameLimit = limit ?? Number.POSITIVE_INFINITY;
-  if (!(frameLimit >= 1)) {
-    throw new AeronError('INVALID_ARGUMENT', `limit of fragments must be at least 1: limit=${frameLimit}`);
-  }
   printArchive(call);
   call.print(`\nDumping up to ${limit ?? NO_LIMIT_TEXT} fragments per recording`, { limit: limit ?? null });
   const { recordings, entries } = readCatalog(call);

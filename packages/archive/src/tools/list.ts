@@ -6,12 +6,13 @@ import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from '../s
 import { findIntactEnd } from '../storage/recording-end.ts';
 import { readCatalog } from './catalog-view.ts';
 import { descriptorInfo, printCatalogProblems } from './describe.ts';
-import { type ArchiveToolCall, isArchiveRunning, segmentsOf } from './tool-call.ts';
+import { type ArchiveToolCall, checkToolCall, isArchiveRunning, segmentsOf } from './tool-call.ts';
 
 const HEADING = ['ID', 'STREAM', 'STATE', 'SIZE', 'STARTED', 'STOPPED', 'CHANNEL'];
 
 /** Prints each recording that is not deleted, with its size and its age. */
 export function list(call: ArchiveToolCall): void {
+  checkToolCall(call);
   const { recordings, problems } = readCatalog(call);
   const store = segmentsOf(call);
   const segments = store.list();

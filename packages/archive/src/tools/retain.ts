@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `retain`: deletes old data by age, size and number of recordings, or says what it would delete. */
 import { RecordingState } from '@aeron/codecs/internal-archive';
+import { checkOptions, Expect } from '@aeron/core/internal';
 import { ArchiveError } from '../common/archive-error.ts';
 import { descriptorProblem, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import {
@@ -11,7 +12,7 @@ import {
 } from '../storage/retention-plan.ts';
 import { timeIndexFileName } from '../storage/time-index.ts';
 import { changeCatalog, readCatalog } from './catalog-view.ts';
-import { type ArchiveToolCall, segmentsOf, whileStopped } from './tool-call.ts';
+import { type ArchiveToolCall, checkToolCall, segmentsOf, whileStopped } from './tool-call.ts';
 
 /** Options of `retain`. */
 export interface RetainOptions extends RetentionLimits {
@@ -26,6 +27,13 @@ export interface RetainOptions extends RetentionLimits {
  * @throws ArchiveError if the catalog has changed during the confirmation; otherwise as `verify`.
  */
 export async function retain(call: ArchiveToolCall, options: RetainOptions): Promise<readonly RetentionCut[]> {
+  checkToolCall(call);
+  checkOptions('options', options, {
+    isDryRun: Expect.required(Expect.boolean),
+    maxAgeMs: Expect.number(0, Number.MAX_SAFE_INTEGER),
+    maxBytes: Expect.natural,
+    maxCount: Expect.natural,
+  });
   const { recordings } = readCatalog(call);
   const cuts = plan(call, recordings, options);
   for (const { recordingId, newStartPosition, deletedBytes } of cuts) {

@@ -13,8 +13,12 @@ import {
 import {
   AeronError,
   AtomicBuffer,
+  checkOptions,
+  Expect,
+  ExpectObject,
   findMarkDirectory,
   lockUnusedMarkFile,
+  type OptionKinds,
   type Platform,
   Progress,
   refuseNewerFiles,
@@ -45,6 +49,28 @@ export interface ArchiveToolCall {
    * may damage recordings.
    */
   readonly isForced: boolean;
+}
+
+const TOOL_CALL: OptionKinds<ArchiveToolCall> = {
+  platform: Expect.required(ExpectObject.platform),
+  directory: Expect.required(Expect.name),
+  print: Expect.required(Expect.function),
+  printProgress: Expect.function,
+  confirm: Expect.required(Expect.function),
+  askForMore: Expect.required(Expect.function),
+  isForced: Expect.required(Expect.boolean),
+};
+
+/** The options of the commands that read the frames of recordings. */
+export const FRAME_OPTIONS = {
+  recordingId: Expect.natural,
+  isComplete: Expect.boolean,
+  checksum: Expect.either(Expect.text, Expect.function),
+};
+
+/** Each public command begins with this. @throws AeronError INVALID_ARGUMENT. */
+export function checkToolCall(call: ArchiveToolCall): void {
+  checkOptions('call', call, TOOL_CALL);
 }
 
 /** The error message for a recording id that does not exist, worded as in Java Aeron. */

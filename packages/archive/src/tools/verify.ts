@@ -6,7 +6,7 @@
 
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
 import { RecordingState } from '@aeron/codecs/internal-archive';
-import { AtomicBuffer, type Progress } from '@aeron/core/internal';
+import { AtomicBuffer, checkOptions, type Progress } from '@aeron/core/internal';
 import { type Checksum, loadChecksum } from '../checksum/checksum.ts';
 import { segmentBasePosition } from '../common/segment-files.ts';
 import { CATALOG_FILE_NAME, ENTRY_HEADER_LENGTH, scanCatalog } from '../storage/catalog-layout.ts';
@@ -18,7 +18,15 @@ import { verifyFrames } from '../storage/verify-frames.ts';
 import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
 import { ChecksumTally } from './checksum-tally.ts';
 import { stateName } from './describe.ts';
-import { type ArchiveToolCall, isProtected, progressOver, segmentsOf, whileStopped } from './tool-call.ts';
+import {
+  type ArchiveToolCall,
+  checkToolCall,
+  FRAME_OPTIONS,
+  isProtected,
+  progressOver,
+  segmentsOf,
+  whileStopped,
+} from './tool-call.ts';
 
 /** Options of `verify`. */
 export interface VerifyOptions {
@@ -35,8 +43,10 @@ export interface VerifyOptions {
  * @throws AeronError ACTIVE_MARK_FILE if an archive runs in the directory, FILE_ACCESS, FORMAT_TOO_NEW; ArchiveError
  * for an unknown recording or an unreadable catalog.
  */
-export function verify(call: ArchiveToolCall, options: VerifyOptions = {}): Promise<boolean> {
-  return whileStopped(call, async () => {
+export async function verify(call: ArchiveToolCall, options: VerifyOptions = {}): Promise<boolean> {
+  checkToolCall(call);
+  checkOptions('options', options, FRAME_OPTIONS);
+  return await whileStopped(call, async () => {
     const { recordings } = readCatalog(call);
     const { recordingId } = options;
     const chosen = recordingId === undefined ? recordings : [findRecording(recordings, recordingId)];

@@ -122,7 +122,10 @@ export const ERROR_CODES = /* @__PURE__ */ widenTexts({
     category: 'ERROR',
     doc: 'A received message belongs to another schema, or is shorter than its fields.',
   },
-  INVALID_ARGUMENT: { category: 'ERROR', doc: 'An argument is out of range.' },
+  INVALID_ARGUMENT: {
+    category: 'ERROR',
+    doc: 'An argument is of the wrong type or out of range, or an option is unknown. The call had no effect.',
+  },
   INSUFFICIENT_CAPACITY: { category: 'ERROR', doc: 'A ring buffer or another buffer in shared memory is full.' },
   TIMEOUT: { category: 'ERROR', doc: 'An operation took longer than its `timeoutMs`.' },
   REQUEST_FAILED: {

@@ -29,8 +29,7 @@ function kind(expected: string, accepts: (value: unknown) => boolean): ArgumentK
 }
 
 function integer(min: number, max = Number.MAX_SAFE_INTEGER): ArgumentKind {
-  const upper = max === Number.MAX_SAFE_INTEGER ? '2^53 - 1' : max;
-  return kind(`an integer from ${min} to ${upper}`, (value) => isIntegerIn(value, min, max));
+  return kind(`an integer from ${min} to ${max}`, (value) => isIntegerIn(value, min, max));
 }
 
 function isIntegerIn(value: unknown, min: number, max: number): boolean {
@@ -39,6 +38,11 @@ function isIntegerIn(value: unknown, min: number, max: number): boolean {
 
 function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null;
+}
+
+/** `instanceof` would refuse an array from another realm, such as the sandbox of a test. */
+function isBytes(value: unknown): boolean {
+  return ArrayBuffer.isView(value) && (value as Uint8Array)[Symbol.toStringTag] === 'Uint8Array';
 }
 
 function isDuration(value: unknown, maxMs: number): boolean {
@@ -53,7 +57,9 @@ export const Expect = {
   function: kind('a function', (value) => typeof value === 'function'),
   text: kind('a string', (value) => typeof value === 'string'),
   ascii: kind('a string of ASCII characters', (value) => typeof value === 'string' && !/\P{ASCII}/u.test(value)),
-  bytes: { ...kind('a Uint8Array', (value) => value instanceof Uint8Array), isSecret: true } as ArgumentKind,
+  /** Also a path, which would be the working directory if it were empty. */
+  name: kind('a string that is not empty', (value) => typeof value === 'string' && value !== ''),
+  bytes: { ...kind('a Uint8Array', isBytes), isSecret: true } as ArgumentKind,
   date: kind('a valid Date', (value) => value instanceof Date && !Number.isNaN(value.getTime())),
   signal: kind('an AbortSignal', (value) => isObject(value) && 'aborted' in value),
   /** An object whose properties are data, and can have any name. */
@@ -66,6 +72,9 @@ export const Expect = {
   int64: kind('a signed 64-bit integer, and a bigint from 2^53 on', (value) =>
     typeof value === 'bigint' ? BigInt.asIntN(64, value) === value : Number.isSafeInteger(value),
   ),
+  bigint64: kind('a bigint of 64 bits', (value) => typeof value === 'bigint' && BigInt.asIntN(64, value) === value),
+  /** A position, an id, an index or a length. */
+  natural: integer(0),
   /** The most that a call may do. Any huge value means all that there is. */
   limit: (min: number): ArgumentKind =>
     kind(
@@ -95,6 +104,10 @@ export const Expect = {
   /** An object that has these members. Its class does not matter, so a test may pass a stand-in. */
   object: (what: string, ...members: readonly string[]): ArgumentKind =>
     kind(what, (value) => isObject(value) && !(value instanceof Date) && members.every((member) => member in value)),
+  optional: (argument: ArgumentKind): ArgumentKind => ({
+    ...argument,
+    accepts: (value) => value === undefined || argument.accepts(value),
+  }),
   required: (option: ArgumentKind): ArgumentKind => ({ ...option, isRequired: true }),
 } as const;
 
@@ -120,7 +133,7 @@ export function checkOptions<Options extends object>(
 ): void {
   const table = kinds as Readonly<Record<string, ArgumentKind>>;
   const given = (options ?? {}) as Readonly<Record<string, unknown>>;
-  if (options !== undefined) {
+  if (options !== undefined || hasRequired(table)) {
     checkArgument(name, options, Expect.record);
   }
   for (const key in given) {
@@ -133,6 +146,40 @@ export function checkOptions<Options extends object>(
     if (given[key] !== undefined || kind.isRequired === true) {
       checkArgument(key, given[key], kind);
     }
+  }
+}
+
+/**
+ * Checks the callbacks of a listener. A listener may have any further member, because it may be an object with state.
+ *
+ * @throws AeronError INVALID_ARGUMENT.
+ */
+export function checkListener<Listener extends object>(
+  listener: Listener | undefined,
+  kinds: OptionKinds<NoInfer<Listener>>,
+): void {
+  const names = Object.keys(kinds) as (keyof Listener)[];
+  checkOptions('listener', Object.fromEntries(names.map((name) => [name, listener?.[name]])), kinds as never);
+}
+
+function hasRequired(table: Readonly<Record<string, ArgumentKind>>): boolean {
+  for (const key in table) {
+    if (table[key]?.isRequired === true) {
+      return true;
+    }
+  }
+  return false;
+}
+
+/**
+ * Runs a call that returns a promise, and turns what it throws into a rejection. Unlike an async function, it returns
+ * the call's own promise, and so costs no further turns.
+ */
+export function rejecting<Result>(call: () => Promise<Result>): Promise<Result> {
+  try {
+    return call();
+  } catch (error) {
+    return Promise.reject(error);
   }
 }
 
@@ -164,7 +211,7 @@ export function refuseArgument(name: string, value: unknown, kind: Pick<Argument
 }
 
 /** A short text for any value. Quotes tell `"7"` from `7`. It runs no code of the value, so it can't throw. */
-function showValue(value: unknown): string {
+export function showValue(value: unknown): string {
   switch (typeof value) {
     case 'string':
       return `${JSON.stringify(value.slice(0, MAX_SHOWN_LENGTH))}${value.length > MAX_SHOWN_LENGTH ? '…' : ''}`;

@@ -6,16 +6,24 @@
  */
 
 import { EventEmitter } from 'node:events';
-import { heartbeatAgeMs, NULL_VALUE, suppliesSessionIds } from '@aeron/codecs/internal';
+import { asciiOf, heartbeatAgeMs, NULL_VALUE, suppliesSessionIds } from '@aeron/codecs/internal';
 import type { CountersReader } from '@aeron/core';
 import {
   type AgentInvoker,
   AtomicBuffer,
   ComponentLogger,
+  checkArgument,
+  checkOptions,
   consoleLogger,
   describeSettings,
+  Expect,
+  ExpectObject,
+  MAX_COUNTER_KEY_LENGTH,
+  MAX_COUNTER_LABEL_LENGTH,
   type Platform,
   refuseSecondCopy,
+  WAIT_OPTIONS,
+  waitOptionsOf,
 } from '@aeron/core/internal';
 import type { AeronEvents } from '../conductor/callbacks.ts';
 import { ClientConductor, checkKeepAlive } from '../conductor/client-conductor.ts';
@@ -37,11 +45,11 @@ import type { ImageHandlers } from '../conductor/registrations.ts';
 import { ConcurrentPublication } from '../publication/concurrent-publication.ts';
 import { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import { Subscription } from '../subscription/subscription.ts';
-import { checkCounter, checkInt32, checkStream, idOf, int64Of } from '../waiting/arguments.ts';
+import { idOf } from '../waiting/arguments.ts';
 import type { WaitOptions } from '../waiting/resource-conductor.ts';
 import type { WaitSchedule } from '../waiting/wait-schedule.ts';
 import type { FeedMessage } from './feed.ts';
-import { FeedPublisher, type FeedStreams, readFeed } from './feed.ts';
+import { checkFeedArguments, FeedPublisher, type FeedStreams, readFeed } from './feed.ts';
 import type { RequestChannels } from './request-channels.ts';
 import { Requester, type RequesterOptions } from './requester.ts';
 import { type RequestHandler, Responder, type ResponderOptions } from './responder.ts';
@@ -51,6 +59,13 @@ import { runProgram } from './run-program.ts';
 export type AeronProgram<Result> = (aeron: Aeron, signal: AbortSignal) => Result | Promise<Result>;
 
 const NO_KEY = new Uint8Array(0);
+const IMAGE_HANDLER = Expect.either(Expect.function, Expect.oneOf(null));
+const IMAGE_HANDLERS = { availableImageHandler: IMAGE_HANDLER, unavailableImageHandler: IMAGE_HANDLER };
+const ID_OR_HANDLER = Expect.either(Expect.safeInteger, Expect.function);
+const COUNTER_DETAILS = {
+  label: Expect.required(Expect.text),
+  key: Expect.either(Expect.bytes, ExpectObject.atomicBuffer),
+};
 
 /** The label of a counter, or its label and key. A label has at most 380 ASCII characters, a key at most 112 bytes. */
 export type CounterDetails = string | { readonly label: string; readonly key?: Uint8Array | AtomicBuffer };
@@ -126,7 +141,9 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * @throws AeronError CNC_VERSION, CNC_CORRUPT; ConfigurationError; the signal's reason.
    */
   static async run<Result>(options: AeronOptions, program: AeronProgram<Result>): Promise<Result> {
-    const { errorHandler = resolveClientOptions(options).logger.logError, signal } = options;
+    const { logger } = resolveClientOptions(options);
+    checkArgument('program', program, Expect.function);
+    const { errorHandler = logger.logError, signal } = options;
     const connect = (): Promise<Aeron> => Aeron.connect({ keepProcessAlive: true, ...options });
     return await runProgram(connect, program, errorHandler, signal);
   }
@@ -229,7 +246,6 @@ export class Aeron extends EventEmitter<AeronEvents> {
    */
   addPublication(channel: string, streamId: number, options?: WaitOptions): Promise<ConcurrentPublication> {
     return this.#call(async () => {
-      checkStream(channel, streamId);
       return await this.#conductor.commands.request('ADD_PUBLICATION', { streamId, channel }, options);
     });
   }
@@ -241,14 +257,12 @@ export class Aeron extends EventEmitter<AeronEvents> {
    */
   addExclusivePublication(channel: string, streamId: number, options?: WaitOptions): Promise<ExclusivePublication> {
     return this.#call(async () => {
-      checkStream(channel, streamId);
       return await this.#conductor.commands.request('ADD_EXCLUSIVE_PUBLICATION', { streamId, channel }, options);
     });
   }
 
   /** As `addPublication`, without waiting for the driver. @returns the registration id, for `getPublication`. */
   asyncAddPublication(channel: string, streamId: number): number {
-    checkStream(channel, streamId);
     return this.#usableCommands.send('ADD_PUBLICATION', { streamId, channel });
   }
 
@@ -258,7 +272,6 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * @returns the registration id, for `getExclusivePublication`.
    */
   asyncAddExclusivePublication(channel: string, streamId: number): number {
-    checkStream(channel, streamId);
     return this.#usableCommands.send('ADD_EXCLUSIVE_PUBLICATION', { streamId, channel });
   }
 
@@ -295,12 +308,12 @@ export class Aeron extends EventEmitter<AeronEvents> {
    */
   addSubscription(channel: string, streamId: number, options: ImageHandlers & WaitOptions = {}): Promise<Subscription> {
     return this.#call(async () => {
-      checkStream(channel, streamId);
+      checkOptions('options', options, { ...IMAGE_HANDLERS, ...WAIT_OPTIONS });
       const { commands, registrations } = this.#conductor;
       return await commands.request(
         'ADD_SUBSCRIPTION',
         subscriptionFields(channel, streamId),
-        options,
+        waitOptionsOf(options),
         (registrationId) => registrations.openSubscription(registrationId, channel, streamId, options),
       );
     });
@@ -308,7 +321,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
 
   /** As `addSubscription`, without waiting for the driver. @returns the registration id, for `getSubscription`. */
   asyncAddSubscription(channel: string, streamId: number, handlers: ImageHandlers = {}): number {
-    checkStream(channel, streamId);
+    checkOptions('handlers', handlers, IMAGE_HANDLERS);
     const registrationId = this.#usableCommands.send('ADD_SUBSCRIPTION', subscriptionFields(channel, streamId));
     this.#conductor.registrations.openSubscription(registrationId, channel, streamId, handlers);
     return registrationId;
@@ -432,6 +445,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * @throws as `addSubscription`.
    */
   readFeed(streams: FeedStreams, options: WaitOptions = {}): AsyncGenerator<FeedMessage, undefined> {
+    checkFeedArguments(streams, options);
     return readFeed(this, this.#conductor, streams, options);
   }
 
@@ -449,7 +463,8 @@ export class Aeron extends EventEmitter<AeronEvents> {
    */
   nextSessionId(streamId: number, options?: WaitOptions): Promise<number> {
     return this.#call(async () => {
-      checkInt32(streamId, 'streamId');
+      checkArgument('streamId', streamId, Expect.int32);
+      checkOptions('options', options, WAIT_OPTIONS);
       const { config, driverVersions } = this.#conductor;
       return suppliesSessionIds(driverVersions.controlProtocol)
         ? await this.#usableCommands.request('GET_NEXT_AVAILABLE_SESSION_ID', { streamId }, options)
@@ -479,6 +494,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
 
   /** Adds a handler for counters that any client adds. @returns an id for `removeAvailableCounterHandler`. */
   addAvailableCounterHandler(handler: AvailableCounterHandler): number {
+    checkArgument('handler', handler, Expect.function);
     const id = this.#handlerId();
     this.#conductor.callbacks.availableCounterHandlers.add(id, handler);
     return id;
@@ -486,11 +502,13 @@ export class Aeron extends EventEmitter<AeronEvents> {
 
   /** Removes a handler. @returns false if it was not there. */
   removeAvailableCounterHandler(idOrHandler: number | AvailableCounterHandler): boolean {
+    checkArgument('idOrHandler', idOrHandler, ID_OR_HANDLER);
     return this.#conductor.callbacks.availableCounterHandlers.remove(idOrHandler);
   }
 
   /** Adds a handler for counters that are freed. @returns an id for `removeUnavailableCounterHandler`. */
   addUnavailableCounterHandler(handler: UnavailableCounterHandler): number {
+    checkArgument('handler', handler, Expect.function);
     const id = this.#handlerId();
     this.#conductor.callbacks.unavailableCounterHandlers.add(id, handler);
     return id;
@@ -498,6 +516,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
 
   /** Removes a handler. @returns false if it was not there. */
   removeUnavailableCounterHandler(idOrHandler: number | UnavailableCounterHandler): boolean {
+    checkArgument('idOrHandler', idOrHandler, ID_OR_HANDLER);
     return this.#conductor.callbacks.unavailableCounterHandlers.remove(idOrHandler);
   }
 
@@ -507,6 +526,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * @returns an id for `removeCloseHandler`.
    */
   addCloseHandler(handler: () => void): number {
+    checkArgument('handler', handler, Expect.function);
     const id = this.#handlerId();
     this.#conductor.callbacks.closeHandlers.add(id, handler);
     return id;
@@ -514,12 +534,14 @@ export class Aeron extends EventEmitter<AeronEvents> {
 
   /** Removes a handler. @returns false if it was not there. */
   removeCloseHandler(idOrHandler: number | (() => void)): boolean {
+    checkArgument('idOrHandler', idOrHandler, ID_OR_HANDLER);
     return this.#conductor.callbacks.closeHandlers.remove(idOrHandler);
   }
 
   /** Prints one line per counter: id, value and label. */
   // biome-ignore lint/suspicious/noConsole: the caller asks for this output, which is no log.
   printCounters(print: (line: string) => void = console.log): void {
+    checkArgument('print', print, Expect.function);
     this.countersReader.forEach((value, counterId, label) => {
       print(`${String(counterId).padStart(3)}: ${value.toLocaleString('en-US').padStart(20)} - ${label}`);
     });
@@ -563,6 +585,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
    */
   flush(options: WaitOptions = {}): Promise<void> {
     return this.#call(async () => {
+      checkOptions('options', options, WAIT_OPTIONS);
       this.#conductor.callbacks.guard.ensureActive();
       await Promise.all(this.#conductor.resources.publications().map((publication) => publication.flush(options)));
     });
@@ -612,11 +635,15 @@ function subscriptionFields(channel: string, streamId: number): CommandFields<'A
 }
 
 function counterFields(typeId: number, details: CounterDetails): CommandFields<'ADD_COUNTER'> {
-  const { label, key = NO_KEY } = typeof details === 'string' ? { label: details } : details;
-  refuseSecondCopy(key, AtomicBuffer);
-  const fields = { typeId, key: key instanceof AtomicBuffer ? key.bytes : key, label };
-  checkCounter(typeId, fields.key, label);
-  return fields;
+  checkArgument('details', details, Expect.either(Expect.text, Expect.record));
+  const given = typeof details === 'string' ? { label: details } : details;
+  checkOptions('details', given, COUNTER_DETAILS);
+  const { label, key: keyOrBuffer = NO_KEY } = given;
+  refuseSecondCopy(keyOrBuffer, AtomicBuffer);
+  const key = keyOrBuffer instanceof AtomicBuffer ? keyOrBuffer.bytes : keyOrBuffer;
+  checkArgument('keyLength', key.length, Expect.integer(0, MAX_COUNTER_KEY_LENGTH));
+  checkArgument('labelLength', label.length, Expect.integer(0, MAX_COUNTER_LABEL_LENGTH));
+  return { typeId, key, label: asciiOf(label) };
 }
 
 function staticCounterFields(
@@ -624,5 +651,6 @@ function staticCounterFields(
   details: CounterDetails,
   registrationId: number | bigint,
 ): CommandFields<'ADD_STATIC_COUNTER'> {
-  return { registrationId: int64Of(registrationId, 'registrationId'), ...counterFields(typeId, details) };
+  checkArgument('registrationId', registrationId, Expect.int64);
+  return { registrationId: BigInt(registrationId), ...counterFields(typeId, details) };
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Agrona's runner and idle strategies, with Java's names and arguments, for the agents of an application. */
 import {
-  AeronError,
   type Agent,
   type ErrorHandler,
   FixedIdleStrategy,
@@ -9,7 +8,14 @@ import {
   IDLE_YIELD,
   type IdleStrategy,
 } from '@aeron/core';
-import { AgentRunner as EventLoopRunner, NS_PER_MS, nodePlatform } from '@aeron/core/internal';
+import {
+  checkArgument,
+  AgentRunner as EventLoopRunner,
+  Expect,
+  ExpectObject,
+  NS_PER_MS,
+  nodePlatform,
+} from '@aeron/core/internal';
 import type { Counter } from '../conductor/counter.ts';
 
 /**
@@ -25,6 +31,14 @@ export class AgentRunner {
    * @param errorCounter counts those errors.
    */
   constructor(idleStrategy: IdleStrategy, errorHandler: ErrorHandler, errorCounter: Counter | null, agent: Agent) {
+    checkArgument('idleStrategy', idleStrategy, ExpectObject.idleStrategy);
+    checkArgument('errorHandler', errorHandler, Expect.function);
+    checkArgument(
+      'errorCounter',
+      errorCounter,
+      Expect.either(Expect.object('a counter', 'increment'), Expect.oneOf(null)),
+    );
+    checkArgument('agent', agent, Expect.object('an agent', 'doWork'));
     const countAndHandle = (error: Error): void => {
       if (errorCounter?.isClosed === false) {
         errorCounter.increment();
@@ -81,20 +95,18 @@ export class YieldingIdleStrategy extends FixedIdleStrategy {
 /** Sleeps after each duty cycle without work. The shortest timer of the event loop takes 1 ms. */
 export class SleepingIdleStrategy extends FixedIdleStrategy {
   constructor(sleepPeriodNs = 1000) {
-    super('sleep-ns', positive('sleepPeriodNs', sleepPeriodNs));
+    super('sleep-ns', period('sleepPeriodNs', sleepPeriodNs));
   }
 }
 
 /** Sleeps for some milliseconds after each duty cycle without work. */
 export class SleepingMillisIdleStrategy extends FixedIdleStrategy {
   constructor(sleepPeriodMs = 1) {
-    super('sleep-ms', positive('sleepPeriodMs', sleepPeriodMs) * NS_PER_MS);
+    super('sleep-ms', period('sleepPeriodMs', sleepPeriodMs) * NS_PER_MS);
   }
 }
 
-function positive(name: string, value: number): number {
-  if (!(Number.isFinite(value) && value > 0)) {
-    throw new AeronError('INVALID_ARGUMENT', `expected a number above 0: ${name}=${value}`);
-  }
+function period(name: string, value: number): number {
+  checkArgument(name, value, Expect.integer(1));
   return value;
 }

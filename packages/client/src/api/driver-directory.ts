@@ -19,8 +19,12 @@ import {
 } from '@aeron/codecs/internal';
 import { CountersReader } from '@aeron/core';
 import {
+  checkArgument,
+  checkOptions,
   type Duration,
   type ErrorLogReport,
+  Expect,
+  ExpectObject,
   formatErrorLog,
   ManyToOneRingBuffer,
   millisecondsOf,
@@ -29,6 +33,8 @@ import {
   saveErrorText,
   synchronous,
 } from '@aeron/core/internal';
+
+const DIRECTORY_OPTIONS = { platform: ExpectObject.platform };
 
 /** Options of a {@link DriverDirectory}. */
 export interface DriverDirectoryOptions {
@@ -69,6 +75,8 @@ export class DriverDirectory {
    * @param path the directory. If it is left out, the default directory of drivers and clients is used.
    */
   constructor(path?: string, options: DriverDirectoryOptions = {}) {
+    checkArgument('path', path, Expect.optional(Expect.name));
+    checkOptions('options', options, DIRECTORY_OPTIONS);
     this.#platform = options.platform ?? nodePlatform();
     const { files, host } = this.#platform;
     this.path = files.canonical(path ?? host.environment['AERON_DIR'] ?? defaultAeronDirectory(host));
@@ -76,6 +84,7 @@ export class DriverDirectory {
 
   /** Names a directory with a random name, for a driver that is embedded in an application. */
   static random(options: DriverDirectoryOptions = {}): DriverDirectory {
+    checkOptions('options', options, DIRECTORY_OPTIONS);
     const platform = options.platform ?? nodePlatform();
     return new DriverDirectory(randomAeronDirectory(platform.host), { platform });
   }
@@ -92,6 +101,7 @@ export class DriverDirectory {
    * the signal's reason.
    */
   async isDriverActive(options: DriverActivityOptions = {}): Promise<boolean> {
+    checkOptions('options', options, { driverTimeoutMs: Expect.duration, log: Expect.function, signal: Expect.signal });
     const { driverTimeoutMs = DRIVER_TIMEOUT_MS, ...look } = options;
     return await isDriverActive(this.#platform, this.path, millisecondsOf('driverTimeoutMs', driverTimeoutMs), look);
   }
@@ -103,6 +113,7 @@ export class DriverDirectory {
    * @returns false when there is no CnC file, or the driver's command buffer is full.
    */
   requestDriverTermination(token?: Uint8Array): boolean {
+    checkArgument('token', token, Expect.optional(Expect.bytes));
     return requestDriverTermination(this.#platform, this.path, token);
   }
 
@@ -137,6 +148,7 @@ export class DriverDirectory {
 
   /** Reads the counters. The reader is valid only during the call of `read`. @throws AeronError as `driverInfo`. */
   readCounters<T>(read: (counters: CountersReader) => T): T {
+    checkArgument('read', read, Expect.function);
     return this.#withCnc((cnc) =>
       synchronous('read', read(new CountersReader(cnc.countersMetadata, cnc.countersValues))),
     );

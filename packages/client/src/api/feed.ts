@@ -2,7 +2,7 @@
 /** A feed is a stream of updates with snapshots for late subscribers. This file has both of its sides. */
 
 import type { AtomicBuffer } from '@aeron/core';
-import { onAbort } from '@aeron/core/internal';
+import { checkOptions, Expect, onAbort, WAIT_OPTIONS } from '@aeron/core/internal';
 import type { ClientConductor } from '../conductor/client-conductor.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { AwaitableMessage } from '../publication/offer-queue.ts';
@@ -29,6 +29,16 @@ export interface FeedStreams {
   readonly snapshotStreamId: number;
 }
 
+/** @throws AeronError INVALID_ARGUMENT. */
+export function checkFeedArguments(streams: FeedStreams, options: WaitOptions): void {
+  checkOptions('streams', streams, {
+    channel: Expect.required(Expect.text),
+    updateStreamId: Expect.required(Expect.int32),
+    snapshotStreamId: Expect.required(Expect.int32),
+  });
+  checkOptions('options', options, WAIT_OPTIONS);
+}
+
 /** Publishes a feed: updates, and now and then a snapshot. */
 export class FeedPublisher {
   /** The publication on which the application offers the updates. */
@@ -42,6 +52,7 @@ export class FeedPublisher {
 
   /** @internal For `Aeron.addFeedPublisher`. */
   static async open(aeron: StreamOpener, streams: FeedStreams, options: WaitOptions): Promise<FeedPublisher> {
+    checkFeedArguments(streams, options);
     const { channel, updateStreamId, snapshotStreamId } = streams;
     const updates = await aeron.addExclusivePublication(channel, updateStreamId, options);
     try {

@@ -47,7 +47,7 @@ import {
   termLength,
   UNFRAGMENTED,
 } from '@aeron/codecs/internal';
-import { AeronError, type AtomicBuffer, nodePlatform } from '@aeron/core/internal';
+import { AeronError, type AtomicBuffer, checkArgument, Expect, nodePlatform } from '@aeron/core/internal';
 import type { FragmentHandler } from '../subscription/handlers.ts';
 import { Header } from '../subscription/header.ts';
 
@@ -58,6 +58,7 @@ import { Header } from '../subscription/header.ts';
  * @throws AeronError LOG_BUFFER_CORRUPT if the file is no log; MAPPING if it can't be mapped.
  */
 export function mapLogBuffers(path: string): LogBuffers {
+  checkArgument('path', path, Expect.name);
   return LogBuffers.map(nodePlatform().mapper, path);
 }
 

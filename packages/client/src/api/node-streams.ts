@@ -5,9 +5,18 @@ import { Readable, Writable } from 'node:stream';
 import { ReadableStream, WritableStream } from 'node:stream/web';
 import { AeronError } from '@aeron/core';
 import type { Turns } from '@aeron/core/internal';
-import { type Duration, millisecondsOf } from '@aeron/core/internal';
+import {
+  checkArgument,
+  checkOptions,
+  type Duration,
+  Expect,
+  ExpectObject,
+  millisecondsOf,
+  WAIT_OPTIONS,
+} from '@aeron/core/internal';
 import type { Message } from '../subscription/message.ts';
 import type { MessageIterator, MessagesOptions } from '../subscription/message-iterator.ts';
+import { MESSAGES_OPTIONS } from '../subscription/message-iterator.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 
 // A subscription as a Node or web readable stream. Both pull: a message is read when the stream has room for it. A slow
@@ -23,14 +32,23 @@ export interface ReadableOptions extends Omit<MessagesOptions, 'copy'> {
   readonly autoClose?: boolean;
 }
 
+const STREAM_OPTIONS = { highWaterMark: Expect.natural, autoClose: Expect.boolean };
+
+function checkReadable(subscription: Subscription, options: ReadableOptions): void {
+  const { copy: _, ...messagesOptions } = MESSAGES_OPTIONS;
+  checkArgument('subscription', subscription, ExpectObject.subscription);
+  checkOptions('options', options, { ...messagesOptions, ...STREAM_OPTIONS, objectMode: Expect.boolean });
+}
+
 /**
  * Creates a Node stream of the messages of a subscription. The stream ends when the subscription closes or, with
  * `endOnDisconnect`, when the publishers have ended. An abort signal destroys the stream with the signal's reason, and
  * a failure of the client with that error.
  */
 export function readable(subscription: Subscription, options: ReadableOptions = {}): Readable {
-  const { objectMode = false, highWaterMark, autoClose = false } = options;
-  const iterator = subscription.messages({ ...options, copy: true });
+  checkReadable(subscription, options);
+  const { objectMode = false, highWaterMark, autoClose = false, ...messagesOptions } = options;
+  const iterator = subscription.messages({ ...messagesOptions, copy: true });
   return new Readable({
     objectMode,
     ...(highWaterMark === undefined ? {} : { highWaterMark }),
@@ -59,8 +77,9 @@ export function readableStream(
   subscription: Subscription,
   options: ReadableOptions = {},
 ): ReadableStream<Uint8Array> | ReadableStream<Message> {
-  const { objectMode = false, highWaterMark = 0, autoClose = false } = options;
-  const iterator = subscription.messages({ ...options, copy: true });
+  checkReadable(subscription, options);
+  const { objectMode = false, highWaterMark = 0, autoClose = false, ...messagesOptions } = options;
+  const iterator = subscription.messages({ ...messagesOptions, copy: true });
   return new ReadableStream<Uint8Array | Message>(
     {
       async pull(controller): Promise<void> {
@@ -151,8 +170,8 @@ export interface WritableOptions {
  * not sent.
  */
 export function writable(publication: WritablePublication, options: WritableOptions = {}): Writable {
-  const { highWaterMark, signal } = options;
   const writer = new ChunkWriter(publication, options);
+  const { highWaterMark, signal } = options;
   const onAbort = (): void => {
     stream.destroy(signal?.reason);
   };
@@ -182,8 +201,8 @@ export function writableStream(
   publication: WritablePublication,
   options: WritableOptions = {},
 ): WritableStream<Uint8Array> {
-  const { highWaterMark, signal } = options;
   const writer = new ChunkWriter(publication, options);
+  const { highWaterMark, signal } = options;
   return new WritableStream<Uint8Array>(
     {
       start(controller): void {
@@ -216,6 +235,8 @@ class ChunkWriter {
   readonly #waitOptions: { signal: AbortSignal; timeoutMs?: number };
 
   constructor(publication: WritablePublication, options: WritableOptions) {
+    checkArgument('publication', publication, Expect.object('a publication', 'offer', 'offerAsync'));
+    checkOptions('options', options, { ...WAIT_OPTIONS, ...STREAM_OPTIONS });
     const { autoClose = false } = options;
     const timeoutMs = millisecondsOf('timeoutMs', options.timeoutMs);
     this.#publication = publication;

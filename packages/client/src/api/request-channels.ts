@@ -11,6 +11,7 @@
  */
 import { ChannelUri } from '@aeron/codecs/internal';
 import { ConfigurationError } from '@aeron/core';
+import { checkOptions, Expect } from '@aeron/core/internal';
 import type { AwaitableMessage } from '../publication/offer-queue.ts';
 import type { Publication } from '../publication/publication.ts';
 
@@ -43,6 +44,12 @@ export function withParameters(channel: string, parameters: Readonly<Record<stri
  * @throws ConfigurationError when a UDP channel has no response channel.
  */
 export function checkRequestChannels(channels: RequestChannels): { isIpc: boolean; responseChannel: string } {
+  checkOptions('channels', channels, {
+    requestChannel: Expect.required(Expect.text),
+    requestStreamId: Expect.required(Expect.int32),
+    responseChannel: Expect.text,
+    responseStreamId: Expect.required(Expect.int32),
+  });
   const { requestChannel, responseChannel } = channels;
   const isIpc = ChannelUri.parse(requestChannel).isIpc;
   if (responseChannel === undefined && !isIpc) {

@@ -3,9 +3,19 @@
 
 import { DATA_HEADER_RESERVED_VALUE_OFFSET } from '@aeron/codecs/internal';
 import { AeronError, type AtomicBuffer } from '@aeron/core';
-import { type IdleStrategy, NS_PER_MS, type PendingCall, PendingCalls } from '@aeron/core/internal';
+import {
+  checkOptions,
+  ExpectObject,
+  type IdleStrategy,
+  NS_PER_MS,
+  type PendingCall,
+  PendingCalls,
+  WAIT_OPTIONS,
+  waitOptionsOf,
+} from '@aeron/core/internal';
 import type { ClientConductor } from '../conductor/client-conductor.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
+import { checkMessage } from '../publication/message-parts.ts';
 import type { AwaitableMessage } from '../publication/offer-queue.ts';
 import { FragmentAssembler } from '../subscription/fragment-assemblers.ts';
 import type { Header } from '../subscription/header.ts';
@@ -76,18 +86,20 @@ export class Requester {
     channels: RequestChannels,
     options: RequesterOptions,
   ): Promise<Requester> {
-    const { requestChannel, requestStreamId, responseStreamId } = channels;
     const { isIpc, responseChannel } = checkRequestChannels(channels);
-    const sessionId = isIpc ? await aeron.nextSessionId(requestStreamId, options) : 0;
+    checkOptions('options', options, { ...WAIT_OPTIONS, idleStrategy: ExpectObject.idleStrategy });
+    const { requestChannel, requestStreamId, responseStreamId } = channels;
+    const wait = waitOptionsOf(options);
+    const sessionId = isIpc ? await aeron.nextSessionId(requestStreamId, wait) : 0;
     const responsesParameters = isIpc ? { 'session-id': sessionId } : { 'control-mode': 'response' };
     const responses = withParameters(responseChannel, responsesParameters);
-    const subscription = await aeron.addSubscription(responses, responseStreamId, options);
+    const subscription = await aeron.addSubscription(responses, responseStreamId, wait);
     try {
       const parameters = isIpc
         ? { 'session-id': sessionId }
         : { 'response-correlation-id': subscription.registrationId };
       const requests = withParameters(requestChannel, parameters);
-      const publication = await aeron.addExclusivePublication(requests, requestStreamId, options);
+      const publication = await aeron.addExclusivePublication(requests, requestStreamId, wait);
       return new Requester(publication, subscription, conductor, options.idleStrategy);
     } catch (error) {
       subscription.close();
@@ -115,6 +127,8 @@ export class Requester {
    */
   request(message: AwaitableMessage, options: WaitOptions = {}): Promise<Message> {
     const response = new Promise<Message>((resolve, reject) => {
+      checkMessage(message);
+      checkOptions('options', options, WAIT_OPTIONS);
       const timeoutMs = timeoutOf(options) ?? DEFAULT_TIMEOUT_MS;
       const { signal } = options;
       signal?.throwIfAborted();

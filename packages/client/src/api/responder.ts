@@ -1,7 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The server side of requests and responses: see request-channels.ts for how both are connected. */
 import { AeronError, isAeronError } from '@aeron/core';
-import { captureAsyncContext, type Duration, millisecondsOf, realTime, toError } from '@aeron/core/internal';
+import {
+  captureAsyncContext,
+  checkArgument,
+  checkOptions,
+  type Duration,
+  Expect,
+  realTime,
+  toError,
+  WAIT_OPTIONS,
+  waitOptionsOf,
+} from '@aeron/core/internal';
 import type { ClientConductor } from '../conductor/client-conductor.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { AwaitableMessage } from '../publication/offer-queue.ts';
@@ -96,13 +106,16 @@ export class Responder {
     handler: RequestHandler,
     options: ResponderOptions,
   ): Promise<Responder> {
-    // Validate `sendTimeoutMs` now. Otherwise an invalid value would be noticed only at the first response that has to
-    // wait.
-    millisecondsOf('sendTimeoutMs', options.sendTimeoutMs);
     checkRequestChannels(channels);
+    checkArgument('handler', handler, Expect.function);
+    checkOptions('options', options, {
+      ...WAIT_OPTIONS,
+      maxConcurrentRequests: Expect.limit(1),
+      sendTimeoutMs: Expect.timeout,
+    });
     const created: { responder?: Responder } = {};
     const subscription = await aeron.addSubscription(channels.requestChannel, channels.requestStreamId, {
-      ...options,
+      ...waitOptionsOf(options),
       // Client calls are not allowed inside this handler, so the publication is closed afterwards, in a microtask.
       unavailableImageHandler: (image) => realTime.queueMicrotask(() => created.responder?.closePublication(image)),
     });

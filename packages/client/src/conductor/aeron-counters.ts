@@ -5,7 +5,7 @@
  * @source aeron-client/AeronCounters
  */
 import { COUNTER_REFERENCE_ID_OFFSET, ConfigurationError, type CountersReader, counterOffset } from '@aeron/core';
-import { int64Of } from '../waiting/arguments.ts';
+import { checkArgument, Expect, ExpectObject } from '@aeron/core/internal';
 import { appendToLabel } from './counter-label.ts';
 
 /**
@@ -14,6 +14,8 @@ import { appendToLabel } from './counter-label.ts';
  * @throws ConfigurationError for another type; AeronError INVALID_ARGUMENT for an id out of range.
  */
 export function validateCounterTypeId(counters: CountersReader, counterId: number, expectedTypeId: number): void {
+  checkArgument('counters', counters, ExpectObject.countersReader);
+  checkArgument('expectedTypeId', expectedTypeId, Expect.int32);
   const typeId = counters.getCounterTypeId(counterId);
   if (typeId !== expectedTypeId) {
     throw new ConfigurationError(
@@ -28,13 +30,16 @@ export function validateCounterTypeId(counters: CountersReader, counterId: numbe
  * @returns the number of characters added.
  */
 export function appendToCounterLabel(counters: CountersReader, counterId: number, suffix: string): number {
+  checkArgument('counters', counters, ExpectObject.countersReader);
   counters.getCounterState(counterId); // throws for an id out of range
   return appendToLabel(counters.metaDataBuffer, counterId, suffix);
 }
 
 /** Sets the reference id of a counter, which the application may use as it likes. */
 export function setCounterReferenceId(counters: CountersReader, counterId: number, referenceId: number | bigint): void {
+  checkArgument('counters', counters, ExpectObject.countersReader);
+  checkArgument('referenceId', referenceId, Expect.int64);
   counters.getCounterState(counterId);
   const offset = counterOffset(counterId) + COUNTER_REFERENCE_ID_OFFSET;
-  counters.valuesBuffer.putBigInt64(offset, int64Of(referenceId, 'referenceId'));
+  counters.valuesBuffer.putBigInt64(offset, BigInt(referenceId));
 }

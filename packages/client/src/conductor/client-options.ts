@@ -18,9 +18,13 @@ import {
   type AgentInvoker,
   ComponentLogger,
   consoleLogger,
+  Expect,
+  ExpectObject,
   loggerOf,
   nodePlatform,
+  type OptionKinds,
   type Platform,
+  PORT_KINDS,
   resolveSettings,
   type SettingsOptions,
   splitOptions,
@@ -114,25 +118,22 @@ const AWAITING_BACKOFF = { maxSpins: 10, maxYields: 100, minParkPeriodNs: 1_000_
 
 const FALLBACK_LOGGERS = { stderr: consoleLogger(), stdout: consoleLogger('log'), no_op: loggerOf(() => undefined) };
 
-const DEPENDENCY_KEYS = [
-  'errorHandler',
-  'logger',
-  'subscriberErrorHandler',
-  'availableImageHandler',
-  'unavailableImageHandler',
-  'availableCounterHandler',
-  'unavailableCounterHandler',
-  'publicationErrorFrameHandler',
-  'closeHandler',
-  'useConductorAgentInvoker',
-  'driverAgentInvoker',
-  'idleStrategy',
-  'awaitingIdleStrategy',
-  'keepProcessAlive',
-  'signal',
-  'properties',
-  'platform',
-] as const satisfies readonly (keyof ClientDependencies)[];
+const DEPENDENCIES: OptionKinds<ClientDependencies> = {
+  ...PORT_KINDS,
+  subscriberErrorHandler: Expect.function,
+  availableImageHandler: Expect.function,
+  unavailableImageHandler: Expect.function,
+  availableCounterHandler: Expect.function,
+  unavailableCounterHandler: Expect.function,
+  publicationErrorFrameHandler: Expect.function,
+  closeHandler: Expect.function,
+  useConductorAgentInvoker: Expect.boolean,
+  driverAgentInvoker: ExpectObject.agentInvoker,
+  idleStrategy: ExpectObject.idleStrategy,
+  awaitingIdleStrategy: ExpectObject.idleStrategy,
+  keepProcessAlive: Expect.boolean,
+  signal: Expect.signal,
+};
 
 /**
  * Resolves and validates the options.
@@ -140,7 +141,7 @@ const DEPENDENCY_KEYS = [
  * @throws ConfigurationError with all invalid settings.
  */
 export function resolveClientOptions(options: AeronOptions): ClientConfig {
-  const { settings: data, dependencies } = splitOptions(options, DEPENDENCY_KEYS);
+  const { settings: data, dependencies } = splitOptions(options, clientSettings, DEPENDENCIES);
   const platform = dependencies.platform ?? nodePlatform();
   const settings = resolveSettings(clientSettings, {
     options: data,

@@ -4,12 +4,13 @@
  * are in resource-conductor.ts.
  */
 
-import { channelStatusOf, findLocalSocketAddresses, renumberedCommandsProblem } from '@aeron/codecs/internal';
+import { asciiOf, channelStatusOf, findLocalSocketAddresses, renumberedCommandsProblem } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
 import type { Clock, Scheduler } from '@aeron/core/internal';
+import { checkArgument, Expect } from '@aeron/core/internal';
 import type { DeliveryConductor, Publication, PublicationConductor } from '../publication/publication.ts';
 import type { Subscription, SubscriptionConductor } from '../subscription/subscription.ts';
-import { checkChannel, idOf } from '../waiting/arguments.ts';
+import { idOf } from '../waiting/arguments.ts';
 import type { DestinationChange, WaitOptions } from '../waiting/resource-conductor.ts';
 import type { WaitSchedule } from '../waiting/wait-schedule.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
@@ -153,23 +154,27 @@ export class ConductorFacade implements PublicationConductor, SubscriptionConduc
     reason: string,
     options?: WaitOptions,
   ): Promise<void> {
+    checkArgument('reason', reason, Expect.text);
     if (reason.length > MAX_REASON_LENGTH) {
       const lengths = `length=${reason.length} max=${MAX_REASON_LENGTH}`;
       throw new AeronError('INVALID_ARGUMENT', `reason for rejecting an image is too long: ${lengths}`);
     }
     this.#checkDriverVersion('rejecting an image');
-    await this.#conductor.commands.request('REJECT_IMAGE', { imageCorrelationId, position, reason }, options);
+    await this.#conductor.commands.request(
+      'REJECT_IMAGE',
+      { imageCorrelationId, position, reason: asciiOf(reason) },
+      options,
+    );
   }
 
   #destinationCommand([name, resourceRegistrationId, destination]: DestinationChange) {
     if (name === 'REMOVE_DESTINATION' && typeof destination !== 'string') {
+      const destinationRegistrationId = idOf(destination, 'destination');
       this.#checkDriverVersion('removing a destination by id');
-      const destinationRegistrationId = idOf(destination, 'destinationRegistrationId');
       const fields = { resourceRegistrationId, destinationRegistrationId };
       return { name: 'REMOVE_DESTINATION_BY_ID', fields } as const;
     }
-    checkChannel(destination);
-    return { name, fields: { resourceRegistrationId, channel: destination } };
+    return { name, fields: { resourceRegistrationId, channel: destination as string } };
   }
 
   /**

@@ -13,9 +13,11 @@ import {
   counterMetadataOffset,
   MAX_COUNTER_LABEL_LENGTH,
 } from '@aeron/core';
+import { checkArgument, Expect } from '@aeron/core/internal';
 
 /** Replaces the label. */
 export function setLabel(metadata: AtomicBuffer, counterId: number, label: string): void {
+  checkArgument('label', label, Expect.text);
   const offset = counterMetadataOffset(counterId);
   const length = metadata.putAscii(offset + COUNTER_LABEL_OFFSET, label.slice(0, MAX_COUNTER_LABEL_LENGTH));
   metadata.putInt32Release(offset + COUNTER_LABEL_LENGTH_OFFSET, length);
@@ -27,6 +29,7 @@ export function setLabel(metadata: AtomicBuffer, counterId: number, label: strin
  * @returns the number of characters added; 0 for a counter that is not allocated.
  */
 export function appendToLabel(metadata: AtomicBuffer, counterId: number, suffix: string): number {
+  checkArgument('suffix', suffix, Expect.text);
   const offset = counterMetadataOffset(counterId);
   if (metadata.getInt32Volatile(offset) !== CounterState.ALLOCATED) {
     return 0;

@@ -7,9 +7,12 @@
  */
 import { NULL_VALUE } from '@aeron/codecs/internal';
 import { AeronError, CounterState, type CountersReader } from '@aeron/core';
-import { AtomicCounter } from '@aeron/core/internal';
+import { AtomicCounter, checkArgument, Expect, ExpectObject, INT64_MAX_AS_NUMBER } from '@aeron/core/internal';
 import { setCounterReferenceId } from './aeron-counters.ts';
 import { appendToLabel, setLabel } from './counter-label.ts';
+
+/** A counter may hold a position, and positions are exact beyond 2^53. */
+const LARGE_VALUE = Expect.integer(-INT64_MAX_AS_NUMBER, INT64_MAX_AS_NUMBER);
 
 /** What a counter needs of the conductor. */
 export interface CounterConductor {
@@ -68,6 +71,7 @@ export class Counter {
    * @throws AeronError INVALID_ARGUMENT when the counter is not allocated.
    */
   static of(counters: CountersReader, counterId: number): Counter {
+    checkArgument('counters', counters, ExpectObject.countersReader);
     const state = counters.getCounterState(counterId);
     if (state !== CounterState.ALLOCATED) {
       throw new AeronError('INVALID_ARGUMENT', `counter is not allocated: counterId=${counterId} state=${state}`);
@@ -132,17 +136,20 @@ export class Counter {
 
   /** Writes the value with release order. */
   set(value: number): void {
+    checkValue('value', value);
     this.#isClosed ? throwClosed(this.id, this.registrationId) : this.#value.set(value);
   }
 
   /** Writes the value without memory order: others may see it before earlier writes. */
   setPlain(value: number): void {
+    checkValue('value', value);
     this.#ensureOpen();
     this.#value.setPlain(value);
   }
 
   /** Writes all 64 bits of the value with release order. */
   setBigInt(value: bigint): void {
+    checkArgument('value', value, Expect.bigint64);
     this.#ensureOpen();
     this.#value.setBigInt(value);
   }
@@ -161,6 +168,7 @@ export class Counter {
 
   /** Atomically adds `delta`. @returns the previous value. */
   getAndAdd(delta: number): number {
+    checkValue('delta', delta);
     this.#ensureOpen();
     return this.#value.getAndAdd(delta);
   }
@@ -173,18 +181,22 @@ export class Counter {
 
   /** Adds to a counter with a single writer. Cheaper than `getAndAdd`. @returns the previous value. */
   getAndAddRelease(delta: number): number {
+    checkValue('delta', delta);
     this.#ensureOpen();
     return this.#value.getAndAddRelease(delta);
   }
 
   /** Atomically replaces the value if it equals `expected`. @returns whether it did. */
   compareAndSet(expected: number, value: number): boolean {
+    checkValue('expected', expected);
+    checkValue('value', value);
     this.#ensureOpen();
     return this.#value.compareAndSet(expected, value);
   }
 
   /** Atomically raises the value to `proposed` if that is larger. @returns whether it did. */
   proposeMax(proposed: number): boolean {
+    checkValue('proposed', proposed);
     this.#ensureOpen();
     return this.#value.proposeMax(proposed);
   }
@@ -221,6 +233,12 @@ export class Counter {
     if (this.#isClosed) {
       throwClosed(this.id, this.registrationId);
     }
+  }
+}
+
+function checkValue(name: string, value: number): void {
+  if (!Number.isSafeInteger(value)) {
+    checkArgument(name, value, LARGE_VALUE);
   }
 }
 

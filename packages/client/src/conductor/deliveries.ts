@@ -6,7 +6,7 @@
  */
 import { type DeliveryState, DRIVER_COUNTERS, NO_CHANNEL_STATUS_ID, Receipts } from '@aeron/codecs/internal';
 import { AeronError, NULL_COUNTER_ID } from '@aeron/core';
-import { NS_PER_MS } from '@aeron/core/internal';
+import { checkOptions, NS_PER_MS, WAIT_OPTIONS } from '@aeron/core/internal';
 import type { Publication } from '../publication/publication.ts';
 import { timeoutOf } from '../waiting/arguments.ts';
 import { closedError } from '../waiting/client-guard.ts';
@@ -60,6 +60,7 @@ export class Deliveries {
 
   /** See `Publication.flush`. */
   async flush(publication: Publication, options: WaitOptions): Promise<void> {
+    checkOptions('options', options, WAIT_OPTIONS);
     const { config, callbacks } = this.#conductor;
     const { signal } = options;
     const timeoutMs = timeoutOf(options) ?? config.settings.driverTimeoutMs;

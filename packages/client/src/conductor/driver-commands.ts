@@ -10,7 +10,7 @@
  */
 
 import { COMMANDS, ErrorCode, type EventName, misspeltParameterNotices, NULL_VALUE } from '@aeron/codecs/internal';
-import { NS_PER_MS, onAbort } from '@aeron/core/internal';
+import { checkOptions, NS_PER_MS, onAbort, WAIT_OPTIONS } from '@aeron/core/internal';
 import type { ConcurrentPublication } from '../publication/concurrent-publication.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { Subscription } from '../subscription/subscription.ts';
@@ -145,6 +145,7 @@ export class DriverCommands {
     options: WaitOptions = {},
     onSent?: (correlationId: number) => void,
   ): Promise<CommandResult<Name>> {
+    checkOptions('options', options, WAIT_OPTIONS);
     const { signal } = options;
     const { clock, scheduler } = this.#conductor.config.platform;
     const timeoutMs = timeoutOf(options) ?? this.#conductor.config.settings.driverTimeoutMs;

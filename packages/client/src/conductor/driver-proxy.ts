@@ -6,9 +6,11 @@
  * @source aeron-client/DriverProxy
  */
 import {
+  COMMAND_FIELD_TYPES,
   COMMANDS,
   type CommandName,
   channelsWithAeronUnits,
+  checkFields,
   type Flyweight,
   type MessageLayout,
   NULL_VALUE,
@@ -18,6 +20,8 @@ import { type ManyToOneRingBuffer, namedWaitQueue, type WaitQueue, type WakeFile
 
 /** Room for length prefixes, alignment and optional fields. */
 const SPARE_LENGTH = 64;
+/** The fields that no application sets. */
+const OWN_FIELDS = ['clientId', 'correlationId', 'flags'];
 
 type LayoutOf<Name extends CommandName> = Extract<(typeof COMMANDS)[number], { readonly name: Name }>['layout'];
 type FlyweightOf<Name extends CommandName> = LayoutOf<Name> extends MessageLayout<infer F> ? F : never;
@@ -78,10 +82,12 @@ export class DriverProxy {
    * Sends a command.
    *
    * @returns the correlation id that the driver's answer will carry.
-   * @throws AeronError INSUFFICIENT_CAPACITY when the ring is full.
+   * @throws AeronError INVALID_ARGUMENT for a field that its layout can't hold; INSUFFICIENT_CAPACITY when the ring is
+   * full.
    */
   send<Name extends ClientCommandName>(name: Name, fields: CommandFields<Name>): number {
     const row = COMMANDS.find((each) => each.name === name) as (typeof COMMANDS)[number];
+    checkFields(COMMAND_FIELD_TYPES[row.layout.name as keyof typeof COMMAND_FIELD_TYPES], fields, OWN_FIELDS);
     const values = channelsWithAeronUnits(fields) as Readonly<Record<string, unknown>>;
     const length = row.layout.minLength + SPARE_LENGTH + variableLength(values);
     const command = new row.layout.Flyweight().wrap(AtomicBuffer.allocate(length), 0);

@@ -375,8 +375,8 @@ describe('counters', () => {
   it('rejects keys and labels that are too long before it sends a command', async () => {
     const harness = ClientHarness.open();
     const key = new Uint8Array(113);
-    await expect(harness.aeron.addCounter(1001, { key, label: '' })).rejects.toThrow('keyLength=113 max=112');
-    await expect(harness.aeron.addCounter(1001, 'x'.repeat(381))).rejects.toThrow('labelLength=381 max=380');
+    await expect(harness.aeron.addCounter(1001, { key, label: '' })).rejects.toThrow('0 to 112: keyLength=113');
+    await expect(harness.aeron.addCounter(1001, 'x'.repeat(381))).rejects.toThrow('0 to 380: labelLength=381');
     expect(() => harness.aeron.asyncAddStaticCounter(1001, 'x'.repeat(381), 1)).toThrow('labelLength=381');
     expect(harness.driver.readCommands()).toEqual([]);
   });
@@ -479,7 +479,7 @@ describe('an invalid argument', () => {
       ['streamId=1.5', () => aeron.addPublication(channel, 1.5)],
       ['streamId=2147483648', () => aeron.addExclusivePublication(channel, 2 ** 31)],
       ['streamId=NaN', () => aeron.addSubscription(channel, Number.NaN)],
-      ['streamId=7', () => aeron.addPublication(channel, '7' as unknown as number)],
+      ['streamId="7"', () => aeron.addPublication(channel, '7' as unknown as number)],
       ['streamId=undefined', () => aeron.nextSessionId(undefined as unknown as number)],
       ['channel=undefined', () => aeron.addPublication(noChannel, 1)],
       ['channel=undefined', () => aeron.addExclusivePublication(noChannel, 1)],

@@ -10,9 +10,11 @@ import {
   type CounterFamily,
   type CounterLabels,
   type CountersSource,
+  checkMetricsArguments,
   ownFamilies,
   readSamples,
 } from '@aeron/codecs/internal-metrics';
+import { checkArgument, Expect } from '@aeron/core/internal';
 
 interface InstrumentOptions {
   readonly description: string;
@@ -52,6 +54,8 @@ export function observeOpenTelemetryMetrics(
   source: CountersSource,
   options: MetricsOptions = {},
 ): () => void {
+  checkArgument('meter', meter, Expect.object('an OpenTelemetry meter', 'addBatchObservableCallback'));
+  checkMetricsArguments(source, options);
   const { prefix = 'aeron', labels = {}, filter, counters } = options;
   const own = ownFamilies(counters);
   const shared = attributesOf(labels);

@@ -7,13 +7,24 @@
  *
  * @hot
  */
+
+import { checkMessageRange } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer } from '@aeron/core';
-import { NO_WAIT_QUEUE, storeInt32Release, type WaitQueue } from '@aeron/core/internal';
+import {
+  checkArgument,
+  Expect,
+  NO_WAIT_QUEUE,
+  refuseArgument,
+  storeInt32Release,
+  type WaitQueue,
+} from '@aeron/core/internal';
 
 const HEADER_LENGTH = 32;
 const FLAGS_OFFSET = 5;
 const TYPE_OFFSET = 6;
 const RESERVED_VALUE_OFFSET = 24;
+const FLAGS = Expect.integer(0, 0xff);
+const HEADER_TYPE = Expect.integer(0, 0xffff);
 const PADDING_TYPE = 0;
 
 const NO_CLAIM = AtomicBuffer.allocate(0);
@@ -23,7 +34,8 @@ const NO_CLAIM = AtomicBuffer.allocate(0);
  *
  * Write the message with the `put` methods. Their offsets count from the start of the message, need no alignment, and
  * numbers are little-endian. A write that does not lie within the `length` bytes throws a RangeError and changes
- * nothing. The claim then stays active, so abort it.
+ * nothing. The claim then stays active, so abort it. A number is stored as a DataView stores it, so `NaN` becomes 0 in
+ * an integer.
  *
  * @source aeron-client/BufferClaim
  */
@@ -84,6 +96,7 @@ export class BufferClaim {
 
   /** Replaces the initial flags, 0xC0. */
   set flags(value: number) {
+    checkArgument('flags', value, FLAGS);
     this.#buffer.putUint8(this.#frameOffset + FLAGS_OFFSET, value);
   }
 
@@ -94,6 +107,7 @@ export class BufferClaim {
 
   /** Replaces the frame type. 0 makes the frame padding, which subscribers skip. */
   set headerType(value: number) {
+    checkArgument('headerType', value, HEADER_TYPE);
     this.#buffer.putUint16(this.#frameOffset + TYPE_OFFSET, value);
   }
 
@@ -104,6 +118,7 @@ export class BufferClaim {
 
   /** Sets the reserved value. */
   set reservedValue(value: bigint) {
+    checkArgument('reservedValue', value, Expect.bigint64);
     this.#buffer.putBigInt64(this.#frameOffset + RESERVED_VALUE_OFFSET, value);
   }
 
@@ -159,6 +174,7 @@ export class BufferClaim {
 
   /** Writes a string as ASCII, with `?` for other characters. @returns the number of bytes written. */
   putAscii(offset: number, value: string): number {
+    checkArgument('value', value, Expect.text);
     return this.#buffer.putAscii(this.#locate(offset, value.length), value);
   }
 
@@ -169,22 +185,28 @@ export class BufferClaim {
    * @cold
    */
   putUtf8(offset: number, value: string): number {
+    checkArgument('value', value, Expect.text);
     const bytes = new TextEncoder().encode(value);
     this.putUint8Array(offset, bytes);
     return bytes.length;
   }
 
   /** Copies bytes from a Uint8Array or Buffer. */
-  putUint8Array(offset: number, source: Uint8Array, sourceOffset = 0, length = source.length - sourceOffset): void {
-    this.#buffer.putUint8Array(this.#locate(offset, length), source, sourceOffset, length);
+  putUint8Array(offset: number, source: Uint8Array, sourceOffset = 0, length?: number): void {
+    checkArgument('source', source, Expect.bytes);
+    const count = length === undefined ? source.length - sourceOffset : length;
+    checkMessageRange(source, sourceOffset, count);
+    this.#buffer.putUint8Array(this.#locate(offset, count), source, sourceOffset, count);
   }
 
   /** Copies bytes to the start of the message. */
   putBytes(source: AtomicBuffer | Uint8Array, sourceOffset: number, length: number): this {
+    const offset = this.#locate(0, length);
+    checkMessageRange(source, sourceOffset, length);
     if (source instanceof AtomicBuffer) {
-      this.#buffer.putBytes(this.#locate(0, length), source, sourceOffset, length);
+      this.#buffer.putBytes(offset, source, sourceOffset, length);
     } else {
-      this.#buffer.putUint8Array(this.#locate(0, length), source, sourceOffset, length);
+      this.#buffer.putUint8Array(offset, source, sourceOffset, length);
     }
     return this;
   }
@@ -240,4 +262,15 @@ function throwOutsideClaim(offset: number, length: number, claimed: number): nev
 
 function throwNotActive(): never {
   throw new AeronError('INVALID_ARGUMENT', 'no active claim: it was committed or aborted already, or tryClaim failed');
+}
+
+/** A frame that is claimed for nobody would never be committed, and would block its stream. */
+export function checkClaim(claim: BufferClaim): void {
+  if (!(claim instanceof BufferClaim)) {
+    refuseClaim(claim);
+  }
+}
+
+function refuseClaim(claim: unknown): never {
+  refuseArgument('claim', claim, { expected: 'a BufferClaim' });
 }

@@ -26,7 +26,7 @@ import {
   tryClaimShort,
 } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core';
-import type { BufferClaim } from './buffer-claim.ts';
+import { type BufferClaim, checkClaim } from './buffer-claim.ts';
 import type { DirectBufferVector } from './direct-buffer-vector.ts';
 import type { ReservedValueSupplier } from './message-parts.ts';
 import { CLOSED } from './offer-result.ts';
@@ -106,6 +106,7 @@ export class ConcurrentPublication extends Publication {
   }
 
   #tryClaim(length: number, claim: BufferClaim): number {
+    checkClaim(claim);
     const { log } = this;
     checkPayloadLength(log, length);
     let result = tryClaimShort(log, length);

@@ -4,8 +4,9 @@
  *
  * @hot
  */
-import { checkedPartsLength } from '@aeron/codecs/internal';
+import { checkedPartsLength, checkMessageRange } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core';
+import { checkArgument, Expect } from '@aeron/core/internal';
 
 const NO_BYTES = new Uint8Array(0);
 
@@ -23,9 +24,10 @@ export class DirectBufferVector {
    * @param length in bytes; by default up to the end of `buffer`.
    */
   constructor(buffer: AtomicBuffer | Uint8Array = NO_BYTES, offset = 0, length?: number) {
+    checkMessageRange(buffer, offset, 0);
     this.buffer = buffer;
-    this.offset = offset;
-    this.length = length ?? (buffer instanceof Uint8Array ? buffer.length : buffer.capacity) - offset;
+    const rest = (buffer instanceof Uint8Array ? buffer.length : buffer.capacity) - offset;
+    this.reset(buffer, offset, length === undefined ? rest : length);
   }
 
   /** @cold See `refuseSecondCopy`. @internal */
@@ -35,6 +37,7 @@ export class DirectBufferVector {
 
   /** Points the part to another range, in bytes. The range is checked when the message is offered. */
   reset(buffer: AtomicBuffer | Uint8Array, offset: number, length: number): this {
+    checkMessageRange(buffer, offset, length);
     this.buffer = buffer;
     this.offset = offset;
     this.length = length;
@@ -48,6 +51,7 @@ export class DirectBufferVector {
    * @throws AeronError INVALID_ARGUMENT for a range outside its buffer.
    */
   static validateAndComputeLength(vectors: readonly DirectBufferVector[]): number {
+    checkArgument('vectors', vectors, Expect.listOf(Expect.object('a DirectBufferVector', 'buffer')));
     return checkedPartsLength(vectors);
   }
 }

@@ -9,6 +9,7 @@ import {
   appendBlockExclusive,
   appendPaddingExclusive,
   backPressureStatus,
+  checkMessageRange,
   checkPayloadLength,
   DATA_HEADER_BLOCK_LENGTH,
   exclusivePosition,
@@ -30,9 +31,11 @@ import {
   tryClaimShortExclusive,
 } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core';
-import type { BufferClaim } from './buffer-claim.ts';
+import { checkArgument, Expect } from '@aeron/core/internal';
+import { type BufferClaim, checkClaim } from './buffer-claim.ts';
 import type { DirectBufferVector } from './direct-buffer-vector.ts';
 import type { ReservedValueSupplier } from './message-parts.ts';
+import { checkAtomicBuffer } from './message-parts.ts';
 import { CLOSED, MAX_POSITION_EXCEEDED } from './offer-result.ts';
 import { Publication, type PublicationParameters } from './publication.ts';
 
@@ -100,6 +103,7 @@ export class ExclusivePublication extends Publication {
    * @returns the stream position after it, or a negative code.
    */
   appendPadding(length: number): number {
+    checkArgument('length', length, Expect.natural);
     if (length > this.log.maxFramedLength) {
       throwLength('padding exceeds maxFramedLength', length, this.log.maxFramedLength);
     }
@@ -115,6 +119,8 @@ export class ExclusivePublication extends Publication {
    * @throws AeronError INVALID_ARGUMENT when the block does not fit, or its first frame does not continue this stream.
    */
   offerBlock(buffer: AtomicBuffer, offset: number, length: number): number {
+    checkAtomicBuffer(buffer);
+    checkMessageRange(buffer, offset, length);
     const { log } = this;
     if (this.closed) {
       return CLOSED;
@@ -179,6 +185,7 @@ export class ExclusivePublication extends Publication {
   }
 
   #tryClaim(length: number, claim: BufferClaim): number {
+    checkClaim(claim);
     const { log } = this;
     checkPayloadLength(log, length);
     let result = tryClaimShortExclusive(log, length);

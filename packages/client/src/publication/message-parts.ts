@@ -2,10 +2,12 @@
 /** Converts the parts of a message, and the messages of a batch, into the form that the append functions take. */
 
 import { checkMessageRange, isInside } from '@aeron/codecs/internal';
-import { AeronError, AtomicBuffer } from '@aeron/core';
-import { refuseSecondCopy } from '@aeron/core/internal';
+import { AtomicBuffer } from '@aeron/core';
+import { checkArgument, Expect, INT32_MAX, refuseArgument, refuseSecondCopy } from '@aeron/core/internal';
 import { DirectBufferVector } from './direct-buffer-vector.ts';
 import { MAX_UTF8_BYTES_PER_UNIT } from './message-text.ts';
+
+const LENGTH = Expect.integer(0, INT32_MAX);
 
 /** Converts each part into a `DirectBufferVector`. @throws AeronError INVALID_ARGUMENT for an unsupported part. */
 export function vectorsOf(parts: MessageParts): readonly DirectBufferVector[] {
@@ -47,25 +49,55 @@ export function vectorOf(part: DirectBufferVector | MessageBytes): DirectBufferV
 }
 
 /** @throws AeronError INVALID_ARGUMENT, always. */
-export function refuseMessage(name: 'message' | 'part', value: unknown): never {
+export function refuseMessage(name: 'message' | 'part' | 'second', value: unknown): never {
   refuseSecondCopy(value, AtomicBuffer, DirectBufferVector);
-  const subject = name === 'part' ? 'message part' : name;
-  throw new AeronError('INVALID_ARGUMENT', `unsupported ${subject}: ${name}=${String(value)}`);
+  return refuseArgument(name, value, { expected: 'bytes, or a string if no range is given' });
 }
 
 /** @throws AeronError INVALID_ARGUMENT unless `buffer` holds `count` messages from `offset` on. */
 export function checkPacked(buffer: AtomicBuffer, offset: number, messageLength: number, count: number): void {
+  checkAtomicBuffer(buffer);
+  checkArgument('messageLength', messageLength, LENGTH);
+  checkArgument('count', count, LENGTH);
+  checkMessageRange(buffer.bytes, offset, messageLength * count);
+}
+
+/** @throws AeronError INVALID_ARGUMENT. */
+export function checkAtomicBuffer(buffer: AtomicBuffer): void {
   if (!(buffer instanceof AtomicBuffer)) {
     refuseSecondCopy(buffer, AtomicBuffer);
-    throw new AeronError('INVALID_ARGUMENT', 'packed messages must be in an AtomicBuffer: use new AtomicBuffer(bytes)');
+    refuseArgument('buffer', buffer, { expected: 'an AtomicBuffer, such as new AtomicBuffer(bytes)' });
   }
-  if ((messageLength | 0) !== messageLength || (count | 0) !== count || (messageLength | count) < 0) {
-    throw new AeronError(
-      'INVALID_ARGUMENT',
-      `expected integers of 0 or more: messageLength=${messageLength} count=${count}`,
-    );
+}
+
+/**
+ * Checks a message that may be sent later, so that its call fails, and not a later one.
+ *
+ * @throws AeronError INVALID_ARGUMENT.
+ */
+export function checkMessage(message: unknown): void {
+  if (Array.isArray(message)) {
+    for (const part of message) {
+      if (!isValidMessage(part, Number.POSITIVE_INFINITY)) {
+        refuseMessage('part', part);
+      }
+    }
+  } else if (message instanceof DirectBufferVector || !isValidMessage(message, Number.POSITIVE_INFINITY)) {
+    refuseMessage('message', message);
   }
-  checkMessageRange(buffer.bytes, offset, messageLength * count);
+}
+
+/**
+ * Checks the arguments of a method that takes a message, and optionally a range of it.
+ *
+ * @throws AeronError INVALID_ARGUMENT.
+ */
+export function checkMessageAndRange(message: unknown, offset: number | undefined, length: number | undefined): void {
+  checkMessage(message);
+  if (offset !== undefined || length !== undefined) {
+    checkArgument('offset', offset, LENGTH);
+    checkArgument('length', length, LENGTH);
+  }
 }
 
 // Types of the messages that an application can offer.

@@ -62,7 +62,10 @@ describe.each(['concurrent', 'exclusive'] as const)('offerBatch of a %s publicat
 
   it('reports the messages before an invalid one, and rejects it in the next call', () => {
     const [fixture, publication] = make();
-    const messages = [new DirectBufferVector(Buffer.from('fine')), new DirectBufferVector(Buffer.alloc(8), 4, 8)];
+    const messages = [
+      new DirectBufferVector(Buffer.from('fine')),
+      Object.assign(new DirectBufferVector(Buffer.alloc(8)), { offset: 4 }),
+    ];
     expect(publication.offerBatch(messages)).toBe(1);
     expect(() => publication.offerBatch(messages, -1)).toThrow('from=-1');
     expect(() => publication.offerBatch(messages, 1)).toThrow('message outside of its buffer');
@@ -95,8 +98,8 @@ describe.each(['concurrent', 'exclusive'] as const)('offerBatch of a %s publicat
     const [fixture, publication] = make();
     const buffer = AtomicBuffer.allocate(64);
     expect(() => publication.offerPacked(buffer, 8, 32, 2)).toThrow('message outside of its buffer');
-    expect(() => publication.offerPacked(buffer, 0, 0.5, 2)).toThrow('expected integers');
-    expect(() => publication.offerPacked(buffer, 0, -8, -2)).toThrow('expected integers');
+    expect(() => publication.offerPacked(buffer, 0, 0.5, 2)).toThrow('must be an integer');
+    expect(() => publication.offerPacked(buffer, 0, -8, -2)).toThrow('must be an integer');
     expect(fixture.read()).toEqual([]);
     expect(publication.offerPacked(buffer, 0, 32, 2)).toBe(2);
     publication.close();

@@ -7,7 +7,15 @@
 
 import { alignFrame, connectionAdvice, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
-import { DeadlineTimer, NS_PER_MS, onAbort } from '@aeron/core/internal';
+import {
+  checkOptions,
+  DeadlineTimer,
+  Expect,
+  NS_PER_MS,
+  type OptionKinds,
+  onAbort,
+  WAIT_OPTIONS,
+} from '@aeron/core/internal';
 import { timeoutOf } from '../waiting/arguments.ts';
 import { closedError } from '../waiting/client-guard.ts';
 import type { ResourceConductor, WaitOptions } from '../waiting/resource-conductor.ts';
@@ -15,7 +23,7 @@ import type { WakeSource } from '../waiting/wait-schedule.ts';
 import { Waiter } from '../waiting/waiter.ts';
 import type { DirectBufferVector } from './direct-buffer-vector.ts';
 import type { MessageBytes, MessageParts, ReservedValueSupplier } from './message-parts.ts';
-import { vectorOf } from './message-parts.ts';
+import { checkMessage, vectorOf } from './message-parts.ts';
 import {
   ADMIN_ACTION,
   errorString,
@@ -35,6 +43,9 @@ const MAX_BATCH_COUNT = 256;
 export interface OfferOptions extends WaitOptions {
   readonly reservedValueSupplier?: ReservedValueSupplier;
 }
+
+const NO_OPTIONS: OfferOptions = {};
+export const OFFER_OPTIONS: OptionKinds<OfferOptions> = { ...WAIT_OPTIONS, reservedValueSupplier: Expect.function };
 
 /** A message for `offerAsync`. */
 export type AwaitableMessage = MessageBytes | MessageParts;
@@ -97,9 +108,17 @@ export class OfferQueue {
     return () => (this.#entries[0]?.sequence ?? end) >= end;
   }
 
-  async offer(message: AwaitableMessage, options: OfferOptions): Promise<number> {
+  /** @param kinds the options that the public method takes. */
+  async offer(
+    message: AwaitableMessage,
+    options: OfferOptions = NO_OPTIONS,
+    kinds: OptionKinds<WaitOptions> = WAIT_OPTIONS,
+  ): Promise<number> {
+    checkMessage(message);
+    if (options !== NO_OPTIONS) {
+      checkOptions<WaitOptions>('options', options, kinds);
+    }
     options.signal?.throwIfAborted();
-    timeoutOf(options);
     if (this.#entries.length > 0) {
       return this.#enqueue(message, options);
     }

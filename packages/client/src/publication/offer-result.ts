@@ -3,7 +3,15 @@
  * The negative results of `offer`, `tryClaim` and similar calls. They return a position on success. Back-pressure is a
  * normal result, never an exception.
  */
-import { ADMIN_ACTION, BACK_PRESSURED, CLOSED, MAX_POSITION_EXCEEDED, NOT_CONNECTED } from '@aeron/codecs/internal';
+import {
+  ADMIN_ACTION,
+  BACK_PRESSURED,
+  CLOSED,
+  MAX_POSITION,
+  MAX_POSITION_EXCEEDED,
+  NOT_CONNECTED,
+} from '@aeron/codecs/internal';
+import { refuseArgument } from '@aeron/core/internal';
 
 export { ADMIN_ACTION, BACK_PRESSURED, CLOSED, MAX_POSITION_EXCEEDED, NOT_CONNECTED };
 
@@ -71,5 +79,13 @@ export function errorString(position: number): string {
  * ADMIN_ACTION. Returns false for a stream position, which means that the offer succeeded.
  */
 export function isRetryable(position: number): boolean {
+  checkOfferResult('position', position);
   return position === BACK_PRESSURED || position === ADMIN_ACTION || position === NOT_CONNECTED;
+}
+
+/** @throws AeronError INVALID_ARGUMENT, as for the promise of `offerAsync`. */
+export function checkOfferResult(name: string, result: number): void {
+  if (!(Number.isInteger(result) && result >= MAX_POSITION_EXCEEDED && result <= MAX_POSITION)) {
+    refuseArgument(name, result, { expected: 'the result of an offer' });
+  }
 }

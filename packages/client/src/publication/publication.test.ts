@@ -272,7 +272,7 @@ describe.each<Kind>(['concurrent', 'exclusive'])('a %s publication', (kind) => {
       const [fixture, publication] = make(kind);
       fixture.limit = 0;
       const bytes = Buffer.alloc(4);
-      const vectors = [new DirectBufferVector(bytes, 2, 3)];
+      const vectors = [Object.assign(new DirectBufferVector(bytes), { offset: 2, length: 3 })];
       expect(() => publication.offer(bytes, 0, -1, bytes, 0, 1)).toThrow(invalid);
       expect(() => publication.offer(bytes, 0, 1, bytes, 4, 1)).toThrow(invalid);
       expect(() => publication.offer(vectors)).toThrow(invalid);
@@ -333,7 +333,7 @@ describe.each<Kind>(['concurrent', 'exclusive'])('a %s publication', (kind) => {
       const claim = new BufferClaim();
       publication.tryClaim(4, claim);
       expect(() => claim.putBytes(AtomicBuffer.allocate(8), 0, 5)).toThrow('length=5 claimed=4');
-      expect(() => claim.putBytes(Buffer.alloc(2), 0, 3)).toThrow(RangeError);
+      expect(() => claim.putBytes(Buffer.alloc(2), 0, 3)).toThrow('outside of its buffer');
       claim.commit();
       expect(() => claim.commit()).toThrow(expect.objectContaining({ code: 'INVALID_ARGUMENT' }));
       expect(() => claim.abort()).toThrow('no active claim');

@@ -9,6 +9,7 @@
 
 import {
   checkedPartsLength,
+  checkMessageRange,
   connectionAdvice,
   isConnected,
   LOG_METADATA_WAIT_QUEUES_OFFSET,
@@ -23,8 +24,19 @@ import {
   TRY_OTHERWISE,
   watchLimit,
 } from '@aeron/codecs/internal';
-import { AeronError, AtomicBuffer, counterOffset } from '@aeron/core';
-import { NO_WAIT_QUEUE, type Turns, WAIT_QUEUE_FLAGS, type WaitQueue, type Watch } from '@aeron/core/internal';
+import { AtomicBuffer, counterOffset } from '@aeron/core';
+import {
+  checkArgument,
+  checkOptions,
+  Expect,
+  NO_WAIT_QUEUE,
+  refuseArgument,
+  type Turns,
+  WAIT_OPTIONS,
+  WAIT_QUEUE_FLAGS,
+  type WaitQueue,
+  type Watch,
+} from '@aeron/core/internal';
 import { closedError } from '../waiting/client-guard.ts';
 import type { DestinationChange, ResourceConductor, WaitOptions } from '../waiting/resource-conductor.ts';
 import { WakeSource } from '../waiting/wait-schedule.ts';
@@ -34,7 +46,7 @@ import { DirectBufferVector } from './direct-buffer-vector.ts';
 import type { MessageBytes, MessageParts, MessageRange } from './message-parts.ts';
 import { checkPacked, isValidMessage, refuseMessage, vectorOf, vectorsOf } from './message-parts.ts';
 import { MessageText } from './message-text.ts';
-import { type OfferOptions, OfferQueue } from './offer-queue.ts';
+import { OFFER_OPTIONS, type OfferOptions, OfferQueue } from './offer-queue.ts';
 import {
   ADMIN_ACTION,
   BACK_PRESSURED,
@@ -345,7 +357,7 @@ export abstract class Publication {
     const { log } = this;
     let result = TRY_OTHERWISE;
     if (typeof length === 'number') {
-      if (second === undefined && message instanceof AtomicBuffer) {
+      if (second === undefined && secondOffset === undefined && message instanceof AtomicBuffer) {
         result = this.offerShort(message, offset, length);
       }
     } else if (offset === undefined && message instanceof Uint8Array) {
@@ -377,9 +389,10 @@ export abstract class Publication {
    * @throws AeronError INVALID_ARGUMENT as `offer`, when the first message is invalid.
    */
   offerBatch(messages: MessageParts, from = 0): number {
-    if (!(Number.isInteger(from) && from >= 0)) {
-      throw new AeronError('INVALID_ARGUMENT', `index of the first message must be 0 or more: from=${from}`);
+    if (!Array.isArray(messages)) {
+      refuseArgument('messages', messages, { expected: 'an array' });
     }
+    checkArgument('from', from, Expect.natural);
     let next = from;
     while (next < messages.length) {
       if (next > from && !isValidMessage(messages[next], this.maxMessageLength)) {
@@ -466,8 +479,8 @@ export abstract class Publication {
    * @returns the stream position after the message.
    * @throws AeronError CLOSED, MAX_POSITION_EXCEEDED, or TIMEOUT after `timeoutMs`; the signal's reason when it fires.
    */
-  offerAsync(message: MessageBytes | MessageParts, options: OfferOptions = {}): Promise<number> {
-    return this.turns.pass(this.#queue.offer(message, options));
+  offerAsync(message: MessageBytes | MessageParts, options?: OfferOptions): Promise<number> {
+    return this.turns.pass(this.#queue.offer(message, options, OFFER_OPTIONS));
   }
 
   /** Whether a call of `offerAsync` is waiting. A call of `offer` would overtake it. @internal */
@@ -481,6 +494,7 @@ export abstract class Publication {
    * @throws AeronError CLOSED, TIMEOUT; the signal's reason when it fires.
    */
   async waitForSubscriber(options: WaitOptions = {}): Promise<void> {
+    checkOptions('options', options, WAIT_OPTIONS);
     const what = `a subscriber: channel=${this.channel} streamId=${this.streamId}`;
     const advice = offerAdvice(NOT_CONNECTED) + connectionAdvice(this.channel, 'publication');
     const probe = (): true | undefined => {
@@ -629,26 +643,32 @@ export abstract class Publication {
     secondLength: number | undefined,
     supplier: ReservedValueSupplier | undefined,
   ): number {
-    if (typeof message === 'string' && (offset === undefined || typeof offset === 'function')) {
-      return this.#offerText(message, offset);
+    if (length === undefined && typeof offset !== 'number') {
+      return this.#offerWhole(message, checkedSupplier(offset));
+    }
+    const bytes = this.#bytesOf('message', message, this.#texts[0]);
+    if (secondOffset === undefined && secondLength === undefined) {
+      checkMessageRange(bytes, offset as number, length as number);
+      return this.offerRange(bytes, offset as number, length as number, checkedSupplier(second));
+    }
+    this.#pair[0].reset(bytes, offset as number, length as number);
+    this.#pair[1].reset(
+      this.#bytesOf('second', second, this.#texts[1]),
+      secondOffset as number,
+      secondLength as number,
+    );
+    return this.#offerParts(this.#pair, checkedSupplier(supplier));
+  }
+
+  #offerWhole(message: MessageBytes | MessageParts, supplier: ReservedValueSupplier | undefined): number {
+    if (typeof message === 'string') {
+      return this.#offerText(message, supplier);
     }
     if (Array.isArray(message)) {
-      return this.#offerParts(message, typeof offset === 'function' ? offset : undefined);
+      return this.#offerParts(message, supplier);
     }
-    const isBytes = message instanceof Uint8Array || message instanceof AtomicBuffer;
-    if (isBytes && typeof offset === 'number' && (second === undefined || typeof second === 'function')) {
-      return this.offerRange(message, offset, length ?? lengthOf(message) - offset, second);
-    }
-    if (isBytes && typeof offset !== 'number') {
-      return this.offerRange(message, 0, lengthOf(message), offset);
-    }
-    if (typeof offset === 'number' && second !== undefined && typeof second !== 'function') {
-      const first = message as MessageRange;
-      this.#pair[0].reset(this.#bytesOf(first, this.#texts[0]), offset, length ?? lengthOf(first) - offset);
-      this.#pair[1].reset(this.#bytesOf(second, this.#texts[1]), secondOffset ?? 0, secondLength ?? lengthOf(second));
-      return this.closed ? CLOSED : this.offerVectors(this.#pair, checkedPartsLength(this.#pair), supplier);
-    }
-    return this.#offerOther(message as DataView, offset, length, second);
+    const bytes = this.#bytesOf('message', message, this.#texts[0]);
+    return this.offerRange(bytes, 0, bytes instanceof AtomicBuffer ? bytes.capacity : bytes.length, supplier);
   }
 
   #offerText(message: string, supplier: ReservedValueSupplier | undefined): number {
@@ -664,22 +684,11 @@ export abstract class Publication {
     return this.closed ? CLOSED : this.offerVectors(vectors, totalLength, supplier);
   }
 
-  #offerOther(
-    message: DataView,
-    offset: number | ReservedValueSupplier | undefined,
-    length: number | undefined,
-    second: MessageRange | ReservedValueSupplier | undefined,
-  ): number {
-    const supplier = typeof offset === 'function' ? offset : typeof second === 'function' ? second : undefined;
-    if (message instanceof DataView) {
-      const start = typeof offset === 'number' ? offset : 0;
-      return this.offerRange(this.#texts[0].bytesOf(message), start, length ?? message.byteLength - start, supplier);
+  #bytesOf(name: 'message' | 'second', source: unknown, text: MessageText): AtomicBuffer | Uint8Array {
+    if (source instanceof Uint8Array || source instanceof AtomicBuffer) {
+      return source;
     }
-    return refuseMessage('message', message);
-  }
-
-  #bytesOf(source: MessageRange, text: MessageText): AtomicBuffer | Uint8Array {
-    return source instanceof DataView ? text.bytesOf(source) : source;
+    return source instanceof DataView ? text.bytesOf(source) : refuseMessage(name, source);
   }
 
   async #changeDestination(change: DestinationChange, options?: WaitOptions): Promise<number> {
@@ -697,6 +706,8 @@ export abstract class Publication {
   }
 }
 
-function lengthOf(source: MessageRange): number {
-  return source instanceof AtomicBuffer ? source.capacity : source.byteLength;
+function checkedSupplier(supplier: unknown): ReservedValueSupplier | undefined {
+  return supplier === undefined || typeof supplier === 'function'
+    ? (supplier as ReservedValueSupplier | undefined)
+    : refuseArgument('supplier', supplier, Expect.function);
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Authentication with an archive or a cluster: the server's side, the client's side, and a simple authenticator. */
-import { checkSynchronous } from '@aeron/core/internal';
+import { checkArgument, checkSynchronous, Expect } from '@aeron/core/internal';
 
 // The server's side of authentication, for archives and clusters.
 
@@ -121,6 +121,7 @@ export class SimpleAuthenticator implements Authenticator {
 
   /** @throws TypeError if a principal or its credentials are no `Uint8Array`. */
   constructor(principals: readonly SimplePrincipal[]) {
+    checkArgument('principals', principals, Expect.listOf(Expect.record));
     this.#principals = principals.map(({ encodedPrincipal, encodedCredentials }) => ({
       encodedPrincipal: copyOf('encodedPrincipal', encodedPrincipal),
       encodedCredentials: copyOf('encodedCredentials', encodedCredentials),
@@ -155,10 +156,7 @@ export class SimpleAuthenticator implements Authenticator {
 
 /** Copies the bytes. It does not use `slice`, because the `slice` of a Buffer shares memory with the original. */
 function copyOf(name: string, bytes: Uint8Array): Uint8Array {
-  const type = Object.prototype.toString.call(bytes);
-  if (type !== '[object Uint8Array]') {
-    throw new TypeError(`${name} must be a Uint8Array: given=${type}`);
-  }
+  checkArgument(name, bytes, Expect.bytes);
   return Uint8Array.from(bytes);
 }
 

@@ -1,7 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Decides what an authenticated client may do with an archive or a cluster. */
 import { type Identity, keyNameOf } from '@aeron/codecs/internal';
-import { AeronError, type ErrorHandler, isApproved, isPromiseLike, toError } from '@aeron/core/internal';
+import {
+  AeronError,
+  checkArgument,
+  checkOptions,
+  type ErrorHandler,
+  Expect,
+  ExpectObject,
+  isApproved,
+  isPromiseLike,
+  type OptionKinds,
+  toError,
+} from '@aeron/core/internal';
 import type { Authenticator, SessionProxy } from './authenticator.ts';
 
 /** What a request to an archive is about. A field is undefined if the request does not name it. */
@@ -52,6 +63,15 @@ export interface AuthorisationRule {
   readonly encodedPrincipal?: Uint8Array;
 }
 
+/** A misspelt field would make a rule apply to everybody, and a text such as 'false' would allow. */
+const RULE: OptionKinds<AuthorisationRule> = {
+  isAllowed: Expect.required(Expect.boolean),
+  protocolId: Expect.required(Expect.int32),
+  actionId: Expect.int32,
+  type: { expected: 'any value', accepts: () => true },
+  encodedPrincipal: Expect.bytes,
+};
+
 /**
  * Decides by a list of rules. Rules for the principal take precedence over rules for everybody. Then the narrowest rule
  * wins: a rule for a type comes first, then a rule for an action, then a rule for a whole protocol. If two rules cover
@@ -71,10 +91,17 @@ export class SimpleAuthorisationService implements AuthorisationService {
 
   /** @param otherwise the service that decides if no rule matches. */
   constructor(rules: readonly AuthorisationRule[], otherwise: AuthorisationService = DENY_ALL) {
+    checkArgument('rules', rules, Expect.listOf(Expect.record));
+    checkArgument('otherwise', otherwise, ExpectObject.authorisationService);
     const decisions = new Map<string, boolean>();
-    for (const { encodedPrincipal, protocolId, actionId, type, isAllowed } of rules) {
+    for (const rule of rules) {
+      checkOptions('rule', rule, RULE);
+      const { encodedPrincipal, protocolId, actionId, type, isAllowed } = rule;
       if (type !== undefined && actionId === undefined) {
-        throw new TypeError(`a rule about a type needs an actionId: protocolId=${protocolId} type=${String(type)}`);
+        throw new AeronError(
+          'INVALID_ARGUMENT',
+          `a rule about a type needs an actionId: protocolId=${protocolId} type=${String(type)}`,
+        );
       }
       const key = ruleKey(encodedPrincipal, protocolId, actionId, type);
       decisions.set(key, isAllowed || (type !== undefined && decisions.get(key) === true));

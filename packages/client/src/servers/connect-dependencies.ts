@@ -4,16 +4,21 @@
 import type { Logger } from '@aeron/core';
 import {
   type AgentInvoker,
+  type ArgumentKind,
   ComponentLogger,
   consoleLogger,
   type ErrorHandler,
+  ExpectObject,
   nodePlatform,
+  type OptionKinds,
   type Platform,
+  PORT_KINDS,
   refuseSecondCopy,
   resolveSettings,
   type SettingsConfig,
   type SettingsOptions,
   type SettingsTable,
+  splitOptions,
 } from '@aeron/core/internal';
 import { Aeron } from '../api/aeron.ts';
 import { type CredentialsSupplier, checkCredentialsSupplier, NULL_CREDENTIALS } from './authenticator.ts';
@@ -56,10 +61,18 @@ export interface ConnectConfig<Settings> {
   readonly defaultClientName?: string;
 }
 
+const DEPENDENCIES: OptionKinds<ConnectDependencies> = {
+  ...PORT_KINDS,
+  aeron: ExpectObject.aeron,
+  credentialsSupplier: ExpectObject.credentialsSupplier,
+  agentInvoker: ExpectObject.agentInvoker,
+};
+
 /**
  * Resolves and checks the options.
  *
  * @param server names the kind of client in its log records.
+ * @param ownKinds the further options that the caller reads itself.
  * @throws ConfigurationError with everything that is wrong; AeronError INVALID_ARGUMENT for an Aeron client from a
  * second copy of this package.
  */
@@ -67,19 +80,16 @@ export function resolveConnectOptions<Table extends SettingsTable>(
   server: 'archive' | 'cluster',
   table: Table,
   options: SettingsOptions<Table> & ConnectDependencies,
+  ownKinds: Readonly<Record<string, ArgumentKind>> = {},
 ): ConnectConfig<SettingsConfig<Table>> {
-  const {
-    aeron,
-    credentialsSupplier,
-    errorHandler,
-    logger,
-    agentInvoker,
-    properties = {},
-    ...rest
-  } = options as ConnectDependencies;
+  const { settings: data, dependencies } = splitOptions(options as ConnectDependencies, table, {
+    ...DEPENDENCIES,
+    ...ownKinds,
+  });
+  const { aeron, credentialsSupplier, errorHandler, logger, agentInvoker, properties = {} } = dependencies;
   refuseSecondCopy(aeron, Aeron);
   checkCredentialsSupplier(credentialsSupplier);
-  const { platform = aeron?.platform ?? nodePlatform(), ...data } = rest;
+  const { platform = aeron?.platform ?? nodePlatform() } = dependencies;
   const { host } = platform;
   const sources = { options: data as SettingsOptions<Table>, environment: host.environment, host, properties };
   return {

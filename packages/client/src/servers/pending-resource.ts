@@ -3,7 +3,7 @@
  * A publication, subscription or counter that was requested from the media driver, for code that polls and never waits.
  */
 
-import { ErrorCode } from '@aeron/codecs/internal';
+import { asciiOf, ErrorCode } from '@aeron/codecs/internal';
 import type { Aeron, CounterDetails } from '../api/aeron.ts';
 import type { Counter } from '../conductor/counter.ts';
 import type { ImageHandlers } from '../conductor/registrations.ts';
@@ -20,6 +20,8 @@ export interface ResourceCalls<R> {
   /** Removes the resource, or takes the request back. */
   remove(registrationId: number): void;
 }
+
+type CounterDescription = Exclude<CounterDetails, string> & { readonly typeId: number };
 
 /**
  * The pause before a temporarily refused request is repeated. The driver refuses temporarily while an endpoint of the
@@ -72,7 +74,7 @@ export class PendingResource<R> {
 
 export function addPublication(aeron: Aeron, channel: string, streamId: number): PendingResource<ExclusivePublication> {
   return new PendingResource({
-    add: () => aeron.asyncAddExclusivePublication(channel, streamId),
+    add: () => aeron.asyncAddExclusivePublication(asciiOf(channel), streamId),
     get: (registrationId) => aeron.getExclusivePublication(registrationId),
     remove: (registrationId) => aeron.asyncRemovePublication(registrationId),
   });
@@ -85,21 +87,23 @@ export function addSubscription(
   handlers: ImageHandlers = NO_HANDLERS,
 ): PendingResource<Subscription> {
   return new PendingResource({
-    add: () => aeron.asyncAddSubscription(channel, streamId, handlers),
+    add: () => aeron.asyncAddSubscription(asciiOf(channel), streamId, handlers),
     get: (registrationId) => aeron.getSubscription(registrationId),
     remove: (registrationId) => aeron.asyncRemoveSubscription(registrationId),
   });
 }
 
-export function addCounter(
-  aeron: Aeron,
-  details: CounterDetails & { readonly typeId: number },
-): PendingResource<Counter> {
+export function addCounter(aeron: Aeron, { typeId, ...details }: CounterDescription): PendingResource<Counter> {
   return new PendingResource({
-    add: () => aeron.asyncAddCounter(details.typeId, details),
+    add: () => aeron.asyncAddCounter(typeId, details),
     get: (registrationId) => aeron.getCounter(registrationId),
     remove: (registrationId) => aeron.asyncRemoveCounter(registrationId),
   });
+}
+
+/** As `Aeron.addCounter`, for a row of a table of counters. */
+export function addDescribedCounter(aeron: Aeron, { typeId, ...details }: CounterDescription): Promise<Counter> {
+  return aeron.addCounter(typeId, details);
 }
 
 function isTemporary(error: unknown): boolean {

@@ -7,10 +7,10 @@
  */
 import { DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_FLAGS_OFFSET } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer } from '@aeron/core';
-import { copyBytes, copyFragment, LONG_MESSAGE_LENGTH } from '@aeron/core/internal';
+import { checkArgument, copyBytes, copyFragment, Expect, LONG_MESSAGE_LENGTH } from '@aeron/core/internal';
 import { Header } from './header.ts';
 
-const MAX_CAPACITY = 2147483639;
+export const MAX_CAPACITY = 2147483639;
 const MIN_ALLOCATED_CAPACITY = 4096;
 const NO_TERM_OFFSET = -1;
 const NO_LENGTH = -1;
@@ -30,12 +30,7 @@ export class BufferBuilder {
    * @throws AeronError INVALID_ARGUMENT when it is outside that range.
    */
   constructor(initialCapacity = 0) {
-    if (!(initialCapacity >= 0 && initialCapacity <= MAX_CAPACITY)) {
-      throw new AeronError(
-        'INVALID_ARGUMENT',
-        `initial capacity out of range: initialCapacity=${initialCapacity} maxCapacity=${MAX_CAPACITY}`,
-      );
-    }
+    checkArgument('initialCapacity', initialCapacity, Expect.integer(0, MAX_CAPACITY));
     this.#buffer = initialCapacity === 0 ? NO_CAPACITY : AtomicBuffer.allocate(initialCapacity);
   }
 
@@ -61,7 +56,7 @@ export class BufferBuilder {
    * @throws AeronError INVALID_ARGUMENT beyond the capacity.
    */
   set limit(limit: number) {
-    if (!(limit >= 0 && limit <= this.#buffer.capacity)) {
+    if (!(limit >>> 0 === limit && limit <= this.#buffer.capacity)) {
       throwLimitOutOfRange(limit, this.#buffer.capacity);
     }
     this.#limit = limit;
@@ -83,7 +78,11 @@ export class BufferBuilder {
     }
   }
 
-  /** @throws AeronError INSUFFICIENT_CAPACITY beyond 2^31 - 9 bytes. */
+  /**
+   * Adds a fragment. Like the methods for headers, it takes what a poll has passed, and checks no types.
+   *
+   * @throws AeronError INSUFFICIENT_CAPACITY beyond 2^31 - 9 bytes.
+   */
   append(source: AtomicBuffer, sourceOffset: number, length: number): void {
     this.appendFragments(source, sourceOffset, length, 0);
   }

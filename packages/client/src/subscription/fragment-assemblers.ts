@@ -8,9 +8,9 @@
 
 import { DATA_HEADER_BEGIN_FLAG, UNFRAGMENTED } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core';
-import { checkSynchronous } from '@aeron/core/internal';
+import { checkArgument, checkSynchronous, Expect } from '@aeron/core/internal';
 import { beginMessage, continueMessage } from './assembly.ts';
-import { BufferBuilder } from './buffer-builder.ts';
+import { BufferBuilder, MAX_CAPACITY } from './buffer-builder.ts';
 import { ControlledAction, type ControlledFragmentHandler, type FragmentHandler } from './handlers.ts';
 import type { Header } from './header.ts';
 import { SessionBuilders } from './session-builders.ts';
@@ -35,7 +35,7 @@ export class FragmentAssembler {
    * @param initialBufferLength initial size of the buffer for each session, in bytes. It grows as needed.
    */
   constructor(delegate: FragmentHandler, initialBufferLength = 0) {
-    checkSynchronous('delegate', delegate);
+    checkAssembler(delegate, initialBufferLength);
     this.delegate = delegate;
     this.#builders = new SessionBuilders(initialBufferLength);
     this.onFragment = (buffer, offset, length, header) => this.#onFragment(buffer, offset, length, header);
@@ -43,6 +43,7 @@ export class FragmentAssembler {
 
   /** Frees the buffer of a session that has ended. @returns false if it had none. */
   freeSessionBuffer(sessionId: number): boolean {
+    checkArgument('sessionId', sessionId, Expect.int32);
     return this.#builders.remove(sessionId);
   }
 
@@ -85,7 +86,7 @@ export class ControlledFragmentAssembler {
    * @param initialBufferLength initial size of the buffer for each session, in bytes. It grows as needed.
    */
   constructor(delegate: ControlledFragmentHandler, initialBufferLength = 0) {
-    checkSynchronous('delegate', delegate);
+    checkAssembler(delegate, initialBufferLength);
     this.delegate = delegate;
     this.#builders = new SessionBuilders(initialBufferLength);
     this.onFragment = (buffer, offset, length, header) => this.#onFragment(buffer, offset, length, header);
@@ -93,6 +94,7 @@ export class ControlledFragmentAssembler {
 
   /** Frees the buffer of a session that has ended. @returns false if it had none. */
   freeSessionBuffer(sessionId: number): boolean {
+    checkArgument('sessionId', sessionId, Expect.int32);
     return this.#builders.remove(sessionId);
   }
 
@@ -143,7 +145,7 @@ export class ImageFragmentAssembler {
    * @param initialBufferLength initial size of the buffer in bytes. It grows as needed.
    */
   constructor(delegate: FragmentHandler, initialBufferLength = 0) {
-    checkSynchronous('delegate', delegate);
+    checkAssembler(delegate, initialBufferLength);
     this.delegate = delegate;
     this.#builder = new BufferBuilder(initialBufferLength);
     this.onFragment = (buffer, offset, length, header) => this.#onFragment(buffer, offset, length, header);
@@ -193,7 +195,7 @@ export class ImageControlledFragmentAssembler {
    * @param initialBufferLength initial size of the buffer in bytes. It grows as needed.
    */
   constructor(delegate: ControlledFragmentHandler, initialBufferLength = 0) {
-    checkSynchronous('delegate', delegate);
+    checkAssembler(delegate, initialBufferLength);
     this.delegate = delegate;
     this.#builder = new BufferBuilder(initialBufferLength);
     this.onFragment = (buffer, offset, length, header) => this.#onFragment(buffer, offset, length, header);
@@ -227,4 +229,11 @@ export class ImageControlledFragmentAssembler {
     }
     return action;
   }
+}
+
+/** @cold */
+function checkAssembler(delegate: unknown, initialBufferLength: number): void {
+  checkArgument('delegate', delegate, Expect.function);
+  checkSynchronous('delegate', delegate);
+  checkArgument('initialBufferLength', initialBufferLength, Expect.integer(0, MAX_CAPACITY));
 }

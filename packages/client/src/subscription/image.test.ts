@@ -212,6 +212,14 @@ describe('Image.poll', () => {
     expect(headerPosition).toBe(position + 64);
     expect(image.position).toBe(position + 64);
   });
+
+  it('finds nothing at the last possible position', () => {
+    const fixture = new SubscriptionFixture();
+    const { image, log } = fixture.addImage({ position: 65536 * 2 ** 31 - 64 });
+    log.append({ payload: bytes(5) });
+    expect([image.poll(() => undefined, 1), image.poll(() => undefined, 1)]).toEqual([1, 0]);
+    expect([image.position, fixture.errors]).toEqual([65536 * 2 ** 31, []]);
+  });
 });
 
 describe('Image with corrupt memory', () => {

@@ -22,7 +22,8 @@ import {
   scanTermBlock,
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, type ErrorHandler } from '@aeron/core';
-import { checkSynchronous, loadInt32Acquire, storeInt32Release, toError } from '@aeron/core/internal';
+import { checkArgument, Expect, loadInt32Acquire, storeInt32Release, toError } from '@aeron/core/internal';
+import { checkPoll } from '../waiting/arguments.ts';
 import type { BlockHandler, ControlledFragmentHandler, FragmentHandler, RawBlockHandler } from './handlers.ts';
 import { ControlledAction } from './handlers.ts';
 import { Header } from './header.ts';
@@ -32,6 +33,7 @@ import { TERM_ID_WORD, WHOLE_MESSAGE } from './message-run.ts';
 const ALIGNMENT_MASK = FRAME_ALIGNMENT - 1;
 /** The second word of a frame holds version, flags and, in its upper half, the type. */
 const TYPE_SHIFT = 16;
+const LIMIT_POSITION = Expect.either(Expect.limit(0), Expect.bigint64);
 const NOTHING_READABLE = -1;
 const NO_TERM = AtomicBuffer.allocate(0);
 const NO_HEADER = new Header(0, 0);
@@ -84,16 +86,19 @@ export class Image extends ImageState {
    * @returns the number of fragments; 0 when there are none or the image is closed.
    */
   poll(handler: FragmentHandler, fragmentLimit: number): number {
+    checkPoll(handler, 'fragmentLimit', fragmentLimit);
     return this.#readFragments(handler, this.termBufferLength, fragmentLimit);
   }
 
   /** As `poll`, but stops before the first frame that starts at or after `limitPosition`. */
   boundedPoll(handler: FragmentHandler, limitPosition: number | bigint, fragmentLimit: number): number {
+    checkPoll(handler, 'fragmentLimit', fragmentLimit);
     return this.#readFragments(handler, this.#offsetLimit(limitPosition), fragmentLimit);
   }
 
   /** As `poll`, with a handler that controls the poll: see {@link ControlledAction}. */
   controlledPoll(handler: ControlledFragmentHandler, fragmentLimit: number): number {
+    checkPoll(handler, 'fragmentLimit', fragmentLimit);
     return this.#readControlled(handler, this.termBufferLength, fragmentLimit, false);
   }
 
@@ -103,6 +108,7 @@ export class Image extends ImageState {
     limitPosition: number | bigint,
     fragmentLimit: number,
   ): number {
+    checkPoll(handler, 'fragmentLimit', fragmentLimit);
     return this.#readControlled(handler, this.#offsetLimit(limitPosition), fragmentLimit, false);
   }
 
@@ -126,7 +132,7 @@ export class Image extends ImageState {
    * @returns the number of bytes read.
    */
   blockPoll(handler: BlockHandler, blockLengthLimit: number): number {
-    checkSynchronous('handler', handler);
+    checkPoll(handler, 'blockLengthLimit', blockLengthLimit);
     const offset = this.#unreadOffset();
     const length = offset < 0 ? 0 : this.#blockLength(offset, blockLengthLimit);
     if (length > 0) {
@@ -145,7 +151,7 @@ export class Image extends ImageState {
 
   /** As `blockPoll`, and also passes the location of the block in the log file. @returns the number of bytes read. */
   rawPoll(handler: RawBlockHandler, blockLengthLimit: number): number {
-    checkSynchronous('handler', handler);
+    checkPoll(handler, 'blockLengthLimit', blockLengthLimit);
     const offset = this.#unreadOffset();
     const length = offset < 0 ? 0 : this.#blockLength(offset, blockLengthLimit);
     if (length > 0) {
@@ -237,7 +243,6 @@ export class Image extends ImageState {
   }
 
   #readFragments(handler: FragmentHandler, offsetLimit: number, fragmentLimit: number): number {
-    checkSynchronous('handler', handler);
     const initialOffset = this.#unreadOffset() | 0;
     if (initialOffset < 0) {
       return 0;
@@ -287,7 +292,6 @@ export class Image extends ImageState {
     fragmentLimit: number,
     hasRuns: boolean,
   ): number {
-    checkSynchronous('handler', handler);
     let publishedOffset = this.#unreadOffset() | 0;
     if (publishedOffset < 0) {
       return 0;
@@ -398,7 +402,11 @@ export class Image extends ImageState {
   }
 
   #enterTerm(position: number): number {
-    const isPossible = position >= 0 && position <= computeMaxPossiblePosition(this.termBufferLength);
+    const maxPosition = computeMaxPossiblePosition(this.termBufferLength);
+    if (position === maxPosition) {
+      return NOTHING_READABLE; // The stream has used up its positions, and there is no further term.
+    }
+    const isPossible = position >= 0 && position < maxPosition;
     if (!isPossible || (position & ALIGNMENT_MASK) !== 0) {
       return this.#stop(corruptPosition(this, position));
     }
@@ -416,6 +424,9 @@ export class Image extends ImageState {
 
   /** Term offset at which a bounded poll stops; negative when nothing may be read. */
   #offsetLimit(limitPosition: number | bigint): number {
+    if (!Number.isSafeInteger(limitPosition)) {
+      checkArgument('limitPosition', limitPosition, LIMIT_POSITION);
+    }
     // Positions are multiples of 32, so the conversion is exact far beyond 2^53.
     const limit = typeof limitPosition === 'number' ? limitPosition : Number(limitPosition);
     return this.#unreadOffset() < 0

@@ -8,7 +8,7 @@
  */
 import { AeronError } from '@aeron/core';
 import type { IdleStrategy } from '@aeron/core/internal';
-import { onAbort } from '@aeron/core/internal';
+import { checkOptions, Expect, ExpectObject, type OptionKinds, onAbort } from '@aeron/core/internal';
 import type { ResourceConductor } from '../waiting/resource-conductor.ts';
 import { Waiter } from '../waiting/waiter.ts';
 import type { Image } from './image.ts';
@@ -43,6 +43,15 @@ export interface MessagesOptions {
   readonly idleStrategy?: IdleStrategy;
 }
 
+export const MESSAGES_OPTIONS: OptionKinds<MessagesOptions> = {
+  copy: Expect.boolean,
+  assemble: Expect.boolean,
+  fragmentLimit: Expect.limit(1),
+  signal: Expect.signal,
+  endOnDisconnect: Expect.boolean,
+  idleStrategy: ExpectObject.idleStrategy,
+};
+
 interface Request {
   readonly resolve: (result: IteratorResult<Message, undefined>) => void;
   readonly reject: (reason: unknown) => void;
@@ -76,10 +85,8 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     reader: MessageReader,
     options: MessagesOptions = {},
   ) {
+    checkOptions('options', options, MESSAGES_OPTIONS);
     const fragmentLimit = options.fragmentLimit ?? DEFAULT_FRAGMENT_LIMIT;
-    if (!(fragmentLimit >= 1)) {
-      throw new AeronError('INVALID_ARGUMENT', `fragment limit must be at least 1: fragmentLimit=${fragmentLimit}`);
-    }
     this.#subscription = subscription;
     this.#conductor = conductor;
     this.#reader = reader;
@@ -286,6 +293,8 @@ export interface BatchesOptions {
   /** Ends the iteration, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal;
 }
+
+export const BATCHES_OPTIONS: OptionKinds<BatchesOptions> = { maxMessages: Expect.limit(1), signal: Expect.signal };
 
 /** @internal For `Subscription.batches`. */
 export async function* messageBatches(

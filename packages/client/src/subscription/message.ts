@@ -133,7 +133,7 @@ export class Message {
 
   /** Reads a signed 64-bit integer as a number, exact up to 2^53. */
   getInt64(offset: number): number {
-    return this.getInt32(offset + 4) * TWO_POW_32 + this.getUint32(offset);
+    return this.getUint32(offset) + this.getInt32(offset + 4) * TWO_POW_32;
   }
 
   /** Text for logs, without the payload. */
@@ -151,7 +151,7 @@ export class Message {
    * because the view also holds other messages.
    */
   #locate(offset: number, length: number): number {
-    if (!(offset >= 0 && offset + length <= this.length)) {
+    if (!(offset >>> 0 === offset && offset + length <= this.length)) {
       throwOutside(offset, length, this.length);
     }
     return this.#offset + offset;

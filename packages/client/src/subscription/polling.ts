@@ -4,7 +4,7 @@
  * event loop.
  */
 import type { IdleStrategy } from '@aeron/core/internal';
-import { checkSynchronous, onAbort } from '@aeron/core/internal';
+import { checkArgument, checkOptions, checkSynchronous, Expect, ExpectObject, onAbort } from '@aeron/core/internal';
 import type { ResourceConductor } from '../waiting/resource-conductor.ts';
 import type { WakeSource } from '../waiting/wait-schedule.ts';
 import { Waiter } from '../waiting/waiter.ts';
@@ -61,6 +61,13 @@ export class Polling {
     options: PollingOptions = {},
   ) {
     checkSynchronous('handler', handler);
+    checkArgument('handler', handler, Expect.function);
+    checkOptions('options', options, {
+      fragmentLimit: Expect.limit(1),
+      idleStrategy: ExpectObject.idleStrategy,
+      keepAlive: Expect.boolean,
+      signal: Expect.signal,
+    });
     this.#pollable = pollable;
     this.#conductor = conductor;
     this.#handler = handler;

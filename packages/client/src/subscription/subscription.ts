@@ -10,6 +10,8 @@
 
 import { ChannelUri, connectionAdvice, NO_CHANNEL_STATUS_ID } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
+import { checkArgument, checkOptions, Expect, WAIT_OPTIONS } from '@aeron/core/internal';
+import { checkPoll } from '../waiting/arguments.ts';
 import { closedError } from '../waiting/client-guard.ts';
 import type { DestinationChange, ImageConductor, WaitOptions } from '../waiting/resource-conductor.ts';
 import { WakeSource } from '../waiting/wait-schedule.ts';
@@ -17,7 +19,13 @@ import { type EventWaitOptions, waitFor } from '../waiting/waiter.ts';
 import type { BlockHandler, ControlledFragmentHandler, FragmentHandler, RawBlockHandler } from './handlers.ts';
 import type { Image } from './image.ts';
 import type { Message } from './message.ts';
-import { type BatchesOptions, MessageIterator, type MessagesOptions, messageBatches } from './message-iterator.ts';
+import {
+  BATCHES_OPTIONS,
+  type BatchesOptions,
+  MessageIterator,
+  type MessagesOptions,
+  messageBatches,
+} from './message-iterator.ts';
 import { MessageReader } from './message-reader.ts';
 import { Polling, type PollingOptions } from './polling.ts';
 
@@ -120,6 +128,7 @@ export class Subscription {
 
   /** The image of a publication, by its session id. @cold */
   imageBySessionId(sessionId: number): Image | undefined {
+    checkArgument('sessionId', sessionId, Expect.int32);
     return this.#images.find((image) => image.sessionId === sessionId);
   }
 
@@ -128,6 +137,7 @@ export class Subscription {
    * @cold
    */
   imageAtIndex(index: number): Image {
+    checkArgument('index', index, Expect.natural);
     const image = this.#images[index];
     if (image === undefined) {
       throw new AeronError('INVALID_ARGUMENT', `no image at this index: index=${index} imageCount=${this.imageCount}`);
@@ -137,6 +147,7 @@ export class Subscription {
 
   /** Calls `consumer` for each current image, in the order in which they arrived. @cold */
   forEachImage(consumer: (image: Image) => void): void {
+    checkArgument('consumer', consumer, Expect.function);
     for (const image of this.#images) {
       consumer(image);
     }
@@ -148,6 +159,7 @@ export class Subscription {
    * @returns the number of fragments; 0 when there are none or the subscription is closed.
    */
   poll(handler: FragmentHandler, fragmentLimit: number): number {
+    checkPoll(handler, 'fragmentLimit', fragmentLimit);
     const images = this.#images;
     const length = images.length;
     const startIndex = this.#nextStartIndex(length);
@@ -162,6 +174,7 @@ export class Subscription {
 
   /** As `poll`, with a handler that controls the poll. BREAK and ABORT only end the poll of the current image. */
   controlledPoll(handler: ControlledFragmentHandler, fragmentLimit: number): number {
+    checkPoll(handler, 'fragmentLimit', fragmentLimit);
     const images = this.#images;
     const length = images.length;
     const startIndex = this.#nextStartIndex(length);
@@ -177,6 +190,7 @@ export class Subscription {
 
   /** Reads one block of each image: see `Image.blockPoll`. @returns the number of bytes read. */
   blockPoll(handler: BlockHandler, blockLengthLimit: number): number {
+    checkPoll(handler, 'blockLengthLimit', blockLengthLimit);
     const images = this.#images;
     let bytesConsumed = 0;
     for (let i = 0; i < images.length; i++) {
@@ -187,6 +201,7 @@ export class Subscription {
 
   /** Reads one block of each image: see `Image.rawPoll`. @returns the number of bytes read. */
   rawPoll(handler: RawBlockHandler, blockLengthLimit: number): number {
+    checkPoll(handler, 'blockLengthLimit', blockLengthLimit);
     const images = this.#images;
     let bytesConsumed = 0;
     for (let i = 0; i < images.length; i++) {
@@ -227,6 +242,7 @@ export class Subscription {
    * @cold
    */
   batches(options: BatchesOptions = {}): AsyncGenerator<Message[], undefined> {
+    checkOptions('options', options, BATCHES_OPTIONS);
     this.#reader ??= new MessageReader(this);
     return messageBatches(this, this.#conductor, this.#reader, options);
   }
@@ -255,6 +271,7 @@ export class Subscription {
    * @cold
    */
   async waitForConnection(options?: EventWaitOptions): Promise<void> {
+    checkOptions('options', options, WAIT_OPTIONS);
     await this.waitForImage(options);
   }
 
@@ -266,6 +283,7 @@ export class Subscription {
    * @cold
    */
   async waitForImage(options: EventWaitOptions & { readonly sessionId?: number } = {}): Promise<Image> {
+    checkOptions('options', options, { ...WAIT_OPTIONS, sessionId: Expect.int32 });
     const { sessionId } = options;
     const what = `an image: channel=${this.channel} streamId=${this.streamId} sessionId=${sessionId ?? 'any'}`;
     const isWanted = (image: Image): boolean =>

@@ -2,6 +2,7 @@
 /** The options of `ClusterBackup.launch`: the settings, plus options whose values are objects or functions. */
 
 import type { ArchiveClientOptions } from '@aeron/archive';
+import { checkArchiveClientOptions } from '@aeron/archive/internal';
 import { checkCredentialsSupplier } from '@aeron/client/internal';
 import { type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client/low-level';
 import { ChannelUri, defaultAeronDirectory } from '@aeron/codecs/internal';
@@ -11,16 +12,21 @@ import {
   ConfigurationError,
   choice,
   duration,
+  Expect,
+  ExpectObject,
   fileAccessSetting,
   integer,
   isLoopbackEndpoint,
   list,
   nodePlatform,
+  type OptionKinds,
+  PORT_KINDS,
   quietLogger,
   resolveSettings,
   type SettingsOptions,
   settingsTable,
   size,
+  splitOptions,
   text,
 } from '@aeron/core/internal';
 import { channelSettings } from '../config/channel-settings.ts';
@@ -40,6 +46,13 @@ export interface ClusterBackupDependencies extends Omit<ServerDependencies, 'env
   readonly credentialsSupplier?: CredentialsSupplier;
 }
 
+const DEPENDENCIES: OptionKinds<ClusterBackupDependencies> = {
+  ...PORT_KINDS,
+  archive: Expect.record,
+  clusterArchive: Expect.record,
+  credentialsSupplier: ExpectObject.credentialsSupplier,
+};
+
 /** All options of a backup. */
 export type ClusterBackupOptions = SettingsOptions<typeof clusterBackupSettings> & ClusterBackupDependencies;
 
@@ -47,18 +60,19 @@ export type BackupPlan = Readonly<ReturnType<typeof planBackup>>;
 
 /** @throws ConfigurationError. */
 export function planBackup(options: ClusterBackupOptions) {
+  const { settings: data } = splitOptions(options, clusterBackupSettings, DEPENDENCIES);
   const {
     archive,
     clusterArchive,
     credentialsSupplier = NULL_CREDENTIALS,
-    errorHandler,
     logger: target = quietLogger(),
     properties = {},
     platform = nodePlatform(),
-    ...data
   } = options;
   checkCredentialsSupplier(credentialsSupplier);
   const { files, host } = platform;
+  checkArchiveClientOptions(archive);
+  checkArchiveClientOptions(clusterArchive);
   const settings = resolveSettings(clusterBackupSettings, { options: data, properties, environment: host.environment });
   const catchupEndpoint = checkEndpoints(settings.clusterConsensusEndpoints, settings.catchupEndpoint);
   const freePort = catchupEndpoint.replace(/\d+$/, '0');

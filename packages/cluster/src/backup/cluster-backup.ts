@@ -5,7 +5,7 @@ import { ArchiveError } from '@aeron/archive';
 import { protectRecordings } from '@aeron/archive/internal';
 import { type ArchiveSession, AsyncConnect, resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import { Aeron } from '@aeron/client';
-import { pollUntil } from '@aeron/client/internal';
+import { addDescribedCounter, pollUntil } from '@aeron/client/internal';
 import type { ClusterCounterName } from '@aeron/codecs/internal';
 import { clusterEvents, findEvents, NULL_VALUE, ServedDirectory } from '@aeron/codecs/internal';
 import {
@@ -224,7 +224,7 @@ function entryAnnouncer({ emit, recordingLog }: Pick<BackupDependencies, 'emit' 
 
 function addCounter(aeron: Aeron, { config }: BackupPlan, name: ClusterCounterName) {
   const details = clusterCounter(name, config.clusterId);
-  return aeron.addCounter(details.typeId, details);
+  return addDescribedCounter(aeron, details);
 }
 
 function writeHeader({ config }: BackupPlan, markFile: MarkFile, archiveStreamId: number): void {

@@ -23,26 +23,32 @@ import {
   type Publication,
   type Subscription,
 } from '@aeron/client';
-import { ownAeronOptions, untilConnected } from '@aeron/client/internal';
+import { checkMessageAndRange, checkOfferResult, ownAeronOptions, untilConnected } from '@aeron/client/internal';
 import type { MessageRange } from '@aeron/client/low-level';
+import { checkFields } from '@aeron/codecs/internal';
 import {
   AdminRequestFlyweight,
   AdminRequestType,
+  CLUSTER_FIELD_TYPES,
   SessionCloseRequestFlyweight,
   SessionKeepAliveFlyweight,
 } from '@aeron/codecs/internal-cluster';
-import { AeronError, AtomicBuffer, checkArgument, realTime, StateMachine } from '@aeron/core/internal';
+import {
+  AeronError,
+  AtomicBuffer,
+  checkArgument,
+  Expect,
+  ExpectObject,
+  realTime,
+  StateMachine,
+} from '@aeron/core/internal';
 import { CLAIM_LENGTH } from '../protocol/bounded-buffers.ts';
 import { checkLength, type MemberRequest, memberRequestFields } from '../protocol/member-request.ts';
 import { MessageWriter } from '../protocol/message-writer.ts';
 import { newSessionHeader, offerWithHeader, QUERY_MARK, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { withoutIncarnationId } from '../state/session-owner.ts';
 import { AsyncConnect, type OpenedSession } from './async-connect.ts';
-import {
-  type ClusterClientConfig,
-  type ClusterClientOptions,
-  resolveClusterClientOptions,
-} from './cluster-client-options.ts';
+import { type ClusterClientConfig, type ClusterClientOptions, resolveConnecting } from './cluster-client-options.ts';
 import type { ClusterSessionEvent, EgressListener, NewLeader, RelayListener } from './egress-stream.ts';
 import { checkListener, EgressStream } from './egress-stream.ts';
 import { parseEndpoints } from './ingress-endpoints.ts';
@@ -144,6 +150,9 @@ export class AeronCluster {
    */
   constructor(aeron: Aeron, config: ClusterClientConfig, listener: EgressListener, session: OpenedSession) {
     checkListener(listener);
+    checkArgument('aeron', aeron, ExpectObject.aeron);
+    checkArgument('config', config, ExpectObject.clientConfig);
+    checkArgument('session', session, Expect.object('the result of AsyncConnect.poll', 'clusterSessionId', 'image'));
     const { clusterSessionId, leadershipTermId, leaderHeartbeatTimeoutNs } = session;
     this.aeron = aeron;
     this.config = config;
@@ -185,8 +194,8 @@ export class AeronCluster {
     options: ClusterClientOptions & { readonly signal?: AbortSignal | undefined } = {},
   ): Promise<AeronCluster> {
     checkListener(listener);
-    const { signal, ...others } = options;
-    const config = resolveClusterClientOptions(others);
+    const config = resolveConnecting(options, { signal: Expect.signal });
+    const { signal } = options;
     const aeron =
       config.aeron ?? (await Aeron.connect({ ...ownAeronOptions(config, signal), subscriberErrorHandler: rethrow }));
     const connecting = new AsyncConnect(aeron, config);
@@ -253,6 +262,7 @@ export class AeronCluster {
   /** Offers `length` bytes of `message`, from `offset` on. */
   offer(message: MessageRange, offset: number, length: number): number;
   offer(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
+    checkMessageAndRange(message, offset, length);
     if (this.config.settings.readsStandby) {
       throw onlyQueries();
     }
@@ -268,6 +278,7 @@ export class AeronCluster {
   /** Offers `length` bytes of `message` as a query, from `offset` on. */
   offerQuery(message: MessageRange, offset: number, length: number): number;
   offerQuery(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
+    checkMessageAndRange(message, offset, length);
     const { leadershipTermId, clusterSessionId } = this;
     otherHeader.set({ leadershipTermId, clusterSessionId, timestamp: QUERY_MARK });
     return this.#offer((publication) => offerWithHeader(otherHeader, publication, message, offset, length));
@@ -320,11 +331,10 @@ export class AeronCluster {
       throw onlyQueries();
     }
     const { leadershipTermId, clusterSessionId } = this;
-    const message = new AdminRequestFlyweight().wrapAndApplyHeader(buffer, 0);
     const requestType = AdminRequestType.SNAPSHOT;
-    return this.#send(
-      message.set({ leadershipTermId, clusterSessionId, correlationId, requestType, payload: NO_PAYLOAD }),
-    );
+    const fields = { leadershipTermId, clusterSessionId, correlationId, requestType, payload: NO_PAYLOAD };
+    checkFields(CLUSTER_FIELD_TYPES.AdminRequest, fields);
+    return this.#send(new AdminRequestFlyweight().wrapAndApplyHeader(buffer, 0).set(fields));
   }
 
   /**
@@ -429,6 +439,7 @@ export class AeronCluster {
    * directly.
    */
   trackIngressPublicationResult(result: number): void {
+    checkOfferResult('result', result);
     if (this.state === 'CONNECTED' && (result === NOT_CONNECTED || result === CLOSED)) {
       this.#awaitNewLeader();
     } else if (this.state === 'AWAIT_NEW_LEADER_CONNECTION' && result > 0) {

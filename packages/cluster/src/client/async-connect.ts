@@ -16,7 +16,16 @@ import { addSubscription, RETRY_SOON } from '@aeron/client/internal';
 import { ControlledAction, ControlledFragmentAssembler } from '@aeron/client/low-level';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { AeronError, NS_PER_MS, type Task, until, widenTexts } from '@aeron/core/internal';
+import {
+  AeronError,
+  checkArgument,
+  Expect,
+  ExpectObject,
+  NS_PER_MS,
+  type Task,
+  until,
+  widenTexts,
+} from '@aeron/core/internal';
 import { withSecurity } from '../protocol/client-security.ts';
 import { isReaderId, newSessionSecret, type SessionName } from '../state/session-owner.ts';
 import { channelAdvice, responseChannelOf } from './cluster-channels.ts';
@@ -111,9 +120,17 @@ export class AsyncConnect {
     replaced?: Pick<OpenedSession, 'clusterSessionId' | 'correlationId'>,
     likelyLeader?: string,
     /** @internal What earlier sessions of this client have learnt. */
-    known = new KnownCluster(config),
+    known?: KnownCluster,
   ) {
-    this.#known = known;
+    checkArgument('aeron', aeron, ExpectObject.aeron);
+    checkArgument('config', config, ExpectObject.clientConfig);
+    checkArgument(
+      'replaced',
+      replaced,
+      Expect.optional(Expect.object('a session', 'clusterSessionId', 'correlationId')),
+    );
+    checkArgument('likelyLeader', likelyLeader, Expect.optional(Expect.text));
+    this.#known = known ?? new KnownCluster(config);
     this.#replaced = replaced;
     this.#aeron = aeron;
     this.#config = config;

@@ -187,7 +187,7 @@ export class ClientPoller {
 
   async offerAsync(
     message: MessageBytes | MessageParts,
-    options: Omit<OfferOptions, 'reservedValueSupplier'>,
+    options?: Omit<OfferOptions, 'reservedValueSupplier'>,
   ): Promise<void> {
     this.#offerCount++;
     this.#runner.wake();

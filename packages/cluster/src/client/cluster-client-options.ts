@@ -8,7 +8,7 @@ import { resolveConnectOptions } from '@aeron/client/internal';
 import type { ConnectConfig, ConnectDependencies } from '@aeron/client/low-level';
 import { ChannelUri } from '@aeron/codecs/internal';
 import type { Duration } from '@aeron/core';
-import type { RequestKey, SettingsOptions } from '@aeron/core/internal';
+import type { ArgumentKind, RequestKey, SettingsOptions } from '@aeron/core/internal';
 import { receiveLengths } from '../config/socket-defaults.ts';
 import { type ClusterChannels, clusterChannels } from './cluster-channels.ts';
 import { type ClusterClientSettings, clusterClientSettings } from './cluster-client-settings.ts';
@@ -41,7 +41,15 @@ export interface ClusterClientConfig extends ConnectConfig<ClusterClientSettings
  * @throws ConfigurationError with everything that is wrong.
  */
 export function resolveClusterClientOptions(options: ClusterClientOptions): ClusterClientConfig {
-  const config = resolveConnectOptions('cluster', clusterClientSettings, options);
+  return resolveConnecting(options, {});
+}
+
+/** As `resolveClusterClientOptions`. @param ownKinds the further options of a `connect`. */
+export function resolveConnecting(
+  options: ClusterClientOptions,
+  ownKinds: Readonly<Record<string, ArgumentKind>>,
+): ClusterClientConfig {
+  const config = resolveConnectOptions('cluster', clusterClientSettings, options, ownKinds);
   return Object.freeze({
     ...config,
     defaultClientName: 'cluster-client',

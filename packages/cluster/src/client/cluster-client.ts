@@ -9,15 +9,18 @@
 
 import { EventEmitter } from 'node:events';
 import { Aeron, type MessageBytes, type MessageParts, type OfferOptions } from '@aeron/client';
-import { ownAeronOptions } from '@aeron/client/internal';
+import { checkMessage, ownAeronOptions } from '@aeron/client/internal';
 import {
-  AeronError,
-  DURATION_FORMS,
+  checkArgument,
+  checkOptions,
+  Expect,
+  INT32_MAX,
   millisecondsOf,
   NS_PER_MS,
-  parseDurationMs,
   type RequestKey,
   realTime,
+  rejecting,
+  WAIT_OPTIONS,
 } from '@aeron/core/internal';
 import type { ClusterMemberInfo, MemberRequest } from '../protocol/member-request.ts';
 import { ClientHooks } from './client-hooks.ts';
@@ -27,12 +30,17 @@ import {
   type ClusterConnectOptions,
   type ClusterRequestOptions,
   type ClusterWaitOptions,
-  resolveClusterClientOptions,
+  resolveConnecting,
   withEgressWindow,
 } from './cluster-client-options.ts';
 import type { ClusterClientEvents, ClusterSessionInfo } from './cluster-link.ts';
 import { connectTurnsOf } from './connect-turns.ts';
 import type { ClusterMessage } from './egress-stream.ts';
+
+const CONNECT_OPTIONS = { signal: Expect.signal, connectTimeoutMs: Expect.timeout, keyOf: Expect.function };
+const REQUEST_OPTIONS = { ...WAIT_OPTIONS, isRepeatable: Expect.boolean, onSent: Expect.function };
+const MATCH = Expect.either(Expect.int64, Expect.text, Expect.function);
+const ID_OR_ADDRESS = Expect.either(Expect.integer(0, INT32_MAX), Expect.name);
 
 /**
  * A cluster client that runs in the event loop. It follows the leader, keeps its session alive, and opens a new session
@@ -72,13 +80,13 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * signal.
    */
   static async connect(options: ClusterConnectOptions = {}): Promise<ClusterClient> {
-    const { signal, keyOf, connectTimeoutMs = 0, ...others } = options;
-    const config = await withEgressWindow(resolveClusterClientOptions(others), others);
+    const config = await withEgressWindow(resolveConnecting(options, CONNECT_OPTIONS), options);
+    const { signal, keyOf, connectTimeoutMs = 0 } = options;
     const { clock } = config.platform;
     const endNs = clock.nanoTime() + millisecondsOf('connectTimeoutMs', connectTimeoutMs) * NS_PER_MS;
     const isOverdue = (): boolean => clock.nanoTime() >= endNs;
     const cluster = `${config.channels.ingress} ${config.settings.ingressEndpoints} ${config.settings.readsStandby}`;
-    const turns = connectTurnsOf(others.platform);
+    const turns = connectTurnsOf(options.platform);
     const turn = await turns.take(cluster, isOverdue, signal);
     let client: ClusterClient;
     try {
@@ -137,11 +145,13 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * @returns as `Publication.offer`: NOT_CONNECTED while there is no leader or no session, CLOSED only after `close`.
    */
   offer(message: MessageBytes | MessageParts): number {
+    checkMessage(message);
     return this.#poller.offer(message, false);
   }
 
   /** Like `offer`, for a message that only reads: see `query`. */
   offerQuery(message: MessageBytes | MessageParts): number {
+    checkMessage(message);
     return this.#poller.offer(message, true);
   }
 
@@ -156,7 +166,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    */
   offerAsync(
     message: MessageBytes | MessageParts,
-    options: Omit<OfferOptions, 'reservedValueSupplier'> = {},
+    options?: Omit<OfferOptions, 'reservedValueSupplier'>,
   ): Promise<void> {
     return this.#poller.offerAsync(message, options);
   }
@@ -180,7 +190,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     match: RequestKey | ((message: ClusterMessage) => boolean),
     options: ClusterRequestOptions = {},
   ): Promise<ClusterMessage> {
-    return this.#request(message, match, options, false);
+    return rejecting(() => this.#request(message, match, options, false));
   }
 
   /**
@@ -196,7 +206,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     match: RequestKey | ((message: ClusterMessage) => boolean),
     options: ClusterWaitOptions = {},
   ): Promise<ClusterMessage> {
-    return this.#request(message, match, options, true);
+    return rejecting(() => this.#request(message, match, options, true));
   }
 
   #request(
@@ -205,16 +215,16 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     options: ClusterRequestOptions,
     isQuery: boolean,
   ): Promise<ClusterMessage> {
+    checkMessage(message);
+    checkArgument('match', match, MATCH);
+    checkOptions<ClusterWaitOptions>('options', options, isQuery ? WAIT_OPTIONS : REQUEST_OPTIONS);
     const {
       signal,
       onSent,
       isRepeatable = isQuery,
       timeoutMs = this.config.settings.messageTimeoutNs / NS_PER_MS,
     } = options;
-    const limitMs = typeof timeoutMs === 'string' ? parseDurationMs(timeoutMs) : timeoutMs;
-    if (limitMs === undefined) {
-      return Promise.reject(new AeronError('INVALID_ARGUMENT', `expected ${DURATION_FORMS}: timeoutMs=${timeoutMs}`));
-    }
+    const limitMs = millisecondsOf('timeoutMs', timeoutMs);
     const isPatient = options.timeoutMs === undefined;
     const limits = { signal, timeoutMs: limitMs, isPatient, isRepeatable, isQuery, onSent, itemLength: 0 };
     return this.#poller.aeron.waits.turns.pass(this.#poller.addRequest(message, match, limits));
@@ -232,8 +242,9 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * @param options may have a signal. Without one, the loop ends when the client is closed.
    * @throws AeronError CLUSTER_SESSION_LOST when the media driver has gone; the signal's reason.
    */
-  messages({ signal }: Pick<ClusterWaitOptions, 'signal'> = {}): AsyncIterableIterator<ClusterMessage, undefined> {
-    return this.#poller.messages(signal);
+  messages(options: Pick<ClusterWaitOptions, 'signal'> = {}): AsyncIterableIterator<ClusterMessage, undefined> {
+    checkOptions('options', options, { signal: Expect.signal });
+    return this.#poller.messages(options.signal);
   }
 
   /** The same as `messages()`, for `for await (const message of client)`. */
@@ -248,8 +259,9 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * @throws AeronError CLUSTER if the cluster refuses: by default clients may not ask for it; TIMEOUT, CLOSED; the
    * signal's reason.
    */
-  requestSnapshot(options: ClusterWaitOptions = {}): Promise<void> {
-    return this.#poller.adminRequests.snapshot(options);
+  async requestSnapshot(options: ClusterWaitOptions = {}): Promise<void> {
+    checkOptions('options', options, WAIT_OPTIONS);
+    await this.#poller.adminRequests.snapshot(options);
   }
 
   /**
@@ -258,6 +270,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * @throws AeronError TIMEOUT, by default after 30 s; CLOSED; the signal's reason.
    */
   async members(options: ClusterWaitOptions = {}): Promise<readonly ClusterMemberInfo[]> {
+    checkOptions('options', options, WAIT_OPTIONS);
     return (await this.#poller.adminRequests.members({ action: 'list', target: '', address: '' }, options)).members;
   }
 
@@ -271,30 +284,42 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * @param address `host:port` as given to `serve`, or all endpoints as in `aeron.cluster.member.endpoints`.
    * @throws AeronError CLUSTER with the reason if the cluster refuses; otherwise as `members`.
    */
-  addMember(
+  async addMember(
     address: string,
     options: ClusterWaitOptions & { readonly standby?: boolean | undefined } = {},
   ): Promise<ClusterMemberInfo> {
-    return this.#change({ action: options.standby ? 'addStandby' : 'add', target: address, address: '' }, options);
+    checkArgument('address', address, Expect.name);
+    checkOptions('options', options, { ...WAIT_OPTIONS, standby: Expect.boolean });
+    return await this.#change(
+      { action: options.standby ? 'addStandby' : 'add', target: address, address: '' },
+      options,
+    );
   }
 
   /** Lets a standby vote. It must have caught up. @throws as `addMember`. */
-  promoteMember(idOrAddress: number | string, options: ClusterWaitOptions = {}): Promise<ClusterMemberInfo> {
-    return this.#change({ action: 'promote', target: String(idOrAddress), address: '' }, options);
+  async promoteMember(idOrAddress: number | string, options: ClusterWaitOptions = {}): Promise<ClusterMemberInfo> {
+    checkArgument('idOrAddress', idOrAddress, ID_OR_ADDRESS);
+    checkOptions('options', options, WAIT_OPTIONS);
+    return await this.#change({ action: 'promote', target: String(idOrAddress), address: '' }, options);
   }
 
   /** Gives a member another address. If it still runs at the old one, it stops. @throws as `addMember`. */
-  moveMember(
+  async moveMember(
     idOrAddress: number | string,
     address: string,
     options: ClusterWaitOptions = {},
   ): Promise<ClusterMemberInfo> {
-    return this.#change({ action: 'move', target: String(idOrAddress), address }, options);
+    checkArgument('idOrAddress', idOrAddress, ID_OR_ADDRESS);
+    checkArgument('address', address, Expect.name);
+    checkOptions('options', options, WAIT_OPTIONS);
+    return await this.#change({ action: 'move', target: String(idOrAddress), address }, options);
   }
 
   /** Removes a member, which then stops. @throws as `addMember`, also if the cluster has no such member. */
-  removeMember(idOrAddress: number | string, options: ClusterWaitOptions = {}): Promise<void> {
-    return this.#poller.adminRequests.remove(String(idOrAddress), options);
+  async removeMember(idOrAddress: number | string, options: ClusterWaitOptions = {}): Promise<void> {
+    checkArgument('idOrAddress', idOrAddress, ID_OR_ADDRESS);
+    checkOptions('options', options, WAIT_OPTIONS);
+    await this.#poller.adminRequests.remove(String(idOrAddress), options);
   }
 
   async #change(request: MemberRequest, options: ClusterWaitOptions): Promise<ClusterMemberInfo> {
@@ -308,8 +333,9 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    *
    * @throws AeronError TIMEOUT while the cluster does not take the messages; otherwise as `Publication.flush`.
    */
-  flush(options: ClusterWaitOptions = {}): Promise<void> {
-    return this.#poller.flush(options);
+  async flush(options: ClusterWaitOptions = {}): Promise<void> {
+    checkOptions('options', options, WAIT_OPTIONS);
+    await this.#poller.flush(options);
   }
 
   /**

@@ -17,7 +17,7 @@ import {
   SessionMessageHeaderFlyweight,
 } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { AeronError, type AtomicBuffer, checkSynchronous } from '@aeron/core/internal';
+import { AeronError, type AtomicBuffer, checkArgument, checkSynchronous, Expect } from '@aeron/core/internal';
 import { enumNames } from '../protocol/enum-names.ts';
 import { isSessionMessage, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 
@@ -168,6 +168,7 @@ export class EgressStream {
 
 /** @throws AeronError INVALID_ARGUMENT if a method that borrows a buffer is async. */
 export function checkListener(listener: EgressListener): void {
+  checkArgument('listener', listener, Expect.object('a listener with the method onMessage', 'onMessage'));
   checkSynchronous('onMessage', listener.onMessage);
   checkSynchronous('onForeignMessage', listener.onForeignMessage);
 }

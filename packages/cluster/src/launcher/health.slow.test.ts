@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { Aeron } from '@aeron/client';
+import { addDescribedCounter } from '@aeron/client/internal';
 import { testLogger } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { HealthReader } from '@aeron/driver/health/health-reader';
@@ -21,7 +22,7 @@ it('a member is ready only with a quorum, and healthy as long as it runs', () =>
     const details = serviceCounter('PROBLEMS', 0, 1);
     const lines: string[] = [];
     const readiness = new Readiness(
-      await aeron.addCounter(details.typeId, details),
+      await addDescribedCounter(aeron, details),
       testLogger((line) => lines.push(line)),
     );
     let mapperUses = 0;

@@ -9,7 +9,9 @@
 import {
   type AgentInvoker,
   ConfigurationError,
+  checkOptions,
   describeSettings,
+  Expect,
   invokeServer,
   type RunningServer,
   runServer,
@@ -90,8 +92,9 @@ export class ConsensusModule implements AsyncDisposable {
    * @throws AeronError CLUSTER if the member does not lead or finds no transferee; TIMEOUT after
    * `leadershipTransferTimeoutNs`; CLOSED.
    */
-  transferLeadership({ to = -1 }: TransferLeadershipOptions = {}): Promise<number> {
-    return this.#agent.operator.transferLeadership(to);
+  async transferLeadership(options: TransferLeadershipOptions = {}): Promise<number> {
+    checkOptions('options', options, { to: Expect.int32 });
+    return await this.#agent.operator.transferLeadership(options.to ?? -1);
   }
 
   /**
@@ -100,8 +103,9 @@ export class ConsensusModule implements AsyncDisposable {
    * @throws ConfigurationError without a number of snapshot sets; AeronError ARCHIVE if a recording is being replayed;
    * CLUSTER during the start; CLOSED.
    */
-  purge(options: PurgeOptions = {}): Promise<PurgeResult> {
-    return this.#agent.operator.purge(options);
+  async purge(options: PurgeOptions = {}): Promise<PurgeResult> {
+    checkOptions('options', options, { snapshotCount: Expect.integer(1), isDryRun: Expect.boolean });
+    return await this.#agent.operator.purge(options);
   }
 
   /**

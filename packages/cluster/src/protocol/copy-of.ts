@@ -2,7 +2,7 @@
 import type { MessageBytes, MessageParts } from '@aeron/client';
 import { DirectBufferVector } from '@aeron/client/low-level';
 import { checkMessageRange } from '@aeron/codecs/internal';
-import { AeronError, AtomicBuffer, refuseSecondCopy } from '@aeron/core/internal';
+import { AtomicBuffer, refuseArgument, refuseSecondCopy } from '@aeron/core/internal';
 
 /** Copies a message that has to wait, because its owner may change the bytes meanwhile. */
 export function copyOf(message: MessageBytes | MessageParts, offset = 0, length?: number): Uint8Array {
@@ -44,7 +44,7 @@ function bytesOf(message: MessageBytes): Uint8Array {
   }
   if (!ArrayBuffer.isView(message)) {
     refuseSecondCopy(message, AtomicBuffer, DirectBufferVector);
-    throw new AeronError('INVALID_ARGUMENT', `a message must be a string or bytes: type=${typeof message}`);
+    refuseArgument('message', message, { expected: 'a string or bytes' });
   }
   return new Uint8Array(message.buffer, message.byteOffset, message.byteLength);
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The cluster as a service sees it. */
 import type { Aeron, MessageBytes, MessageParts } from '@aeron/client';
-import { CancelTimerFlyweight } from '@aeron/codecs/internal-cluster';
+import { checkFields } from '@aeron/codecs/internal';
+import { CancelTimerFlyweight, CLUSTER_FIELD_TYPES } from '@aeron/codecs/internal-cluster';
 import { type ComponentLogger, checkArgument, type ErrorHandler, Expect } from '@aeron/core/internal';
 import { readCopies } from '../files/member-record.ts';
 import { CLUSTER_TOGGLE } from '../module/base/control-toggle.ts';
@@ -18,6 +19,9 @@ import type { ModuleLink } from './module-link.ts';
 import type { ServiceCallbacks } from './service-callbacks.ts';
 import type { ServiceFiles } from './service-files.ts';
 import type { ServiceTap } from './service-tap.ts';
+
+/** The largest int64, which is Java Aeron's deadline for a timer that never expires. */
+const NEVER = 2n ** 63n - 1n;
 
 /**
  * The settings with which the service's container was launched. They differ between the members, so the replicated
@@ -152,6 +156,7 @@ export class Cluster {
 
   /** The client with this id; undefined if it has gone. */
   session(clusterSessionId: number): ClientSession | undefined {
+    checkArgument('clusterSessionId', clusterSessionId, Expect.safeInteger);
     return this.#sessions.get(clusterSessionId);
   }
 
@@ -215,18 +220,21 @@ export class Cluster {
    * cancelled.
    *
    * @param correlationId any integer of 64 bits.
-   * @param deadline cluster time, in the unit `timeUnit`.
-   * @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside the callbacks for entries of the log.
+   * @param deadline cluster time, as an integer in the unit `timeUnit`. A timer at `Infinity` never expires.
+   * @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside the callbacks for entries of the log; INVALID_ARGUMENT.
    */
   scheduleTimer(correlationId: number | bigint, deadline: number | bigint): void {
     this.#callbacks.requireEntry('scheduleTimer');
-    this.#tap.onOutput('scheduleTimer', correlationId, viewOf(String(deadline)));
-    this.#link.scheduleTimer(correlationId, deadline, this.#state.logPosition);
+    const fields = { correlationId, deadline: exactDeadline(deadline) };
+    checkFields(CLUSTER_FIELD_TYPES.ScheduleTimer, fields);
+    this.#tap.onOutput('scheduleTimer', correlationId, viewOf(String(fields.deadline)));
+    this.#link.scheduleTimer(correlationId, fields.deadline, this.#state.logPosition);
   }
 
   /** Cancels a timer. No error if there is none. @throws as `scheduleTimer`. */
   cancelTimer(correlationId: number | bigint): void {
     this.#callbacks.requireEntry('cancelTimer');
+    checkFields(CLUSTER_FIELD_TYPES.CancelTimer, { correlationId });
     this.#tap.onOutput('cancelTimer', correlationId);
     this.#link.post(new CancelTimerFlyweight(), { correlationId });
   }
@@ -240,7 +248,7 @@ export class Cluster {
    */
   closeSession(clusterSessionId: number): void {
     this.#callbacks.requireEntry('closeSession');
-    checkArgument('clusterSessionId', clusterSessionId, Expect.safeInteger);
+    checkFields(CLUSTER_FIELD_TYPES.CloseSession, { clusterSessionId });
     this.#tap.onOutput('closeSession', clusterSessionId);
     this.#sessions.requestClose(clusterSessionId);
   }
@@ -263,6 +271,7 @@ export class Cluster {
    * through the log.
    */
   asQuery(act: () => unknown): void {
+    checkArgument('act', act, Expect.function);
     if (this.#state.role === 'LEADER') {
       this.#tap.outsideEntry(() => this.#callbacks.attempt('onQuery', act));
     }
@@ -329,4 +338,15 @@ export class Cluster {
   [Symbol.for('nodejs.util.inspect.custom')](): string {
     return this.toString();
   }
+}
+
+/** Times in ns are beyond 2^53, so a deadline may be a large number. Whatever is beyond 64 bits means never. */
+function exactDeadline(deadline: number | bigint): number | bigint {
+  if (typeof deadline !== 'number' && typeof deadline !== 'bigint') {
+    return deadline;
+  }
+  if (deadline >= NEVER) {
+    return NEVER;
+  }
+  return deadline > Number.MAX_SAFE_INTEGER ? BigInt(deadline) : deadline;
 }

@@ -7,15 +7,25 @@ import { ConfigurationError, type ErrorHandler, type ServerDependencies } from '
 import {
   ComponentLogger,
   createConfigured,
+  Expect,
+  ExpectObject,
   nodePlatform,
+  type OptionKinds,
   type Platform,
+  SERVER_DEPENDENCIES,
+  splitOptions,
   standardLogger,
   type ThreadUse,
 } from '@aeron/core/internal';
 import { type AppVersionValidator, withAppVersionValidator } from '../config/versions.ts';
 import type { ServiceContext } from './cluster.ts';
 import type { ClusteredService } from './clustered-service.ts';
-import { type ContainerConfig, type ContainerSettingsOptions, resolveContainerConfig } from './container-settings.ts';
+import {
+  type ContainerConfig,
+  type ContainerSettingsOptions,
+  containerSettings,
+  resolveContainerConfig,
+} from './container-settings.ts';
 import { importService } from './import-service.ts';
 import type { ServiceObserver } from './service-observer.ts';
 
@@ -34,6 +44,14 @@ export interface ContainerDependencies extends ServerDependencies {
   /** Decides which other versions of the application are accepted. Replaces the setting `appVersionValidatorModule`. */
   readonly appVersionValidator?: AppVersionValidator;
 }
+
+const DEPENDENCIES: OptionKinds<ContainerDependencies> = {
+  ...SERVER_DEPENDENCIES,
+  service: Expect.object('a clustered service'),
+  callingThread: Expect.oneOf('guest', 'owner', 'invoked'),
+  driverAgentInvoker: ExpectObject.agentInvoker,
+  appVersionValidator: Expect.function,
+};
 
 /** All options of a service container. */
 export type ContainerOptions = ContainerSettingsOptions & ContainerDependencies;
@@ -55,9 +73,9 @@ export interface ContainerPlan {
 
 /** @throws ConfigurationError, which names all invalid settings. */
 export async function planContainer(options: ContainerOptions): Promise<ContainerPlan> {
+  const { settings } = splitOptions(options, containerSettings, DEPENDENCIES);
   const {
     service,
-    errorHandler,
     logger: target = standardLogger({ logLevel: 'info' }),
     callingThread = 'guest',
     driverAgentInvoker,
@@ -66,7 +84,6 @@ export async function planContainer(options: ContainerOptions): Promise<Containe
     signal,
     platform = nodePlatform(),
     environment = platform.host.environment,
-    ...settings
   } = options;
   const config = resolveContainerConfig({ options: settings, environment, properties }, platform);
   const logger = new ComponentLogger('service', target, platform.clock);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The files that are a part of a service's replicated state. See docs/internals/recovery.md#service-files. */
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, checkArgument, Expect, showValue } from '@aeron/core/internal';
 import { type ByteRange, partsOutside, rangeAt } from '../files/byte-ranges.ts';
 import { DISK_STEP, FileBlockReader } from '../files/file-block-reader.ts';
 import { FILE_BLOCK_HEADER_BYTES, type FileBlock, FileWindow, MAX_FILE_BLOCK_LENGTH } from '../files/file-blocks.ts';
@@ -77,10 +77,7 @@ export class ServiceFiles {
     }
     let length = FILE_BLOCK_HEADER_BYTES;
     for (const bytes of parts) {
-      if (!ArrayBuffer.isView(bytes) || bytes.BYTES_PER_ELEMENT !== 1) {
-        const found = Object.prototype.toString.call(bytes);
-        throw new AeronError('INVALID_ARGUMENT', `files.append needs a Uint8Array: name=${name} bytes=${found}`);
-      }
+      checkArgument('parts', bytes, Expect.bytes);
       length += bytes.length;
     }
     if (length > MAX_FILE_BLOCK_LENGTH) {
@@ -105,6 +102,7 @@ export class ServiceFiles {
 
   /** The replicated length in bytes; undefined if there is no such file. */
   length(name: string): number | undefined {
+    checkArgument('name', name, Expect.text);
     return this.#dependencies.store.fileOf(name)?.length;
   }
 
@@ -117,6 +115,7 @@ export class ServiceFiles {
    * @throws AeronError INVALID_ARGUMENT if no block begins there, or it is given up; AgentTerminationError.
    */
   read(name: string, position: number): Uint8Array {
+    checkArgument('position', position, Expect.natural);
     const { damage } = this.#dependencies;
     const file = this.#fileWith(name, position, position + FILE_BLOCK_HEADER_BYTES);
     if (rangeAt(file.givenUp, position) !== undefined) {
@@ -169,6 +168,8 @@ export class ServiceFiles {
    * @returns undefined if the data at that position is intact, repaired or given up.
    */
   damageAt(name: string, position: number): FileDamage | undefined {
+    checkArgument('name', name, Expect.text);
+    checkArgument('position', position, Expect.natural);
     return this.#dependencies.damage.damageAt(name, position);
   }
 
@@ -216,11 +217,14 @@ export class ServiceFiles {
   }
 
   #fileWith(name: string, from: number, to: number): ListedFile {
+    checkArgument('name', name, Expect.text);
+    checkArgument('from', from, Expect.natural);
+    checkArgument('to', to, Expect.natural);
     const file = this.#dependencies.store.fileOf(name);
     if (file === undefined) {
       throw new AeronError('INVALID_ARGUMENT', `the service has no such file: name=${String(name).slice(0, 200)}`);
     }
-    if (!(Number.isInteger(from) && Number.isInteger(to) && from >= 0 && from <= to && to <= file.length)) {
+    if (!(from <= to && to <= file.length)) {
       const details = `name=${name} from=${from} to=${to} fileLength=${file.length}`;
       throw new AeronError('INVALID_ARGUMENT', `the range is not within the file: ${details}`);
     }
@@ -243,8 +247,9 @@ function cover(range: ByteRange, skipped: readonly ByteRange[], split: (part: By
 }
 
 function checkName(name: string): void {
+  checkArgument('name', name, Expect.text);
   if (!isFileName(name)) {
     const rule = 'the name of a file must have 1 to 100 characters, which are ASCII letters, digits, "_", "." or "-"';
-    throw new AeronError('INVALID_ARGUMENT', `${rule}: name=${JSON.stringify(String(name).slice(0, 200))}`);
+    throw new AeronError('INVALID_ARGUMENT', `${rule}: name=${showValue(name)}`);
   }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The counters of the consensus module and of a service container. */
 import type { Aeron, Counter } from '@aeron/client';
-import { addLimitCounters, type LimitCounters, pollUntil } from '@aeron/client/internal';
+import { addDescribedCounter, addLimitCounters, type LimitCounters, pollUntil } from '@aeron/client/internal';
 import { CLUSTER_COUNTERS, type ClusterCounterName, histogramLabels, LatencyHistogram } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
 import { AtomicCounter, type ComponentLogger, DutyCycleTracker, formatDurationNs } from '@aeron/core/internal';
@@ -106,7 +106,7 @@ export async function addModuleCounters(aeron: Aeron, config: ConsensusModuleCon
     const suffix = thresholdNs === undefined ? '' : `: threshold=${formatDurationNs(thresholdNs)}`;
     const prefix = name === 'HEARTBEAT' ? 'consensus-module ' : '';
     const details = clusterCounter(name, config.clusterId, `${prefix}${CLUSTER_COUNTERS[name].label}${suffix}`);
-    return [key, await aeron.addCounter(details.typeId, details)] as const;
+    return [key, await addDescribedCounter(aeron, details)] as const;
   });
   return Object.fromEntries(await Promise.all([limits, commitLatency, ...added])) as unknown as ModuleCounters;
 }
@@ -114,7 +114,7 @@ export async function addModuleCounters(aeron: Aeron, config: ConsensusModuleCon
 async function addCommitLatency(aeron: Aeron, clusterId: number): Promise<LatencyHistogram> {
   const { typeId, label } = CLUSTER_COUNTERS.COMMIT_LATENCY;
   const add = async (text: string) =>
-    (await aeron.addCounter(typeId, clusterCounter('COMMIT_LATENCY', clusterId, text))).id;
+    (await addDescribedCounter(aeron, { ...clusterCounter('COMMIT_LATENCY', clusterId, text), typeId })).id;
   return new LatencyHistogram(aeron.countersReader, await Promise.all(histogramLabels(label).map(add)));
 }
 
@@ -178,7 +178,7 @@ export async function addContainerCounters(
     const prefix = name === 'HEARTBEAT' ? `service-${config.serviceId} ` : '';
     const label = `${prefix}${CLUSTER_COUNTERS[name].label}${suffix}`;
     const details = serviceCounter(name, config.clusterId, config.serviceId, label);
-    return aeron.addCounter(details.typeId, details);
+    return addDescribedCounter(aeron, details);
   };
   const [
     errors,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import { Aeron } from '@aeron/client';
+import { addDescribedCounter } from '@aeron/client/internal';
 import { clusterCounter, findClusterCounter } from './cluster-counter-details.ts';
 
 it('finds the counter of a restarted backup while that of its predecessor still exists', async () => {
@@ -9,7 +10,7 @@ it('finds the counter of a restarted backup while that of its predecessor still 
     Aeron.connect({ platform: stage.platform(), aeronDirectoryName: stage.archive.config.aeronDirectoryName }),
   );
   const details = clusterCounter('BACKUP_QUERY_DEADLINE', 0);
-  await stage.settle(aeron.addCounter(details.typeId, details));
-  const { id } = await stage.settle(aeron.addCounter(details.typeId, details));
+  await stage.settle(addDescribedCounter(aeron, details));
+  const { id } = await stage.settle(addDescribedCounter(aeron, details));
   expect(findClusterCounter(aeron.countersReader, 'BACKUP_QUERY_DEADLINE', 0)?.counterId).toBe(id);
 });

@@ -9,6 +9,7 @@ import {
   FragmentAssembler,
   type Subscription,
 } from '@aeron/client';
+import { addDescribedCounter } from '@aeron/client/internal';
 import { ControlledAction, ControlledFragmentAssembler } from '@aeron/client/low-level';
 import {
   CLUSTER_SCHEMA,
@@ -97,8 +98,8 @@ export class ScriptedModule {
       stage,
       archive,
       [
-        await stage.settle(aeron.addCounter(commitPosition.typeId, commitPosition)),
-        await stage.settle(aeron.addCounter(recoveryState.typeId, recoveryState)),
+        await stage.settle(addDescribedCounter(aeron, commitPosition)),
+        await stage.settle(addDescribedCounter(aeron, recoveryState)),
       ],
       [
         await stage.settle(aeron.addExclusivePublication(CONTROL_CHANNEL, SERVICE_STREAM_ID)),

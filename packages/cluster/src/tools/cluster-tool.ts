@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /** cluster-tool as a library. */
 
+import { checkArchiveClientOptions } from '@aeron/archive/internal';
 import {
   AeronError,
   ConfigurationError,
+  checkArgument,
+  checkOptions,
+  Expect,
+  ExpectObject,
   findCommand,
   nodePlatform,
+  type OptionKinds,
   type Platform,
   printableLines,
   printer,
@@ -15,6 +21,7 @@ import {
   type SettingsConfig,
   type SettingsOptions,
   type SettingsTable,
+  splitOptions,
 } from '@aeron/core/internal';
 import type { ClusterBackupDependencies } from '../backup/backup-options.ts';
 import { readRecordingLog } from '../files/recording-log.ts';
@@ -45,6 +52,17 @@ export interface ClusterToolDependencies {
   readonly platform?: Platform;
 }
 
+const DEPENDENCIES: OptionKinds<ClusterToolDependencies> = {
+  print: Expect.function,
+  printError: Expect.function,
+  printProgress: Expect.function,
+  properties: Expect.record,
+  credentials: Expect.record,
+  signal: Expect.signal,
+  platform: ExpectObject.platform,
+};
+const CREDENTIALS = { clusterArchive: Expect.record, credentialsSupplier: ExpectObject.credentialsSupplier };
+
 /** All options of a {@link ClusterTool}. */
 export type ClusterToolOptions = SettingsOptions<typeof clusterToolSettings> & ClusterToolDependencies;
 
@@ -66,8 +84,12 @@ export class ClusterTool {
    * @returns its exit status: 0 for success, and 1 if it was refused.
    * @throws AeronError if the arguments are wrong, a file is damaged, or the node can't be reached.
    */
-  run(command: string, ...args: readonly string[]): Promise<number> {
-    return runCommand(this.#call, CLUSTER_COMMANDS, command, args);
+  async run(command: string, ...args: readonly string[]): Promise<number> {
+    checkArgument('command', command, Expect.text);
+    for (const argument of args) {
+      checkArgument('args', argument, Expect.text);
+    }
+    return await runCommand(this.#call, CLUSTER_COMMANDS, command, args);
   }
 
   /** Asks the running member about the cluster. @throws AeronError TIMEOUT if it does not answer. */
@@ -104,6 +126,10 @@ export function createToolCall<Table extends SettingsTable>(
   table: Table,
   options: SettingsOptions<Table> & ClusterToolDependencies,
 ): ClusterToolCall & { readonly settings: SettingsConfig<Table> } {
+  checkArgument('directory', directory, Expect.name);
+  const { settings: data } = splitOptions(options as ClusterToolDependencies, table, DEPENDENCIES);
+  checkOptions('credentials', options.credentials, CREDENTIALS);
+  checkArchiveClientOptions(options.credentials?.clusterArchive);
   const {
     print = (line) => console.log(line),
     printError = (line) => console.error(line),
@@ -112,7 +138,6 @@ export function createToolCall<Table extends SettingsTable>(
     credentials = {},
     signal = new AbortController().signal,
     platform = nodePlatform(),
-    ...data
   } = options;
   const settings = resolveSettings(table, {
     options: data as SettingsOptions<Table>,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `verify-backup`: reads all parts. Then the real services load and replay a scratch copy of a point. */
 import type { AeronArchive } from '@aeron/archive/low-level';
+import { addDescribedCounter } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError, assert, EXIT_SUCCESS, isAeronError } from '@aeron/core/internal';
 import { ROLES } from '../consensus/states.ts';
@@ -194,9 +195,9 @@ async function addCounters(
   serviceCount: number,
 ): Promise<void> {
   const commit = clusterCounter('COMMIT_POSITION', clusterId);
-  (await aeron.addCounter(commit.typeId, commit)).set(log.stopPosition);
+  (await addDescribedCounter(aeron, commit)).set(log.stopPosition);
   const start = snapshots[0] ?? { leadershipTermId: -1, logPosition: 0, timestamp: 0 };
   const snapshotRecordingIds = snapshots.map((_, index) => LOG_RECORDING_ID + 1 + index).slice(1);
   const recovery = recoveryCounter(clusterId, { ...start, snapshotRecordingIds, serviceCount });
-  await aeron.addCounter(recovery.typeId, recovery);
+  await addDescribedCounter(aeron, recovery);
 }

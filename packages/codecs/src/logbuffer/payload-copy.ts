@@ -8,7 +8,7 @@
  *
  * @hot
  */
-import { AeronError, AtomicBuffer, refuseSecondCopy } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, refuseArgument, refuseSecondCopy } from '@aeron/core/internal';
 
 /** The types that can hold a message. */
 export type PayloadSource = AtomicBuffer | Uint8Array;
@@ -20,7 +20,8 @@ const GATHER_LENGTH = 96;
 
 /** Whether `length` bytes at `offset` are inside of `source`. */
 export function isInside(source: PayloadSource, offset: number, length: number): boolean {
-  const available = source instanceof AtomicBuffer ? source.capacity : source.length;
+  const available =
+    source instanceof AtomicBuffer ? source.capacity : source instanceof Uint8Array ? source.length : -1;
   return (
     (length | 0) === length && (offset | 0) === offset && length >= 0 && offset >= 0 && offset + length <= available
   );
@@ -67,6 +68,9 @@ function gatherWords(target: DataView, targetOffset: number, source: Uint8Array,
 
 function throwRange(source: PayloadSource, offset: number, length: number): never {
   refuseSecondCopy(source, AtomicBuffer);
+  if (!(source instanceof AtomicBuffer || source instanceof Uint8Array)) {
+    refuseArgument('buffer', source, { expected: 'an AtomicBuffer or a Uint8Array' });
+  }
   const available = source instanceof AtomicBuffer ? source.capacity : source.length;
   throw new AeronError(
     'INVALID_ARGUMENT',

@@ -6,7 +6,7 @@
  */
 
 import { AeronError } from '@aeron/core';
-import { realTime } from '@aeron/core/internal';
+import { checkArgument, checkOptions, Expect, realTime } from '@aeron/core/internal';
 import { COUNTER_FAMILIES, type CounterFamily, type OwnMetric, ownFamilies } from './counter-families.ts';
 import {
   type CounterFilter,
@@ -34,6 +34,18 @@ export interface MetricsOptions {
   readonly filter?: CounterFilter;
   /** Names for the metrics of the application's counters, by type id: `{ 1001: { name: 'orders_queue_depth' } }`. */
   readonly counters?: Readonly<Record<number, OwnMetric>>;
+}
+
+/** @throws AeronError INVALID_ARGUMENT. */
+export function checkMetricsArguments(source: CountersSource, options: MetricsOptions): void {
+  const directory = Expect.object('a DriverDirectory', 'readCounters');
+  checkArgument('source', source, Expect.either(Expect.object('an Aeron client', 'countersReader'), directory));
+  checkOptions('options', options, {
+    prefix: Expect.text,
+    labels: Expect.record,
+    filter: Expect.function,
+    counters: Expect.record,
+  });
 }
 
 interface MetricValue {
@@ -81,6 +93,8 @@ export function registerPrometheusMetrics(
   source: CountersSource,
   options: MetricsOptions = {},
 ): () => void {
+  checkArgument('registry', registry, Expect.object('a Prometheus registry', 'registerMetric', 'removeSingleMetric'));
+  checkMetricsArguments(source, options);
   const { prefix = 'aeron', labels = {}, filter, counters } = options;
   const metrics = registries.get(registry) ?? new Map<string, SharedMetric>();
   registries.set(registry, metrics);

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Finds the heartbeat counter of a client. */
-import { CounterState, type CountersReader, NULL_COUNTER_ID, readCounters } from '@aeron/core/internal';
+import {
+  CounterState,
+  type CountersReader,
+  checkArgument,
+  Expect,
+  ExpectObject,
+  NULL_COUNTER_ID,
+  readCounters,
+} from '@aeron/core/internal';
 import { readHeartbeatKey } from './counter-keys.ts';
 import { DRIVER_COUNTERS } from './driver-counters.ts';
 
@@ -12,6 +20,8 @@ const TYPE_ID = DRIVER_COUNTERS.CLIENT_HEARTBEAT.typeId;
  * @source aeron-client/HeartbeatTimestamp
  */
 export function findHeartbeatCounterId(counters: CountersReader, clientId: number): number {
+  checkArgument('counters', counters, ExpectObject.countersReader);
+  checkArgument('clientId', clientId, Expect.safeInteger);
   const ids = readCounters(counters, TYPE_ID, (id) =>
     readHeartbeatKey(counters.getCounterKey(id)) === clientId ? id : undefined,
   );
@@ -20,6 +30,9 @@ export function findHeartbeatCounterId(counters: CountersReader, clientId: numbe
 
 /** Whether a counter is still the heartbeat counter of the client. The driver frees it when it removes the client. */
 export function isHeartbeatActive(counters: CountersReader, counterId: number, clientId: number): boolean {
+  checkArgument('counters', counters, ExpectObject.countersReader);
+  checkArgument('counterId', counterId, Expect.int32);
+  checkArgument('clientId', clientId, Expect.safeInteger);
   return (
     counters.getCounterTypeId(counterId) === TYPE_ID &&
     readHeartbeatKey(counters.getCounterKey(counterId)) === clientId &&

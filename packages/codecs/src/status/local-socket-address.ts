@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Finds the local addresses of a channel in the driver's counters. */
-import { type CountersReader, readCounters } from '@aeron/core/internal';
+import { type CountersReader, checkArgument, Expect, ExpectObject, readCounters } from '@aeron/core/internal';
 import { readLocalSocketAddressKey } from './counter-keys.ts';
 import { ChannelEndpointStatus, DRIVER_COUNTERS } from './driver-counters.ts';
 
@@ -44,6 +44,9 @@ export function findLocalSocketAddress(
 }
 
 function boundAddresses(counters: CountersReader, channelStatus: number, channelStatusId: number): string[] {
+  checkArgument('counters', counters, ExpectObject.countersReader);
+  checkArgument('channelStatus', channelStatus, Expect.safeInteger);
+  checkArgument('channelStatusId', channelStatusId, Expect.int32);
   if (channelStatus !== ChannelEndpointStatus.ACTIVE) {
     return [];
   }

@@ -109,7 +109,7 @@ describe('channelUri', () => {
     [{ sessionId: 'tag:x' }, 'invalid session-id=tag:x, must be a 64-bit number'],
     [{ socketRcvbufLength: 2 ** 31 }, 'invalid so-rcvbuf=2147483648, must be at most 2147483647'],
     [{ channelSendTimestampOffset: 'here' }, 'invalid channel-snd-ts-offset=here, must be a 32-bit number'],
-    [{ colour: 'red' }, 'unknown channel parameter: colour=red'],
+    [{ colour: 'red' }, 'no such option: colour='],
     [{ media: 'tcp' }, 'media must be udp or ipc: media=tcp'],
     [{ prefix: 'spy' }, 'prefix must be aeron-spy or empty: prefix=spy'],
     [{ termId: 4 }, 'complete set: init-term-id term-id term-offset'],

@@ -3,11 +3,11 @@
  * Creates channel URIs from typed values, either with `channelUri({...})` or with a builder like Java Aeron's. Both
  * take their parameters from the table `URI_PARAMETERS`.
  */
-import { AeronError, refuseSecondCopy } from '@aeron/core/internal';
+import { AeronError, checkArgument, Expect, ExpectObject, refuseSecondCopy, unknownOption } from '@aeron/core/internal';
 import { FRAME_ALIGNMENT } from '../logbuffer/frame-descriptor.ts';
 import { checkTermLength } from '../logbuffer/log-buffer-descriptor.ts';
 import { computeTermIdFromPosition, computeTermOffsetFromPosition } from '../logbuffer/position.ts';
-import { ChannelUri, IPC_MEDIA, SPY_QUALIFIER, UDP_MEDIA } from './channel-uri.ts';
+import { ChannelUri, checkInitialPosition, IPC_MEDIA, SPY_QUALIFIER, UDP_MEDIA } from './channel-uri.ts';
 import { int64, invalidUri, ParameterProblem, type SessionIdValue } from './parameter-kinds.ts';
 import {
   parameterKind,
@@ -34,18 +34,19 @@ export type ChannelUriOptions = {
  * @throws AeronError INVALID_ARGUMENT for an invalid parameter.
  */
 export function channelUri(options: ChannelUriOptions): string {
+  checkArgument('options', options, Expect.record);
   const values = new Map<UriParameterKey, unknown>();
   for (const [key, given] of Object.entries(options)) {
     if (key === 'media' || key === 'prefix' || given === undefined) {
       continue;
     }
-    if (!(key in URI_PARAMETERS)) {
-      throw invalidArgument(`unknown channel parameter: ${key}=${String(given)}`);
+    if (!Object.hasOwn(URI_PARAMETERS, key)) {
+      throw invalidArgument(unknownOption(key, given, ['media', 'prefix', ...URI_PARAMETER_KEYS]));
     }
     values.set(key as UriParameterKey, accepted(key as UriParameterKey, given as never));
   }
   checkPosition(Object.fromEntries(values) as ChannelParams);
-  return write(checkedPrefix(options.prefix ?? ''), checkedMedia(options.media), values);
+  return write(checkedPrefix(options.prefix === undefined ? '' : options.prefix), checkedMedia(options.media), values);
 }
 
 /**
@@ -59,6 +60,13 @@ export interface ParameterMethod<K extends UriParameterKey, Self> {
 
 type ParameterMethods<Self> = { [K in UriParameterKey]: ParameterMethod<K, Self> };
 
+const TAG_OR_NULL = Expect.either(Expect.int64, Expect.oneOf(null));
+
+function checkGroupLimits(minGroupSize: number | null, timeout: string | null): void {
+  checkArgument('minGroupSize', minGroupSize, Expect.either(Expect.natural, Expect.oneOf(null)));
+  checkArgument('timeout', timeout, Expect.either(Expect.text, Expect.oneOf(null)));
+}
+
 class Builder {
   #prefix = '';
   #media: string | undefined;
@@ -67,6 +75,7 @@ class Builder {
   readonly #values = new Map<UriParameterKey, unknown>();
 
   constructor(initial?: string | ChannelUri) {
+    checkArgument('initial', initial, Expect.optional(Expect.either(Expect.text, ExpectObject.channelUri)));
     if (initial !== undefined) {
       const uri = typeof initial === 'string' ? ChannelUri.parse(initial) : initial;
       this.#prefix = uri.prefix;
@@ -84,7 +93,7 @@ class Builder {
     }
     const [prefix] = given;
     refuseSecondCopy(prefix, ChannelUri);
-    this.#prefix = checkedPrefix(prefix instanceof ChannelUri ? prefix.prefix : (prefix ?? ''));
+    this.#prefix = checkedPrefix(prefix instanceof ChannelUri ? prefix.prefix : prefix === null ? '' : prefix);
     return this;
   }
 
@@ -116,8 +125,12 @@ class Builder {
 
   tags(...given: readonly unknown[]): unknown {
     const [channelTag, entityTag] = given;
-    if (given.length < 2 || entityTag == null) {
-      const single = typeof channelTag === 'bigint' || typeof channelTag === 'number' ? String(channelTag) : channelTag;
+    if (given.length >= 2) {
+      checkArgument('channelTag', channelTag, TAG_OR_NULL);
+      checkArgument('entityTag', entityTag, TAG_OR_NULL);
+    }
+    if (given.length < 2 || entityTag === null) {
+      const single = Expect.int64.accepts(channelTag) ? String(channelTag) : channelTag;
       return this.parameter('tags', given.length === 0 ? [] : [single]);
     }
     if (channelTag == null) {
@@ -136,6 +149,7 @@ class Builder {
   }
 
   taggedSessionId(tag: bigint | number | null): this {
+    checkArgument('tag', tag, TAG_OR_NULL);
     this.#isSessionIdTagged = true;
     this.parameter('sessionId', [tag === null ? null : `tag:${tag}`]);
     return this;
@@ -145,6 +159,7 @@ class Builder {
     if (given.length === 0) {
       return this.#isSessionIdTagged;
     }
+    checkArgument('isTagged', given[0], Expect.boolean);
     this.#isSessionIdTagged = given[0];
     const value = this.#values.get('sessionId') as SessionIdValue | undefined;
     if (value !== undefined) {
@@ -155,6 +170,8 @@ class Builder {
   }
 
   taggedFlowControl(groupTag: bigint | number | null, minGroupSize: number | null, timeout: string | null): this {
+    checkArgument('groupTag', groupTag, TAG_OR_NULL);
+    checkGroupLimits(minGroupSize, timeout);
     const group = groupTag === null && minGroupSize === null ? '' : `,g:${groupTag ?? ''}`;
     const size = minGroupSize === null ? '' : `/${minGroupSize}`;
     this.parameter('flowControl', [`tagged${group}${size}${timeout === null ? '' : `,t:${timeout}`}`]);
@@ -162,12 +179,14 @@ class Builder {
   }
 
   minFlowControl(minGroupSize: number | null, timeout: string | null): this {
+    checkGroupLimits(minGroupSize, timeout);
     const size = minGroupSize === null ? '' : `,g:/${minGroupSize}`;
     this.parameter('flowControl', [`min${size}${timeout === null ? '' : `,t:${timeout}`}`]);
     return this;
   }
 
   initialPosition(position: number, initialTermId: number, termLength: number): this {
+    checkInitialPosition(position, initialTermId, termLength);
     checkTermLength(termLength);
     if (!(position >= 0 && position % FRAME_ALIGNMENT === 0)) {
       throw invalidArgument(`initial position must be a multiple of ${FRAME_ALIGNMENT}: position=${position}`);

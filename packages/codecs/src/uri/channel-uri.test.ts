@@ -80,7 +80,7 @@ describe('ChannelUri.parse', () => {
     const uri = `aeron:udp?alias=${'x'.repeat(MAX_URI_LENGTH - 16)}`;
     expect(ChannelUri.parse(uri).get('alias')).toHaveLength(MAX_URI_LENGTH - 16);
     expect(problemOf(() => ChannelUri.parse(`${uri}x`))).toContain('length=4096');
-    expect(problemOf(() => ChannelUri.parse(undefined as unknown as string))).toContain('not undefined');
+    expect(() => ChannelUri.parse(undefined as unknown as string)).toThrow('channel=undefined');
   });
 
   it('returns a URI or throws INVALID_URI', () => {
@@ -193,7 +193,7 @@ describe('ChannelUri', () => {
     expect(uri.toString()).toBe(
       'aeron:ipc?init-term-id=2147483646|term-id=-2147483647|term-offset=96|term-length=65536',
     );
-    expect(problemOf(() => uri.initialPosition(-32, 0, 65536))).toContain('position=-32');
+    expect(() => uri.initialPosition(-32, 0, 65536)).toThrow('position=-32');
     expect(problemOf(() => uri.initialPosition(33, 0, 65536))).toContain('position=33');
     expect(problemOf(() => uri.initialPosition(32, 0, 1000))).toContain('term-length=1000');
   });

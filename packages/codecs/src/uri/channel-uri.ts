@@ -7,7 +7,8 @@
  * ```
  */
 
-import { synchronous } from '@aeron/core/internal';
+import { checkArgument, Expect, ExpectObject, synchronous } from '@aeron/core/internal';
+import { MAX_POSITION } from '../base/field-types.ts';
 import { FRAME_ALIGNMENT } from '../logbuffer/frame-descriptor.ts';
 import { isTermLength } from '../logbuffer/log-buffer-descriptor.ts';
 import { computeTermIdFromPosition, computeTermOffsetFromPosition } from '../logbuffer/position.ts';
@@ -51,9 +52,7 @@ export class ChannelUri {
    * @throws AeronError INVALID_URI for a malformed URI.
    */
   static parse(uri: string): ChannelUri {
-    if (typeof uri !== 'string') {
-      throw invalidUri(String(uri), `channel URI must be a string, not ${typeof uri}`);
-    }
+    checkArgument('channel', uri, Expect.text);
     if (uri.length > MAX_URI_LENGTH) {
       throw invalidUri(uri, `channel URI must have at most ${MAX_URI_LENGTH} characters, length=${uri.length}`);
     }
@@ -78,6 +77,7 @@ export class ChannelUri {
 
   /** Returns the channel with this session id. */
   static addSessionId(channel: string, sessionId: number): string {
+    checkArgument('sessionId', sessionId, Expect.int32);
     const uri = ChannelUri.parse(channel);
     uri.put('session-id', String(sessionId));
     return uri.toString();
@@ -85,6 +85,8 @@ export class ChannelUri {
 
   /** Returns the channel with this alias. Does not replace an existing alias, and does nothing if `alias` is empty. */
   static addAliasIfAbsent(channel: string, alias: string | undefined): string {
+    checkArgument('channel', channel, Expect.text);
+    checkArgument('alias', alias, Expect.optional(Expect.text));
     if (alias === undefined || alias === '') {
       return channel;
     }
@@ -98,6 +100,7 @@ export class ChannelUri {
 
   /** Returns the channel with another alias. Removes the alias if `transform` returns nothing. */
   static transformAlias(channel: string, transform: (alias: string | undefined) => string | undefined): string {
+    checkArgument('transform', transform, Expect.function);
     const uri = ChannelUri.parse(channel);
     const alias = synchronous('transform', transform(uri.get('alias')));
     if (alias === undefined || alias === '') {
@@ -110,6 +113,7 @@ export class ChannelUri {
 
   /** Whether a value has the form `tag:<int64>`. */
   static isTagged(value: string | undefined): boolean {
+    checkArgument('value', value, Expect.optional(Expect.text));
     return value?.startsWith(TAG_PREFIX) ?? false;
   }
 
@@ -135,6 +139,7 @@ export class ChannelUri {
    * parameters.
    */
   static createDestinationUri(channel: string, endpoint: string): string {
+    checkArgument('endpoint', endpoint, Expect.text);
     const uri = ChannelUri.parse(channel);
     const networkInterface = uri.get('interface');
     const destination = new ChannelUri('', uri.media, new Map());
@@ -147,6 +152,7 @@ export class ChannelUri {
 
   /** Returns the endpoint with port 0, or undefined if it has no port. */
   static replacePortWithWildcard(endpoint: string | undefined): string | undefined {
+    checkArgument('endpoint', endpoint, Expect.optional(Expect.text));
     const portSeparator = endpoint?.lastIndexOf(':') ?? -1;
     return endpoint === undefined || portSeparator < 0
       ? undefined
@@ -165,6 +171,7 @@ export class ChannelUri {
 
   /** @throws AeronError INVALID_URI unless it is `aeron-spy` or empty. */
   set prefix(prefix: string) {
+    checkArgument('prefix', prefix, Expect.text);
     if (prefix !== '' && prefix !== SPY_QUALIFIER) {
       throw invalidUri(this.toString(), `prefix must be ${SPY_QUALIFIER} or empty, prefix=${prefix}`);
     }
@@ -183,6 +190,7 @@ export class ChannelUri {
 
   /** @throws AeronError INVALID_URI unless it is `udp` or `ipc`. */
   set media(media: string) {
+    checkArgument('media', media, Expect.text);
     checkMedia(this.toString(), media);
     this.#media = media;
   }
@@ -222,6 +230,10 @@ export class ChannelUri {
   /** @returns the default value if the URI does not have the parameter. */
   get(key: string, defaultValue: string): string;
   get(key: string, defaultValue?: string): string | undefined {
+    checkArgument('key', key, Expect.text);
+    if (defaultValue !== undefined) {
+      checkArgument('defaultValue', defaultValue, Expect.text);
+    }
     return this.#parameters.get(key) ?? defaultValue;
   }
 
@@ -232,6 +244,8 @@ export class ChannelUri {
    * @throws AeronError INVALID_URI if key or value contains a separator, or the URI would become too long.
    */
   put(key: string, value: string): string | undefined {
+    checkArgument('key', key, Expect.text);
+    checkArgument('value', value, Expect.text);
     if (key === '' || /[|=]/.test(key) || value.includes('|')) {
       throw invalidUri(
         this.toString(),
@@ -250,6 +264,7 @@ export class ChannelUri {
 
   /** Removes a parameter. @returns the previous value. */
   remove(key: string): string | undefined {
+    checkArgument('key', key, Expect.text);
     const before = this.#parameters.get(key);
     this.#parameters.delete(key);
     return before;
@@ -257,11 +272,13 @@ export class ChannelUri {
 
   /** Whether the URI has this parameter, even with an empty value. */
   containsKey(key: string): boolean {
+    checkArgument('key', key, Expect.text);
     return this.#parameters.has(key);
   }
 
   /** Calls `consumer` for each parameter, in the order of the URI. */
   forEachParameter(consumer: (key: string, value: string) => void): void {
+    checkArgument('consumer', consumer, Expect.function);
     this.#parameters.forEach((value, key) => {
       consumer(key, value);
     });
@@ -273,6 +290,7 @@ export class ChannelUri {
    * @throws AeronError INVALID_URI for an invalid position or term length.
    */
   initialPosition(position: number, initialTermId: number, termLength: number): void {
+    checkInitialPosition(position, initialTermId, termLength);
     if (!(position >= 0 && position % FRAME_ALIGNMENT === 0)) {
       throw invalidUri(
         this.toString(),
@@ -295,6 +313,7 @@ export class ChannelUri {
    * @throws AeronError INVALID_URI if `resolvedEndpoint` has no port, or port 0.
    */
   replaceEndpointWildcardPort(resolvedEndpoint: string): void {
+    checkArgument('resolvedEndpoint', resolvedEndpoint, Expect.text);
     const portSeparator = resolvedEndpoint.lastIndexOf(':');
     if (portSeparator < 0 || resolvedEndpoint.endsWith(WILDCARD_PORT)) {
       throw invalidUri(this.toString(), `resolved endpoint has no port, resolvedEndpoint=${resolvedEndpoint}`);
@@ -309,6 +328,7 @@ export class ChannelUri {
 
   /** Whether both URIs have the same prefix, media and parameters. The order of the parameters does not matter. */
   equals(that: ChannelUri): boolean {
+    checkArgument('that', that, ExpectObject.channelUri);
     return (
       this.#prefix === that.#prefix &&
       this.#media === that.#media &&
@@ -363,6 +383,13 @@ function parseParameters(uri: string, start: number): Map<string, string> {
     }
     at = valueEnd + 1;
   }
+}
+
+/** @throws AeronError INVALID_ARGUMENT unless each is an integer in the range of its type. */
+export function checkInitialPosition(position: number, initialTermId: number, termLength: number): void {
+  checkArgument('position', position, Expect.integer(0, MAX_POSITION));
+  checkArgument('initialTermId', initialTermId, Expect.int32);
+  checkArgument('termLength', termLength, Expect.int32);
 }
 
 function checkMedia(uri: string, media: string): void {

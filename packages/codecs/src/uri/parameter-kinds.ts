@@ -103,7 +103,7 @@ export function int32(bounds: Bounds = {}): ParameterKind<number> {
 /** A signed 64-bit number. */
 export function int64(): ParameterKind<bigint, bigint | number> {
   const accept = (given: bigint | number) => {
-    if (typeof given === 'number' && !Number.isSafeInteger(given)) {
+    if (typeof given !== 'bigint' && !Number.isSafeInteger(given)) {
       return new ParameterProblem('must be a whole number; pass a bigint above 2^53');
     }
     const value = BigInt(given);

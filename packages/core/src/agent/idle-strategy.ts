@@ -5,6 +5,7 @@
  *
  * @hot
  */
+import { checkArgument, checkOptions, Expect, type OptionKinds } from '@aeron/base/internal';
 
 /** Run the next duty cycle at once. */
 export const IDLE_CONTINUE = 0;
@@ -30,6 +31,8 @@ export class FixedIdleStrategy implements IdleStrategy {
 
   /** @param answer IDLE_CONTINUE, IDLE_YIELD, or how long to park in ns. */
   constructor(alias: string, answer: number) {
+    checkArgument('alias', alias, Expect.text);
+    checkArgument('answer', answer, Expect.number(IDLE_YIELD, Number.MAX_SAFE_INTEGER));
     this.alias = alias;
     this.answer = answer;
   }
@@ -48,6 +51,13 @@ export interface BackoffLimits {
   readonly minParkPeriodNs: number;
   readonly maxParkPeriodNs: number;
 }
+
+const BACKOFF_LIMITS: OptionKinds<BackoffLimits> = {
+  maxSpins: Expect.required(Expect.limit(0)),
+  maxYields: Expect.required(Expect.limit(0)),
+  minParkPeriodNs: Expect.required(Expect.natural),
+  maxParkPeriodNs: Expect.required(Expect.natural),
+};
 
 /** Java Aeron's default limits. */
 export const DEFAULT_BACKOFF: BackoffLimits = Object.freeze({
@@ -74,6 +84,8 @@ export class BackoffIdleStrategy implements IdleStrategy {
 
   /** Does not check the limits; `createIdleStrategy` does. */
   constructor(limits: BackoffLimits = DEFAULT_BACKOFF, alias = 'backoff') {
+    checkOptions('limits', limits, BACKOFF_LIMITS);
+    checkArgument('alias', alias, Expect.text);
     this.alias = alias;
     this.maxSpins = limits.maxSpins;
     this.maxYields = limits.maxYields;
@@ -123,6 +135,7 @@ export class ControllableIdleStrategy implements IdleStrategy {
 
   /** @param status a counter with a value of ControllableIdle. It is read after each duty cycle without work. */
   constructor(status: { get(): number }) {
+    checkArgument('status', status, Expect.object('a counter', 'get'));
     this.status = status;
   }
 

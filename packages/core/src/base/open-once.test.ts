@@ -81,7 +81,7 @@ describe('openOnce', () => {
   });
 
   it('refuses wrong arguments', async () => {
-    expect(() => openOnce('', () => 1)).toThrow('needs a name and a function: name= open=function');
+    expect(() => openOnce('', () => 1)).toThrow('not empty: name=""');
     const forgotten = openOnce('forgotten await', (use) => use(Promise.resolve() as never));
     await expect(forgotten.get()).rejects.toThrow('got=[object Promise]; await the promise first');
   });

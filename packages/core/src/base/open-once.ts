@@ -3,7 +3,16 @@
  * Clients and drivers that belong to the process instead of a module, so that a hot reload does not open them again.
  * See docs/internals/transport.md#waiting-in-a-client.
  */
-import { AeronError, consoleLogger, errorRecord, passRecord, realTime, toError } from '@aeron/base/internal';
+import {
+  AeronError,
+  checkArgument,
+  consoleLogger,
+  Expect,
+  errorRecord,
+  passRecord,
+  realTime,
+  toError,
+} from '@aeron/base/internal';
 
 /** A client, a driver or anything else that {@link openOnce} can close. */
 export type OpenResource = AsyncDisposable & { readonly isClosed?: boolean };
@@ -60,9 +69,8 @@ export function openOnce<Value>(
   name: string,
   open: (use: <Resource extends OpenResource>(resource: Resource) => Resource) => Value | Promise<Value>,
 ): OpenOnce<Value> {
-  if (typeof name !== 'string' || name === '' || typeof open !== 'function') {
-    throw new AeronError('INVALID_ARGUMENT', `openOnce needs a name and a function: name=${name} open=${typeof open}`);
-  }
+  checkArgument('name', name, Expect.name);
+  checkArgument('open', open, Expect.function);
   const shared = globalThis as { [ENTRIES]?: Map<string, Entry> };
   shared[ENTRIES] ??= new Map();
   const entries = shared[ENTRIES];

@@ -42,7 +42,12 @@ const MAX_CAPACITY = 0x7fffffff;
 export type BytesLike = ArrayBufferView | ArrayBufferLike;
 
 // The initial values of the fields tell V8 their types, which saves type checks when they are read.
-/** Bytes with plain, ordered and atomic access, little-endian. An offset out of range is a RangeError. */
+/**
+ * Bytes with plain, ordered and atomic access, little-endian. An offset out of range is a RangeError.
+ *
+ * The methods do not check types. As with a DataView, `undefined` and `NaN` become 0, a fraction is cut off, and a
+ * value that is too large loses its high bits. That holds for offsets too.
+ */
 export class AtomicBuffer implements Int64Views, CopyViews {
   /** Length in bytes. */
   readonly capacity: number = 0;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The two settings for the idle strategy of a thread, used by every component with threads. */
 
-import { ConfigurationError, parseDurationNs } from '@aeron/base/internal';
+import { ConfigurationError, checkArgument, checkOptions, Expect, parseDurationNs } from '@aeron/base/internal';
 import {
   BackoffIdleStrategy,
   ControllableIdle,
@@ -115,11 +115,16 @@ export const IDLE_STRATEGY_ALIASES: readonly string[] = Object.keys(STRATEGIES);
 
 /** Returns the alias of a strategy for any of its names, or undefined. */
 export function idleStrategyAlias(name: string): string | undefined {
+  checkArgument('name', name, Expect.text);
   return IDLE_STRATEGY_ALIASES.find((alias) => alias === name || STRATEGIES[alias]?.otherNames.includes(name));
 }
 
 /** @throws ConfigurationError for an unknown name or malformed init arguments. */
 export function createIdleStrategy(name: string, dependencies: IdleStrategyDependencies = {}): IdleStrategy {
+  checkOptions('dependencies', dependencies, {
+    initArgs: Expect.text,
+    controllableStatus: Expect.object('a counter', 'get', 'set'),
+  });
   const alias = idleStrategyAlias(name);
   const row = alias === undefined ? undefined : STRATEGIES[alias];
   if (alias === undefined || row === undefined) {

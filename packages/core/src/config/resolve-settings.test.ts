@@ -136,7 +136,7 @@ describe('resolving settings', () => {
 
   it('rejects unknown options', () => {
     expect(failure({ options: { timerInterval: 5 } as object })).toBe(
-      'invalid setting: timerInterval=5: no such option',
+      'invalid setting: there is no such option: timerInterval=5. Did you mean timerIntervalNs?',
     );
   });
 

@@ -3,13 +3,12 @@
  * Resolves a settings table to a frozen, typed record. Each value comes from the first source that has one: options,
  * environment, properties, default. All invalid settings are reported together.
  */
-import { ConfigurationError } from '@aeron/base/internal';
+import { type ArgumentKind, ConfigurationError, checkArgument, Expect, unknownOption } from '@aeron/base/internal';
 import { duration } from './setting-kinds.ts';
 import {
   environmentName,
   type Parsed,
   type Setting,
-  type SettingRows,
   type SettingsConfig,
   type SettingsOptions,
   type SettingsRule,
@@ -61,7 +60,7 @@ export function resolveSettings<T extends SettingsTable>(
 ): SettingsConfig<T> {
   const options: Readonly<Record<string, unknown>> = sources.options ?? {};
   const values: Record<string, unknown> = {};
-  const problems = unknownOptions(table.rows, options);
+  const problems = unknownOptions(Object.keys(table.rows), options);
   for (const [key, row] of Object.entries(table.rows)) {
     const found = find(key, row, options, sources);
     const parsed = found === undefined ? undefined : read(row, found.input);
@@ -82,25 +81,39 @@ export function resolveSettings<T extends SettingsTable>(
     }
   }
   const config = Object.freeze(values) as SettingsConfig<T>;
-  problems.push(...brokenRules(config, rules));
-  if (problems.length > 0) {
-    const head = problems.length === 1 ? 'invalid setting: ' : `${problems.length} invalid settings:\n  `;
-    throw new ConfigurationError(head + problems.join('\n  '));
-  }
+  refuseProblems([...problems, ...brokenRules(config, rules)]);
   return config;
 }
 
-/** Separates the dependencies, which are code, from the settings. Undefined dependencies are left out. */
-export function splitOptions<T extends object, K extends keyof T>(options: T, dependencyKeys: readonly K[]) {
+/**
+ * Checks the dependencies, which are code, and separates them from the settings. Undefined dependencies are left out.
+ *
+ * @throws AeronError INVALID_ARGUMENT for a bad dependency; ConfigurationError for an option that is neither.
+ */
+export function splitOptions<Options extends object, Key extends keyof Options>(
+  options: Options,
+  table: SettingsTable,
+  kinds: Readonly<Record<Key, ArgumentKind>>,
+) {
+  checkArgument('options', options, Expect.record);
   const settings = { ...options };
-  const dependencies = {} as Pick<T, K>;
-  for (const key of dependencyKeys) {
+  const dependencies = {} as Pick<Options, Key>;
+  for (const key of Object.keys(kinds) as (Key & string)[]) {
     if (options[key] !== undefined) {
+      checkArgument(key, options[key], kinds[key]);
       dependencies[key] = options[key];
     }
     delete settings[key];
   }
-  return { settings: settings as Omit<T, K>, dependencies };
+  refuseProblems(unknownOptions([...Object.keys(table.rows), ...Object.keys(kinds)], settings));
+  return { settings: settings as Omit<Options, Key>, dependencies };
+}
+
+function refuseProblems(problems: readonly string[]): void {
+  if (problems.length > 0) {
+    const head = problems.length === 1 ? 'invalid setting: ' : `${problems.length} invalid settings:\n  `;
+    throw new ConfigurationError(head + problems.join('\n  '));
+  }
 }
 
 interface Found {
@@ -139,10 +152,10 @@ function read(row: Setting<unknown, unknown>, input: unknown): Parsed<unknown> {
   return row.accept(input);
 }
 
-function unknownOptions(rows: SettingRows, options: Readonly<Record<string, unknown>>): string[] {
-  return Object.keys(options)
-    .filter((key) => !Object.hasOwn(rows, key))
-    .map((key) => `${key}=${String(options[key])}: no such option`);
+function unknownOptions(known: readonly string[], options: object): string[] {
+  return Object.entries(options)
+    .filter(([key]) => !known.includes(key))
+    .map(([key, value]) => unknownOption(key, value, known));
 }
 
 /** Thrown when a rule reads a setting without a valid value. */

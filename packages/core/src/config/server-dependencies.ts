@@ -2,7 +2,9 @@
 /** The options that archive, consensus module and service container have in common. */
 
 import type { Logger } from '@aeron/base/internal';
+import { Expect, type OptionKinds } from '@aeron/base/internal';
 import type { ErrorHandler } from '../agent/agent.ts';
+import { ExpectObject } from '../base/expect-object.ts';
 import type { Platform } from '../platform/platform.ts';
 
 /** The options of a server that are code, not data. */
@@ -20,3 +22,17 @@ export interface ServerDependencies {
   /** Access to the operating system; by default through Node. */
   readonly platform?: Platform;
 }
+
+/** The kinds of the options that servers and clients have in common. */
+export const PORT_KINDS = {
+  errorHandler: Expect.function,
+  logger: ExpectObject.logger,
+  properties: Expect.record,
+  platform: ExpectObject.platform,
+} as const;
+
+export const SERVER_DEPENDENCIES: OptionKinds<ServerDependencies> = {
+  ...PORT_KINDS,
+  environment: Expect.object('an object of variables'),
+  signal: Expect.signal,
+};

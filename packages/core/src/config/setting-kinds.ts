@@ -8,11 +8,13 @@ import {
   DURATION_FORMS,
   formatDurationNs,
   formatSize,
+  INT32_MAX,
   parseDurationMs,
   parseDurationNs,
   parseSize,
   SIZE_FORMS,
 } from '@aeron/base/internal';
+import { INT64_MAX_AS_NUMBER } from '../buffer/int64.ts';
 import type { Parsed, Setting, SettingInfo } from './settings.ts';
 
 const WHOLE_NUMBER = /^([+-]?\d+|0x[\da-f]+)$/i;
@@ -95,8 +97,9 @@ export function integer<const S extends IntegerInfo>(info: S): Setting<Unless<S,
     kind: 'integer',
     expected: 'a whole number',
     format: String,
-    min: info.min ?? Number.MIN_SAFE_INTEGER,
-    max: info.max ?? Number.MAX_SAFE_INTEGER,
+    // Ids and counts have 32 bits in Aeron's messages, so a larger value would stand for another one.
+    min: info.min ?? -INT32_MAX - 1,
+    max: info.max ?? INT32_MAX,
     bounds: boundsText(info.min, info.max),
   });
 }
@@ -275,7 +278,9 @@ function quantity<const S extends NumberInfo>(
       return value === undefined ? { problem: `expected ${expected}` } : bounded(value);
     },
     accept: (option: unknown) =>
-      typeof option === 'number' && Number.isInteger(option) ? bounded(option) : { problem: `expected ${expected}` },
+      Number.isInteger(option) && Math.abs(option as number) <= INT64_MAX_AS_NUMBER
+        ? bounded(option as number)
+        : { problem: `expected ${expected}` },
     format,
   });
 }

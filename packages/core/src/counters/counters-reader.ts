@@ -6,7 +6,8 @@
  * @source agrona/CountersReader
  */
 
-import { AeronError } from '@aeron/base/internal';
+import { AeronError, checkArgument, Expect } from '@aeron/base/internal';
+import { ExpectObject } from '../base/expect-object.ts';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import {
   COUNTER_FREE_FOR_REUSE_DEADLINE_OFFSET,
@@ -51,6 +52,8 @@ export class CountersReader {
    * values.
    */
   constructor(metadata: AtomicBuffer, values: AtomicBuffer) {
+    checkArgument('metadata', metadata, ExpectObject.atomicBuffer);
+    checkArgument('values', values, ExpectObject.atomicBuffer);
     const count = Math.floor(values.capacity / COUNTER_LENGTH);
     if (metadata.capacity < count * COUNTER_METADATA_LENGTH) {
       throw new AeronError(
@@ -71,6 +74,7 @@ export class CountersReader {
 
   /** Calls the consumer for each allocated counter, in the order of their ids. */
   forEach(consumer: CounterConsumer): void {
+    checkArgument('consumer', consumer, Expect.function);
     for (let id = this.nextAllocated(0); id !== NULL_COUNTER_ID; id = this.nextAllocated(id + 1)) {
       const label = this.getCounterLabel(id);
       consumer(this.getCounterValue(id), id, label);
@@ -79,6 +83,7 @@ export class CountersReader {
 
   /** As `forEach`, with type id and key. */
   forEachMetadata(consumer: CounterMetadataConsumer): void {
+    checkArgument('consumer', consumer, Expect.function);
     for (let id = this.nextAllocated(0); id !== NULL_COUNTER_ID; id = this.nextAllocated(id + 1)) {
       consumer(id, this.getCounterTypeId(id), this.getCounterKey(id), this.getCounterLabel(id));
     }
@@ -91,6 +96,7 @@ export class CountersReader {
    * @returns the id of the first counter with this registration id, or NULL_COUNTER_ID.
    */
   findByRegistrationId(registrationId: number | bigint): number {
+    checkArgument('registrationId', registrationId, Expect.int64);
     let id = this.nextAllocated(0);
     while (id !== NULL_COUNTER_ID && !this.hasRegistrationId(id, registrationId)) {
       id = this.nextAllocated(id + 1);
@@ -100,6 +106,8 @@ export class CountersReader {
 
   /** @returns the id of the first counter with this type and registration id, or NULL_COUNTER_ID. */
   findByTypeIdAndRegistrationId(typeId: number, registrationId: number | bigint): number {
+    checkArgument('typeId', typeId, Expect.int32);
+    checkArgument('registrationId', registrationId, Expect.int64);
     let id = this.nextAllocated(0);
     while (
       id !== NULL_COUNTER_ID &&
@@ -112,6 +120,7 @@ export class CountersReader {
 
   /** @returns the first id of an allocated counter from `counterId` on, or NULL_COUNTER_ID. */
   nextAllocated(counterId: number): number {
+    checkArgument('counterId', counterId, Expect.int32);
     for (let id = Math.max(counterId, 0); id <= this.maxCounterId; id++) {
       const state = this.metaDataBuffer.getInt32Volatile(id * COUNTER_METADATA_LENGTH);
       if (state === CounterState.ALLOCATED) {
@@ -193,14 +202,14 @@ export class CountersReader {
 
   /** @internal */
   protected offsetOf(counterId: number): number {
-    return counterId >= 0 && counterId <= this.maxCounterId
+    return (counterId | 0) === counterId && counterId >= 0 && counterId <= this.maxCounterId
       ? counterId * COUNTER_LENGTH
       : this.throwOutOfRange(counterId);
   }
 
   /** @internal */
   protected metadataOffsetOf(counterId: number): number {
-    return counterId >= 0 && counterId <= this.maxCounterId
+    return (counterId | 0) === counterId && counterId >= 0 && counterId <= this.maxCounterId
       ? counterId * COUNTER_METADATA_LENGTH
       : this.throwOutOfRange(counterId);
   }

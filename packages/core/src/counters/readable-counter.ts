@@ -5,7 +5,8 @@
  * @source aeron-client/ReadableCounter
  */
 
-import { AeronError } from '@aeron/base/internal';
+import { AeronError, checkArgument, Expect } from '@aeron/base/internal';
+import { ExpectObject } from '../base/expect-object.ts';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { CounterState, counterOffset } from './counters-descriptor.ts';
 import type { CountersReader } from './counters-reader.ts';
@@ -24,7 +25,11 @@ export class ReadableCounter {
   /** Takes the registration id as given, and does not read it from the counter. */
   constructor(reader: CountersReader, registrationId: number, counterId: number);
   constructor(reader: CountersReader, firstId: number, secondId?: number) {
-    const counterId = secondId ?? firstId;
+    checkArgument('reader', reader, ExpectObject.countersReader);
+    if (secondId !== undefined) {
+      checkArgument('registrationId', firstId, Expect.safeInteger);
+    }
+    const counterId = secondId === undefined ? firstId : secondId;
     const state = reader.getCounterState(counterId);
     if (state !== CounterState.ALLOCATED) {
       throw new AeronError('INVALID_ARGUMENT', `counter not allocated: counterId=${counterId} state=${state}`);

@@ -225,7 +225,7 @@ describe('the settings of the driver', () => {
   });
 
   it('refuse a NAK retry delay above 64 bits', () => {
-    const options = { nakUnicastDelayNs: 2000, nakUnicastRetryDelayRatio: 2 ** 53 - 1 };
+    const options = { nakUnicastDelayNs: 2 ** 33, nakUnicastRetryDelayRatio: 2 ** 31 - 1 };
     expect(() => resolve(options)).toThrow('must be less than 2^63 ns');
   });
 

@@ -6,13 +6,17 @@ import type { Logger } from '@aeron/core';
 import {
   ComponentLogger,
   ConfigurationError,
+  checkOptions,
   type ErrorHandler,
+  Expect,
   isAeronError,
   isModulePresent,
   type LogCode,
   nodePlatform,
+  type OptionKinds,
   type Platform,
   quietLogger,
+  SERVER_DEPENDENCIES,
   splitOptions,
   standardOptionsOf,
   type ThreadUse,
@@ -21,6 +25,7 @@ import { adjustSettings } from '../config/adjusted-settings.ts';
 import {
   type DriverConfig,
   type DriverOptions,
+  driverSettings,
   guestPlatformOptions,
   platformOptions,
   resolveDriverConfig,
@@ -73,18 +78,22 @@ export interface DriverDependencies {
   readonly platform?: Platform;
 }
 
-const DEPENDENCY_KEYS = [
-  'errorHandler',
-  'onTerminationRequested',
-  'validateTermination',
-  'suppliers',
-  'logger',
-  'callingThread',
-  'properties',
-  'environment',
-  'signal',
-  'platform',
-] as const satisfies readonly (keyof DriverDependencies)[];
+const DEPENDENCIES: OptionKinds<DriverDependencies> = {
+  ...SERVER_DEPENDENCIES,
+  onTerminationRequested: Expect.function,
+  validateTermination: Expect.function,
+  suppliers: Expect.record,
+  callingThread: Expect.oneOf('guest', 'owner'),
+};
+
+const SUPPLIERS: OptionKinds<DriverSuppliers> = {
+  flowControl: Expect.function,
+  congestionControl: Expect.function,
+  nameResolver: Expect.function,
+  sendEndpointLoss: Expect.function,
+  receiveEndpointLoss: Expect.function,
+  validateTermination: Expect.function,
+};
 
 /** All options of a driver. */
 export type MediaDriverOptions = DriverOptions & DriverDependencies;
@@ -100,7 +109,8 @@ export interface LaunchPlan {
 
 /** @throws ConfigurationError, which names all invalid settings. */
 export function planLaunch(options: MediaDriverOptions): LaunchPlan {
-  const { settings, dependencies: given } = splitOptions(options, DEPENDENCY_KEYS);
+  const { settings, dependencies: given } = splitOptions(options, driverSettings, DEPENDENCIES);
+  checkOptions('suppliers', given.suppliers, SUPPLIERS);
   const platform = given.platform ?? nodePlatform();
   const sources = {
     options: settings,

@@ -342,7 +342,7 @@ describe('a driver in INVOKER mode', () => {
     [{ threadingMode: 'SINGLE' }, /threadingMode=SINGLE: expected one of DEDICATED, SHARED_NETWORK, SHARED, INVOKER/],
     [{ threadingMode: 'DEDICATED', callingThread: 'guest' }, /platform can't be handed to the threads/],
     [{ threadingMode: 'SHARED' }, /platform can't be handed to the threads/],
-    [{ nonsense: 1 }, /nonsense=1: no such option/],
+    [{ nonsense: 1 }, /no such option: nonsense=1/],
   ])('refuses %j', async (options, message) => {
     const { platform } = newWorld();
     expect(await failureOf(launch(platform, options as MediaDriverOptions))).toMatch(message);

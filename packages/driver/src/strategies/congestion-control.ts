@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Congestion control of an image: how much data its sender may have in flight. Runs in the conductor. */
 
-import { NS_PER_SECOND } from '@aeron/core/internal';
+import { checkArgument, checkOptions, Expect, NS_PER_SECOND, type OptionKinds } from '@aeron/core/internal';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 
 /** The state of an image after one pass over it, as stream positions. */
@@ -203,6 +203,16 @@ export interface CubicOptions {
   readonly onWindow: (windowLength: number) => void;
 }
 
+const CUBIC_OPTIONS: OptionKinds<CubicOptions> = {
+  mtuLength: Expect.required(Expect.integer(1)),
+  maxWindowLength: Expect.required(Expect.integer(1)),
+  measureRtt: Expect.required(Expect.boolean),
+  initialRttNs: Expect.required(Expect.natural),
+  tcpMode: Expect.required(Expect.boolean),
+  onRtt: Expect.required(Expect.function),
+  onWindow: Expect.required(Expect.function),
+};
+
 /** Adapts the window to loss, like CUBIC in TCP. @source aeron-driver/ext.CubicCongestionControl */
 export class CubicCongestionControl implements CongestionControl {
   readonly name = 'cubic';
@@ -221,6 +231,8 @@ export class CubicCongestionControl implements CongestionControl {
 
   /** Starts with a window of ten MTUs, or with the maximum if that is smaller. */
   constructor(options: CubicOptions, nowNs: number) {
+    checkOptions('options', options, CUBIC_OPTIONS);
+    checkArgument('nowNs', nowNs, Expect.number(0, Number.MAX_SAFE_INTEGER));
     this.#options = options;
     this.maxWindowLength = options.maxWindowLength;
     this.#maxWindow = Math.max(1, Math.floor(options.maxWindowLength / options.mtuLength));

@@ -7,7 +7,7 @@
  * @source aeron-driver/LossGenerator
  */
 import { DATA_HEADER_BLOCK_LENGTH, DataHeaderFlyweight, FrameType } from '@aeron/codecs/internal';
-import { AeronError, type AtomicBuffer } from '@aeron/core/internal';
+import { AeronError, type AtomicBuffer, checkArgument, Expect } from '@aeron/core/internal';
 
 /** Selects the datagrams to drop. */
 export interface LossGenerator {
@@ -45,9 +45,8 @@ export class RandomLossGenerator implements LossGenerator {
    * @param seed the same seed repeats the same losses. For `RANDOM_SEED` the caller passes a random number.
    */
   constructor(lossRate: number, seed: number) {
-    if (!(lossRate >= 0 && lossRate <= 1)) {
-      throw new AeronError('INVALID_ARGUMENT', `loss rate must be from 0 to 1: lossRate=${lossRate}`);
-    }
+    checkArgument('lossRate', lossRate, Expect.number(0, 1));
+    checkArgument('seed', seed, Expect.safeInteger);
     this.#lossRate = lossRate;
     this.#state = Math.trunc(seed) | 0;
   }
@@ -75,6 +74,9 @@ export class FixedLossGenerator implements LossGenerator {
 
   /** `termOffset` and `length` give the range to drop, in bytes within the term. */
   constructor(termId: number, termOffset: number, length: number) {
+    checkArgument('termId', termId, Expect.int32);
+    checkArgument('termOffset', termOffset, Expect.natural);
+    checkArgument('length', length, Expect.natural);
     this.#termId = termId;
     this.#startOffset = termOffset;
     this.#endOffset = termOffset + length;
@@ -113,6 +115,10 @@ export class MultiGapLossGenerator implements LossGenerator {
    * @throws AeronError INVALID_ARGUMENT if a gap is not shorter than that.
    */
   constructor(termId: number, gapRadix: number, gapLength: number, totalGaps: number) {
+    checkArgument('termId', termId, Expect.int32);
+    checkArgument('gapRadix', gapRadix, Expect.natural);
+    checkArgument('gapLength', gapLength, Expect.natural);
+    checkArgument('totalGaps', totalGaps, Expect.natural);
     const radix = 2 ** Math.ceil(Math.log2(Math.max(1, gapRadix)));
     if (!(gapLength < radix)) {
       throw new AeronError(

@@ -73,7 +73,8 @@ export function simulateService<S extends Shape>(
   options: ServiceSimulationOptions<S>,
   script = (simulation: ServiceSimulation<S>): Promise<unknown> => runAtRandom(simulation, options),
 ): Promise<SimulationReport> {
-  const { service, upgradeFrom = service, invariant, credentialsSupplier } = options;
+  // All further options are those of `simulate`, which checks them.
+  const { service, upgradeFrom = service, invariant, credentialsSupplier, step, verify, ...simulation } = options;
   const releases = new Map<string | undefined, Definition>();
   let onViolation: (error: unknown) => void;
   const violated = new Promise<never>((_, reject) => {
@@ -93,7 +94,7 @@ export function simulateService<S extends Shape>(
       onChange: invariant && onChange,
       credentialsSupplier,
     });
-  return simulate({ ...options, service: create }, (cluster) => {
+  return simulate({ ...simulation, service: create }, (cluster) => {
     const connect = (given?: ClusterConnectOptions): Promise<ServiceClient<S>> =>
       openClient(service.rules, {
         open: (attempt) => cluster.connect({ credentialsSupplier, ...given, ...attempt }),
@@ -122,7 +123,15 @@ async function runAtRandom<S extends Shape>(
   { cluster, connect, deploy }: ServiceSimulation<S>,
   options: ServiceSimulationOptions<S>,
 ): Promise<void> {
-  const { service, upgradeFrom, step, verify, clients: clientCount = 2, durationMs = DEFAULT_DURATION_MS } = options;
+  const {
+    service,
+    upgradeFrom,
+    step,
+    verify,
+    faults,
+    clients: clientCount = 2,
+    durationMs = DEFAULT_DURATION_MS,
+  } = options;
   const observer = await connect();
   const clients = await Promise.all(Array.from({ length: step === undefined ? 0 : clientCount }, () => connect()));
   let isOver = false;
@@ -141,7 +150,7 @@ async function runAtRandom<S extends Shape>(
     }
   };
   const disturb = async (): Promise<void> => {
-    await Promise.all([cluster.runFaults({ ...options, clients: 0 }), rollOut()]);
+    await Promise.all([cluster.runFaults({ clients: 0, ...(faults && { faults }), durationMs }), rollOut()]);
     for (const endMs = cluster.nowMs + WAIT_MS; (await observer.status()).version !== service.rules.version; ) {
       if (cluster.nowMs > endMs) {
         throw new Error(`the upgrade does not begin: status=${JSON.stringify(await observer.status())}`);

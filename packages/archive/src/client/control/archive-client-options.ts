@@ -7,9 +7,12 @@
 import { resolveConnectOptions } from '@aeron/client/internal';
 import type { ConnectConfig, ConnectDependencies } from '@aeron/client/low-level';
 import type { SettingsOptions } from '@aeron/core/internal';
+import { Expect } from '@aeron/core/internal';
 import { type ArchiveClientSettings, archiveClientSettings } from './archive-client-settings.ts';
 import { type ControlChannels, controlChannels, unansweredEndpoint } from './control-channels.ts';
 import { findOwnAddress } from './own-address.ts';
+
+const CONNECT_OPTIONS = { signal: Expect.signal };
 
 /** All options of an archive client. */
 export type ArchiveClientOptions = SettingsOptions<typeof archiveClientSettings> & ConnectDependencies;
@@ -25,18 +28,31 @@ export interface ArchiveClientConfig extends ConnectConfig<ArchiveClientSettings
  * @throws ConfigurationError with everything that is wrong.
  */
 export function resolveArchiveClientOptions(options: ArchiveClientOptions): ArchiveClientConfig {
-  const config = resolveConnectOptions('archive', archiveClientSettings, options);
+  return withChannels(resolveConnectOptions('archive', archiveClientSettings, options));
+}
+
+/** As `resolveArchiveClientOptions`, for the options of a `connect`, which also have a signal. */
+export function resolveConnecting(options: ArchiveClientOptions): ArchiveClientConfig {
+  return withChannels(resolveConnectOptions('archive', archiveClientSettings, options, CONNECT_OPTIONS));
+}
+
+function withChannels(config: ConnectConfig<ArchiveClientSettings>): ArchiveClientConfig {
   return Object.freeze({ ...config, channels: controlChannels(config.settings) });
 }
 
-/** As `resolveArchiveClientOptions`. It also finds a response channel for an archive on another machine. */
+/** As `resolveConnecting`. It also finds a response channel for an archive on another machine. */
 export async function resolveWithOwnAddress(
-  options: ArchiveClientOptions,
-  signal: AbortSignal | undefined,
+  options: ArchiveClientOptions & { readonly signal?: AbortSignal | undefined },
 ): Promise<ArchiveClientConfig> {
-  const config = resolveConnectOptions('archive', archiveClientSettings, options);
+  const config = resolveConnectOptions('archive', archiveClientSettings, options, CONNECT_OPTIONS);
+  const { signal } = options;
   const endpoint = unansweredEndpoint(config.settings);
   const address = endpoint === undefined ? undefined : await findOwnAddress(config.platform, endpoint, signal);
   const found = address !== undefined && { controlResponseChannel: `aeron:udp?endpoint=${address}:0` };
   return Object.freeze({ ...config, channels: controlChannels({ ...config.settings, ...found }) });
+}
+
+/** Checks options that are completed and used later. @throws as `resolveArchiveClientOptions`. */
+export function checkArchiveClientOptions(options: ArchiveClientOptions = {}): void {
+  resolveConnectOptions('archive', archiveClientSettings, options);
 }

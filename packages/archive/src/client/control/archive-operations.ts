@@ -9,13 +9,14 @@ import { EventEmitter } from 'node:events';
 import type { Publication } from '@aeron/client';
 import { NULL_VALUE } from '@aeron/client/low-level';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError, type Duration } from '@aeron/core/internal';
+import { AeronError, checkArgument, checkOptions, type Duration, Expect, INT32_MAX } from '@aeron/core/internal';
 import { ArchiveError, type ArchiveErrorCode } from '../../common/archive-error.ts';
 import type { ArchiveRequestFields, ArchiveRequestName } from './archive-proxy.ts';
+import { checkNewRequest } from './archive-proxy.ts';
 import type { ArchiveRequest, RequestFollower } from './archive-request.ts';
 import type { DescriptorOf } from './listing-requests.ts';
 import type { RecordingDescriptor, RecordingSubscriptionDescriptor } from './recording-descriptor.ts';
-import { type ReplicationParams, replicationFields } from './replay-params.ts';
+import { REPLICATION_PARAMS, type ReplicationParams, replicationFields } from './replay-params.ts';
 import { type RetentionOptions, type RetentionResult, retentionFields } from './retention.ts';
 
 /** The timeout and the abort signal of a call that waits for the archive. */
@@ -32,7 +33,8 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    *
    * @param fields the fields of the request message, without the ids that the client sets.
    * @throws ArchiveError if the archive refuses; AeronError TIMEOUT or ARCHIVE_DISCONNECTED, after which it is unknown
-   * whether the archive has carried out the request; CLOSED; the signal's reason.
+   * whether the archive has carried out the request; INVALID_ARGUMENT, before anything is sent; CLOSED; the signal's
+   * reason.
    */
   abstract request<Name extends ArchiveRequestName>(
     name: Name,
@@ -81,13 +83,18 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     await this.request('StopAllReplaysRequest', { recordingId }, options);
   }
 
-  /** Up to `recordCount` recordings in the order of their ids, which may have gaps. @throws as `request`. */
+  /**
+   * Up to `recordCount` recordings in the order of their ids, which may have gaps. `Infinity` lists all.
+   *
+   * @throws as `request`.
+   */
   async listRecordings(
     fromRecordingId: number,
     recordCount: number,
     options?: ArchiveWaitOptions,
   ): Promise<RecordingDescriptor[]> {
-    return (await this.request('ListRecordingsRequest', { fromRecordingId, recordCount }, options)).descriptors;
+    const fields = { fromRecordingId, recordCount: countOf('recordCount', recordCount) };
+    return (await this.request('ListRecordingsRequest', fields, options)).descriptors;
   }
 
   /** Like `listRecordings`, but only for one stream, and for channels that contain a text. @throws as `request`. */
@@ -98,7 +105,12 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     streamId: number,
     options?: ArchiveWaitOptions,
   ): Promise<RecordingDescriptor[]> {
-    const fields = { fromRecordingId, recordCount, channel: channelFragment, streamId };
+    const fields = {
+      fromRecordingId,
+      recordCount: countOf('recordCount', recordCount),
+      channel: channelFragment,
+      streamId,
+    };
     return (await this.request('ListRecordingsForUriRequest', fields, options)).descriptors;
   }
 
@@ -123,9 +135,9 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   ): Promise<RecordingSubscriptionDescriptor[]> {
     const fields = {
       pseudoIndex,
-      subscriptionCount,
+      subscriptionCount: countOf('subscriptionCount', subscriptionCount),
       channel: channelFragment,
-      streamId: streamId ?? 0,
+      streamId: streamId === undefined ? 0 : streamId,
       applyStreamId: streamId !== undefined,
     };
     return (await this.request('ListRecordingSubscriptionsRequest', fields, options)).descriptors;
@@ -195,8 +207,9 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    *
    * @throws as `getDurablePosition`.
    */
-  getPositionAtTime(recordingId: number, time: Date, options?: ArchiveWaitOptions): Promise<number> {
-    return this.#extension('PositionAtTimeRequest', { recordingId, timestamp: time.getTime() }, options);
+  async getPositionAtTime(recordingId: number, time: Date, options?: ArchiveWaitOptions): Promise<number> {
+    checkArgument('time', time, Expect.date);
+    return await this.#extension('PositionAtTimeRequest', { recordingId, timestamp: time.getTime() }, options);
   }
 
   /**
@@ -304,6 +317,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     params: ReplicationParams = {},
     options?: ArchiveWaitOptions,
   ): Promise<number> {
+    checkOptions('params', params, REPLICATION_PARAMS);
     if (params.liveDestination !== undefined && params.replicationSessionId !== undefined) {
       throw new AeronError('INVALID_ARGUMENT', 'liveDestination and replicationSessionId exclude each other');
     }
@@ -331,6 +345,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     fields: Omit<ArchiveRequestFields<Name>, 'correlationId'>,
     options?: ArchiveWaitOptions,
   ): Promise<number> {
+    checkNewRequest(name, fields);
     const answer = this.request(name, fields, options);
     const next = this.request('ArchiveIdRequest', {}, options).then(() => {
       throw new AeronError('ARCHIVE', `this request needs an archive of @aeron/archive: ${name}`);
@@ -340,13 +355,14 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
 
   async #stopRecording([target, second, third]: StopRecordingArguments): Promise<unknown> {
     if (typeof target === 'number') {
-      return this.request('StopRecordingSubscriptionRequest', { subscriptionId: target }, waitOptions(second));
+      return this.request('StopRecordingSubscriptionRequest', { subscriptionId: target }, second as ArchiveWaitOptions);
     }
     if (typeof target === 'string') {
-      return this.request('StopRecordingRequest', { channel: target, streamId: Number(second) }, third);
+      return this.request('StopRecordingRequest', { channel: target, streamId: second as number }, third);
     }
+    checkArgument('subscriptionId', target, Expect.object('an id, a channel or a publication', 'channel', 'sessionId'));
     const channel = ChannelUri.addSessionId(target.channel, target.sessionId);
-    return this.request('StopRecordingRequest', { channel, streamId: target.streamId }, waitOptions(second));
+    return this.request('StopRecordingRequest', { channel, streamId: target.streamId }, second as ArchiveWaitOptions);
   }
 }
 
@@ -356,8 +372,10 @@ type StopRecordingArguments = [
   third?: ArchiveWaitOptions,
 ];
 
-function waitOptions(second: number | ArchiveWaitOptions | undefined): ArchiveWaitOptions | undefined {
-  return typeof second === 'object' ? second : undefined;
+/** A request holds 32 bits, and no archive has more recordings than that. */
+function countOf(name: string, count: number): number {
+  checkArgument(name, count, Expect.limit(0));
+  return Math.min(count, INT32_MAX);
 }
 
 async function succeedsUnless(errorCode: ArchiveErrorCode, operation: Promise<unknown>): Promise<boolean> {

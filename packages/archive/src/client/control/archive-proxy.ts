@@ -3,10 +3,17 @@
 
 import type { ExclusivePublication, Subscription } from '@aeron/client';
 import { ControlledAction, ControlledFragmentAssembler } from '@aeron/client/low-level';
-import { channelsWithAeronUnits } from '@aeron/codecs/internal';
-import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
+import { channelsWithAeronUnits, checkFields } from '@aeron/codecs/internal';
+import { ARCHIVE_FIELD_TYPES, ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
 import { type SbeHandlers, type SbeMessageOf, SbeRouter } from '@aeron/codecs/sbe';
-import { AtomicBuffer } from '@aeron/core/internal';
+import {
+  type ArgumentKind,
+  AtomicBuffer,
+  checkArgument,
+  checkOptions,
+  Expect,
+  ExpectObject,
+} from '@aeron/core/internal';
 
 // Sends requests to an archive.
 //
@@ -28,6 +35,11 @@ export type ArchiveRequestFields<Name extends ArchiveRequestName> = Omit<AllFiel
 /** This many bytes are enough for any request, apart from its variable-length fields. */
 const FIXED_LENGTH = 256;
 const INITIAL_LENGTH = 1024;
+const REQUEST_NAME: ArgumentKind = {
+  expected: 'the name of a request of the archive, such as "ListRecordingRequest"',
+  accepts: (name) => typeof name === 'string' && Object.hasOwn(ARCHIVE_FIELD_TYPES, name),
+};
+const HANDLERS = Object.fromEntries(Object.keys(ARCHIVE_SCHEMA.messages).map((name) => [name, Expect.function]));
 
 /** Sends requests to an archive. */
 export class ArchiveProxy {
@@ -44,8 +56,10 @@ export class ArchiveProxy {
    * Offers a request once.
    *
    * @returns the stream position after the request, or the negative code of `Publication.offer`.
+   * @throws AeronError INVALID_ARGUMENT for a field that the request can't hold.
    */
   offer<Name extends ArchiveRequestName>(name: Name, fields: ArchiveRequestFields<Name>): number {
+    checkRequest(name, fields);
     const sent = channelsWithAeronUnits(fields);
     const requiredLength = FIXED_LENGTH + variableLength(sent);
     if (requiredLength > this.#buffer.capacity) {
@@ -55,6 +69,22 @@ export class ArchiveProxy {
     message.set({ ...sent, controlSessionId: this.controlSessionId } as never);
     return this.publication.offer(this.#buffer, 0, message.encodedLength);
   }
+}
+
+/**
+ * Checks the fields of a request against its layout.
+ *
+ * @param ownNames the fields that are set later.
+ * @throws AeronError INVALID_ARGUMENT.
+ */
+function checkRequest(name: ArchiveRequestName, fields: object, ownNames = ['controlSessionId']): void {
+  checkArgument('name', name, REQUEST_NAME);
+  checkFields(ARCHIVE_FIELD_TYPES[name], fields, ownNames);
+}
+
+/** Like `checkRequest`, for a request that has no correlation id yet. */
+export function checkNewRequest(name: ArchiveRequestName, fields: object): void {
+  checkRequest(name, fields, ['controlSessionId', 'correlationId']);
 }
 
 function variableLength(fields: object): number {
@@ -82,6 +112,10 @@ export class ControlStream {
   readonly #fragmentLimit: number;
 
   constructor(subscription: Subscription, handlers: ControlHandlers, fragmentLimit = FRAGMENT_LIMIT) {
+    checkArgument('subscription', subscription, ExpectObject.subscription);
+    checkArgument('handlers', handlers, Expect.record);
+    checkOptions<object>('handlers', handlers, HANDLERS);
+    checkArgument('fragmentLimit', fragmentLimit, Expect.limit(1));
     const router = new SbeRouter(ARCHIVE_SCHEMA, handlers);
     this.subscription = subscription;
     this.#fragmentLimit = fragmentLimit;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A request to an archive, and its outcome. `ArchiveSession.poll` settles it. */
 import type { AeronError } from '@aeron/core/internal';
+import { Expect, type OptionKinds } from '@aeron/core/internal';
 import type { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveProxy, ArchiveRequestName } from './archive-proxy.ts';
 import type { RecordingSignalEvent } from './recording-descriptor.ts';
@@ -18,6 +19,12 @@ export interface RequestFollower {
   readonly onDisconnected?: (() => void) | undefined;
 }
 
+export const FOLLOWER_OPTIONS: OptionKinds<RequestFollower> = {
+  onSignal: Expect.function,
+  onLaterError: Expect.function,
+  onDisconnected: Expect.function,
+};
+
 /** The options of a request. */
 export interface ArchiveRequestOptions extends RequestFollower {
   /** The time to wait for the response. By default it is the message timeout of the client. */
@@ -27,6 +34,13 @@ export interface ArchiveRequestOptions extends RequestFollower {
   /** Called once, when the request is done. It must not throw. */
   readonly onDone?: ((request: ArchiveRequest<unknown>) => void) | undefined;
 }
+
+export const SESSION_REQUEST_OPTIONS: OptionKinds<ArchiveRequestOptions> = {
+  ...FOLLOWER_OPTIONS,
+  timeoutNs: Expect.number(0, Number.POSITIVE_INFINITY),
+  proxy: Expect.object('an ArchiveProxy', 'offer'),
+  onDone: Expect.function,
+};
 
 /**
  * A request that was sent, and its result. @typeParam Descriptor what the archive sends for each match of a listing.

@@ -13,7 +13,7 @@ import {
   type PositionReportFlyweight,
   type StorageSpaceEventFlyweight,
 } from '@aeron/codecs/internal-archive';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, checkArgument, checkOptions, Expect } from '@aeron/core/internal';
 import { hasControlSessionCounter } from '../../common/archive-counters.ts';
 import {
   ARCHIVE_ERROR_CODES,
@@ -25,8 +25,13 @@ import { damageOf } from '../../common/recording-damage.ts';
 import type { StorageSpace } from '../../common/storage-space.ts';
 import type { ArchiveClientConfig } from './archive-client-options.ts';
 import type { ArchiveProxy, ArchiveRequestFields, ArchiveRequestName } from './archive-proxy.ts';
-import { ControlStream } from './archive-proxy.ts';
-import { ArchiveRequest, type ArchiveRequestOptions, type RequestFollower } from './archive-request.ts';
+import { ControlStream, checkNewRequest } from './archive-proxy.ts';
+import {
+  ArchiveRequest,
+  type ArchiveRequestOptions,
+  type RequestFollower,
+  SESSION_REQUEST_OPTIONS,
+} from './archive-request.ts';
 import { type DescriptorOf, maxDescriptorCount } from './listing-requests.ts';
 import { neededVersion, settleForOlderArchive } from './older-archives.ts';
 import { PendingRequests } from './pending-requests.ts';
@@ -149,12 +154,15 @@ export class ArchiveSession {
    * Makes a request. It is sent at once if possible, and otherwise by `poll`.
    *
    * @returns the request, which is done after some call of `poll`.
+   * @throws AeronError INVALID_ARGUMENT for a field that the request can't hold.
    */
   request<Name extends ArchiveRequestName>(
     name: Name,
     fields: Omit<ArchiveRequestFields<Name>, 'correlationId'>,
     options: ArchiveRequestOptions = {},
   ): ArchiveRequest<DescriptorOf<Name>> {
+    checkNewRequest(name, fields);
+    checkOptions('options', options, SESSION_REQUEST_OPTIONS);
     const correlationId = this.aeron.nextCorrelationId();
     const { proxy = this.proxy } = options;
     const request = new ArchiveRequest<DescriptorOf<Name>>(name, correlationId, options.onDone);
@@ -182,7 +190,10 @@ export class ArchiveSession {
   }
 
   /** Stops tracking a request. This does not undo anything that the archive has done for the request. */
-  abandon({ correlationId }: { readonly correlationId: number }): void {
+  abandon(request: { readonly correlationId: number }): void {
+    checkArgument('request', request, Expect.object('a request', 'correlationId'));
+    const { correlationId } = request;
+    checkArgument('correlationId', correlationId, Expect.safeInteger);
     this.#pending.remove(correlationId);
     this.#followers.delete(correlationId);
     for (const [replicationId, requestId] of this.#replications) {

@@ -16,7 +16,16 @@ import {
   ControlResponseCode,
   type ControlResponseFlyweight,
 } from '@aeron/codecs/internal-archive';
-import { AeronError, COMMIT, NS_PER_MS, VERSION, widenTexts } from '@aeron/core/internal';
+import {
+  AeronError,
+  COMMIT,
+  checkArgument,
+  Expect,
+  ExpectObject,
+  NS_PER_MS,
+  VERSION,
+  widenTexts,
+} from '@aeron/core/internal';
 import { ArchiveError, archiveErrorCode } from '../../common/archive-error.ts';
 import { PROTOCOL_VERSION } from '../../common/protocol-version.ts';
 import type { ArchiveClientConfig } from './archive-client-options.ts';
@@ -41,6 +50,9 @@ export class AsyncConnect {
 
   /** @param connectResponseTimeoutNs shortens the wait for the answer to the connect request. */
   constructor(aeron: Aeron, config: ArchiveClientConfig, connectResponseTimeoutNs = Number.POSITIVE_INFINITY) {
+    checkArgument('aeron', aeron, ExpectObject.aeron);
+    checkArgument('config', config, ExpectObject.clientConfig);
+    checkArgument('connectResponseTimeoutNs', connectResponseTimeoutNs, Expect.number(0, Number.POSITIVE_INFINITY));
     this.#connectResponseTimeoutNs = connectResponseTimeoutNs;
     this.#aeron = aeron;
     this.#config = config;

@@ -7,7 +7,7 @@
 import { errorString, isRetryable } from '@aeron/client';
 import { type PendingCall, PendingCalls, RETRY_SOON } from '@aeron/client/internal';
 import { offerAdvice } from '@aeron/client/low-level';
-import { AeronError, type Clock, NS_PER_MS } from '@aeron/core/internal';
+import { AeronError, type Clock, isAeronError, NS_PER_MS } from '@aeron/core/internal';
 import type { ArchiveRequest } from './archive-request.ts';
 
 export interface PendingRequest {
@@ -136,7 +136,14 @@ export class PendingRequests {
 
   /** @returns false if the requests after this one have to wait. */
   #offer(entry: Entry): boolean {
-    const result = entry.offer();
+    let result: number;
+    try {
+      result = entry.offer();
+    } catch (error) {
+      // The request is longer than a message may be. Only its own caller may hear of that.
+      this.#entries.fail(entry, isAeronError(error) ? error : new AeronError('AERON', String(error), { cause: error }));
+      return true;
+    }
     if (result > 0) {
       entry.isSent = true;
       this.#dequeue(entry);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Optional parameters of replay and replication requests, and the request fields that they become. */
-import { ChannelUri, NULL_VALUE } from '@aeron/codecs/internal';
-import { bytesOf, parseDurationNs, type Size } from '@aeron/core/internal';
+import { ChannelUri, MAX_POSITION, NULL_VALUE } from '@aeron/codecs/internal';
+import { bytesOf, Expect, INT32_MAX, type OptionKinds, parseDurationNs, type Size } from '@aeron/core/internal';
 import type { ArchiveRequestFields } from './archive-proxy.ts';
 
 /** Start position: the oldest message that the recording has. */
@@ -64,6 +64,32 @@ export interface ReplicationParams {
   readonly srcResponseChannel?: string | undefined;
 }
 
+/** -1 is Java Aeron's word for "not set". */
+export const OPTIONAL_POSITION = Expect.integer(NULL_VALUE, MAX_POSITION);
+const FILE_IO_LENGTH = Expect.size(NULL_VALUE, INT32_MAX);
+
+export const REPLAY_PARAMS: OptionKinds<ReplayParams> = {
+  position: OPTIONAL_POSITION,
+  length: Expect.limit(REPLAY_ALL_AND_STOP),
+  boundingLimitCounterId: Expect.int32,
+  fileIoMaxLength: FILE_IO_LENGTH,
+  replayToken: Expect.int64,
+  subscriptionRegistrationId: Expect.safeInteger,
+};
+
+export const REPLICATION_PARAMS: OptionKinds<ReplicationParams> = {
+  stopPosition: OPTIONAL_POSITION,
+  dstRecordingId: Expect.safeInteger,
+  liveDestination: Expect.text,
+  replicationChannel: Expect.text,
+  channelTagId: Expect.int64,
+  subscriptionTagId: Expect.int64,
+  fileIoMaxLength: FILE_IO_LENGTH,
+  replicationSessionId: Expect.int32,
+  encodedCredentials: Expect.bytes,
+  srcResponseChannel: Expect.text,
+};
+
 const WITHOUT_LIMIT = -1;
 const NO_BYTES = new Uint8Array(0);
 
@@ -81,7 +107,7 @@ export function replayFields(
     replayChannel: withPlainLinger(replayChannel),
     replayStreamId,
     position: params.position ?? NULL_VALUE,
-    length: params.length ?? REPLAY_ALL_AND_FOLLOW,
+    length: params.length === undefined || params.length >= MAX_POSITION ? REPLAY_ALL_AND_FOLLOW : params.length,
     limitCounterId: params.boundingLimitCounterId ?? WITHOUT_LIMIT,
     fileIoMaxLength: bytesOf('fileIoMaxLength', params.fileIoMaxLength) ?? NULL_VALUE,
     replayToken: params.replayToken ?? BigInt(NULL_VALUE),

@@ -1,20 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Promises for the requests of a session. */
-import { millisecondsOf, NS_PER_MS } from '@aeron/core/internal';
+import { checkOptions, millisecondsOf, NS_PER_MS, WAIT_OPTIONS } from '@aeron/core/internal';
 import type { ArchiveWaitOptions } from './archive-operations.ts';
 import type { ArchiveRequestFields, ArchiveRequestName } from './archive-proxy.ts';
+import { checkNewRequest } from './archive-proxy.ts';
 import type { ArchiveRequest, RequestFollower } from './archive-request.ts';
+import { FOLLOWER_OPTIONS } from './archive-request.ts';
 import type { ArchiveSession } from './archive-session.ts';
 import type { DescriptorOf } from './listing-requests.ts';
+
+const REQUEST_OPTIONS = { ...WAIT_OPTIONS, ...FOLLOWER_OPTIONS };
+
+/** @throws AeronError INVALID_ARGUMENT. */
+export function checkAwaitedRequest(
+  name: ArchiveRequestName,
+  fields: object,
+  options: (ArchiveWaitOptions & RequestFollower) | undefined,
+): void {
+  checkNewRequest(name, fields);
+  checkOptions('options', options, REQUEST_OPTIONS);
+}
 
 /** Makes a request. @returns the request when it has succeeded. Rejects with its error or the reason of the signal. */
 export function requestOf<Name extends ArchiveRequestName>(
   session: ArchiveSession,
   name: Name,
   fields: Omit<ArchiveRequestFields<Name>, 'correlationId'>,
-  { signal, timeoutMs, ...follower }: ArchiveWaitOptions & RequestFollower,
+  options: ArchiveWaitOptions & RequestFollower,
 ): Promise<ArchiveRequest<DescriptorOf<Name>>> {
   return new Promise((resolve, reject) => {
+    checkAwaitedRequest(name, fields, options);
+    const { signal, timeoutMs, ...follower } = options;
     signal?.throwIfAborted();
     const timeoutNs = timeoutMs === undefined ? undefined : millisecondsOf('timeoutMs', timeoutMs) * NS_PER_MS;
     const onAbort = (): void => {

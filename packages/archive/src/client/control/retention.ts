@@ -2,7 +2,17 @@
 /** Options and results of `applyRetention`. */
 import { NULL_VALUE } from '@aeron/client/low-level';
 import type { RetentionResultFlyweight } from '@aeron/codecs/internal-archive';
-import { AeronError, bytesOf, type Duration, millisecondsOf, type Size } from '@aeron/core/internal';
+import {
+  AeronError,
+  bytesOf,
+  checkArgument,
+  checkOptions,
+  type Duration,
+  Expect,
+  millisecondsOf,
+  type OptionKinds,
+  type Size,
+} from '@aeron/core/internal';
 import type { ArchiveRequestFields } from './archive-proxy.ts';
 
 /** The limits of an archive's data. Give at least one. */
@@ -34,38 +44,35 @@ export interface RetentionResult {
 }
 
 const LIMITS = ['maxAgeMs', 'maxBytes', 'maxCount'] as const;
-const OPTIONS: readonly string[] = [...LIMITS, 'streamId', 'dryRun'];
+const OPTIONS: OptionKinds<RetentionOptions> = {
+  maxAgeMs: Expect.duration,
+  maxBytes: Expect.size(),
+  maxCount: Expect.natural,
+  streamId: Expect.int32,
+  dryRun: Expect.boolean,
+};
 
 /**
- * Converts the options to the fields of the request. It checks them strictly, because a misspelt `dryRun` or a NaN
- * would delete data.
+ * Converts the options to the fields of the request.
  *
  * @throws AeronError INVALID_ARGUMENT.
  */
 export function retentionFields(
   options: RetentionOptions,
 ): Omit<ArchiveRequestFields<'RetentionRequest'>, 'correlationId'> {
-  const { streamId = 0, dryRun } = options;
-  const limits = {
-    maxAgeMs: millisecondsOf('maxAgeMs', options.maxAgeMs),
-    maxBytes: bytesOf('maxBytes', options.maxBytes),
-    maxCount: options.maxCount,
+  checkArgument('retention', options, Expect.record);
+  checkOptions('retention', options, OPTIONS);
+  if (LIMITS.every((name) => options[name] === undefined)) {
+    throw new AeronError('INVALID_ARGUMENT', `applyRetention needs at least one of ${LIMITS.join(', ')}`);
+  }
+  return {
+    maxAgeMs: millisecondsOf('maxAgeMs', options.maxAgeMs) ?? NULL_VALUE,
+    maxBytes: bytesOf('maxBytes', options.maxBytes) ?? NULL_VALUE,
+    maxCount: options.maxCount ?? NULL_VALUE,
+    applyStreamId: options.streamId !== undefined,
+    streamId: options.streamId ?? 0,
+    isDryRun: options.dryRun === true,
   };
-  const { maxAgeMs = NULL_VALUE, maxBytes = NULL_VALUE, maxCount = NULL_VALUE } = limits;
-  for (const name of Object.keys(options)) {
-    check(OPTIONS.includes(name), `unknown option: name=${name} known=${OPTIONS.join(',')}`);
-  }
-  for (const name of LIMITS) {
-    const { [name]: limit = 0 } = limits;
-    check(Number.isSafeInteger(limit) && limit >= 0, `limit must be a whole number, 0 or more: ${name}=${limit}`);
-  }
-  check(
-    LIMITS.some((name) => options[name] !== undefined),
-    `give at least one of ${LIMITS.join(', ')}`,
-  );
-  check(streamId === (streamId | 0), `stream id must be an int32: streamId=${streamId}`);
-  const applyStreamId = options.streamId !== undefined;
-  return { maxAgeMs, maxBytes, maxCount, applyStreamId, streamId, isDryRun: Boolean(dryRun) };
 }
 
 export function retentionResultOf(message: RetentionResultFlyweight): RetentionResult {
@@ -76,10 +83,4 @@ export function retentionResultOf(message: RetentionResultFlyweight): RetentionR
     deletedBytes,
     isDeleted,
   };
-}
-
-function check(isValid: boolean, problem: string): void {
-  if (!isValid) {
-    throw new AeronError('INVALID_ARGUMENT', `applyRetention: ${problem}`);
-  }
 }

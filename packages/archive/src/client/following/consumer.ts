@@ -7,9 +7,13 @@ import type { Message } from '@aeron/client';
 import {
   AeronError,
   ConfigurationError,
+  checkArgument,
+  checkOptions,
   type Duration,
+  Expect,
   millisecondsOf,
   NS_PER_MS,
+  type OptionKinds,
   toError,
 } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../control/archive-access.ts';
@@ -20,7 +24,14 @@ import { recordingNotFound, recordingRewritten } from './follow-error.ts';
 import { type FollowListener, RecordingFollower } from './follow-recording.ts';
 import type { LiveChannel } from './live-stream.ts';
 import { MessageStream, pullMessages } from './pull-messages.ts';
-import { FRAGMENT_LIMIT, type ReplayAddress, recordingMessages, replayAddress } from './recording-messages.ts';
+import {
+  checkLiveChannel,
+  FRAGMENT_LIMIT,
+  READ_OPTIONS,
+  type ReplayAddress,
+  recordingMessages,
+  replayAddress,
+} from './recording-messages.ts';
 
 const DEFAULT_DIRECTORY = 'aeron-consumers';
 const DEFAULT_SAVE_INTERVAL_MS = 1000;
@@ -65,6 +76,15 @@ export interface ConsumeOptions extends FollowListener, ReplayAddress {
   readonly signal?: AbortSignal | undefined;
 }
 
+const CONSUME_OPTIONS: OptionKinds<ConsumeOptions> = {
+  ...READ_OPTIONS,
+  name: Expect.required(Expect.name),
+  from: Expect.either(Expect.date, Expect.oneOf('start', 'now')),
+  checkpoints: Expect.name,
+  loadCheckpoint: Expect.function,
+  saveIntervalMs: Expect.timeout,
+};
+
 /**
  * A named reader of a recording, for use with `for await`. A message counts as processed when the next message is
  * requested. If the loop ends by a break or an error, the current message is delivered again at the next start.
@@ -83,15 +103,14 @@ export class Consumer implements AsyncIterable<Message> {
 
   /** @throws AeronError INVALID_ARGUMENT. @internal */
   constructor(client: ArchiveAccess, recordingId: number, options: ConsumeOptions, saves: SaveQueue) {
-    const name: unknown = options?.name;
-    if (typeof name !== 'string' || name === '') {
-      throw new AeronError('INVALID_ARGUMENT', `call consume with a recording id and { name }: name=${name}`);
-    }
+    checkArgument('recordingId', recordingId, Expect.safeInteger);
+    checkOptions('options', options, CONSUME_OPTIONS);
+    checkLiveChannel(options.live);
     this.#client = client;
     this.#recordingId = recordingId;
     this.#options = options;
     this.#saves = saves;
-    this.#file = new CheckpointFile(client.config.platform, options.checkpoints ?? DEFAULT_DIRECTORY, name);
+    this.#file = new CheckpointFile(client.config.platform, options.checkpoints ?? DEFAULT_DIRECTORY, options.name);
   }
 
   /**

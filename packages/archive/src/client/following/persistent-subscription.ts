@@ -7,7 +7,7 @@
  * @source aeron-archive/PersistentSubscription
  */
 import { Aeron, type Counter, type FragmentHandler } from '@aeron/client';
-import { addCounter, type PendingResource } from '@aeron/client/internal';
+import { addCounter, checkPoll, type PendingResource } from '@aeron/client/internal';
 import {
   ControlledAction,
   type ControlledFragmentHandler,
@@ -20,8 +20,18 @@ import {
   archiveEvents,
   ChannelUri,
   findEvents,
+  MAX_POSITION,
 } from '@aeron/codecs/internal';
-import { AeronError, ConfigurationError, checkSynchronous, type Task, toError } from '@aeron/core/internal';
+import {
+  AeronError,
+  ConfigurationError,
+  checkListener,
+  checkOptions,
+  Expect,
+  type OptionKinds,
+  type Task,
+  toError,
+} from '@aeron/core/internal';
 import type { ArchiveEvents } from '../../common/archive-events.ts';
 import {
   type ArchiveClientConfig,
@@ -38,6 +48,7 @@ import {
   FROM_LIVE,
   RecordingFollower,
 } from './follow-recording.ts';
+import { FOLLOW_LISTENER } from './recording-messages.ts';
 import { checkReplayChannel } from './replay-channel.ts';
 import { PolledStream } from './spliced-stream.ts';
 
@@ -111,6 +122,8 @@ export class PersistentSubscription {
    * driver.
    */
   static create(options: PersistentSubscriptionOptions): PersistentSubscription {
+    checkOptions('options', options, PERSISTENT_OPTIONS);
+    checkListener(options.listener, FOLLOW_LISTENER);
     const config = resolveArchiveClientOptions(options.archive);
     checkPersistentOptions(options, config);
     const { aeronDirectoryName } = config.settings;
@@ -157,7 +170,7 @@ export class PersistentSubscription {
 
   /** Advances the state, and delivers whole messages. @returns the number of fragments read. */
   poll(handler: FragmentHandler, fragmentLimit: number): number {
-    checkSynchronous('handler', handler);
+    checkPoll(handler, 'fragmentLimit', fragmentLimit);
     return this.controlledPoll((buffer, offset, length, header) => {
       handler(buffer, offset, length, header);
       return ControlledAction.CONTINUE;
@@ -166,7 +179,7 @@ export class PersistentSubscription {
 
   /** Like `poll`, with a handler that controls the poll. */
   controlledPoll(handler: ControlledFragmentHandler, fragmentLimit: number): number {
-    checkSynchronous('handler', handler);
+    checkPoll(handler, 'fragmentLimit', fragmentLimit);
     if (this.hasFailed || this.#isClosed) {
       return 0;
     }
@@ -350,20 +363,25 @@ export interface PersistentSubscriptionOptions {
   readonly listener?: FollowListener | undefined;
 }
 
+const PERSISTENT_OPTIONS: OptionKinds<PersistentSubscriptionOptions> = {
+  archive: Expect.required(Expect.record),
+  recordingId: Expect.required(Expect.natural),
+  startPosition: Expect.integer(FROM_LIVE, MAX_POSITION),
+  liveChannel: Expect.required(Expect.ascii),
+  liveStreamId: Expect.required(Expect.int32),
+  replayChannel: Expect.required(Expect.ascii),
+  replayStreamId: Expect.required(Expect.int32),
+  listener: Expect.record,
+};
+
 /** @throws ConfigurationError; AeronError INVALID_ARGUMENT, INVALID_URI. */
 function checkPersistentOptions(options: PersistentSubscriptionOptions, { channels }: ArchiveClientConfig): void {
-  const { recordingId, startPosition = FROM_LIVE, replayChannel, liveChannel } = options;
+  const { replayChannel, liveChannel } = options;
   for (const name of ['liveChannel', 'liveStreamId', 'replayChannel', 'replayStreamId'] as const) {
-    if (['', NULL_VALUE].includes(options[name] ?? NULL_VALUE)) {
+    if (['', NULL_VALUE].includes(options[name])) {
       throw new ConfigurationError(`${name} must be set`);
     }
   }
   ChannelUri.parse(liveChannel);
-  if (!(recordingId >= 0)) {
-    throw new ConfigurationError(`recordingId must be 0 or more: recordingId=${recordingId}`);
-  }
-  if (!(startPosition >= FROM_LIVE)) {
-    throw new ConfigurationError(`startPosition must be -2 or more: startPosition=${startPosition}`);
-  }
   checkReplayChannel(replayChannel, channels);
 }

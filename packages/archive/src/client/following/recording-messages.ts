@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `for await` over the messages of a recording. If the replay is lost, a new one starts after the last message. */
 import type { Message } from '@aeron/client';
-import { AeronError } from '@aeron/core/internal';
+import { MAX_POSITION } from '@aeron/codecs/internal';
+import { checkOptions, Expect, type OptionKinds } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import { FROM_START } from '../control/replay-params.ts';
 import { type FollowListener, FROM_LIVE, RecordingFollower } from './follow-recording.ts';
@@ -52,6 +53,39 @@ export interface RecordingMessagesOptions extends FollowListener, ReplayAddress 
   readonly copy?: boolean | undefined;
   /** Ends the iteration, which then rejects with the reason of the signal. */
   readonly signal?: AbortSignal | undefined;
+}
+
+export const FOLLOW_LISTENER: OptionKinds<FollowListener> = {
+  onLiveJoined: Expect.function,
+  onLiveLeft: Expect.function,
+  onError: Expect.function,
+};
+
+/** The options that a replay and a consumer share. */
+export const READ_OPTIONS = {
+  ...FOLLOW_LISTENER,
+  replayChannel: Expect.ascii,
+  replayStreamId: Expect.int32,
+  live: Expect.record,
+  copy: Expect.boolean,
+  signal: Expect.signal,
+};
+
+/** @throws AeronError INVALID_ARGUMENT. */
+export function checkReplayOptions(options: RecordingMessagesOptions): void {
+  checkOptions('options', options, {
+    ...READ_OPTIONS,
+    from: Expect.either(Expect.integer(FROM_LIVE, MAX_POSITION), Expect.date, Expect.oneOf('start', 'live')),
+    end: Expect.either(Expect.limit(0), Expect.oneOf('now', 'stopped', 'never')),
+  });
+  checkLiveChannel(options.live);
+}
+
+/** @throws AeronError INVALID_ARGUMENT. */
+export function checkLiveChannel(live: LiveChannel | undefined): void {
+  if (live !== undefined) {
+    checkOptions('live', live, { channel: Expect.required(Expect.ascii), streamId: Expect.required(Expect.int32) });
+  }
 }
 
 /** @throws FollowError if reading can't continue without a gap. */
@@ -107,9 +141,6 @@ async function startPosition(
   if (from === 'live' || from === FROM_LIVE) {
     return live === undefined ? await client.getMaxRecordedPosition(recordingId, { signal }) : FROM_LIVE;
   }
-  if (from !== 'start' && !(Number.isInteger(from) && from >= FROM_START)) {
-    throw new AeronError('INVALID_ARGUMENT', `from must be a position, a Date, 'start' or 'live': from=${from}`);
-  }
   return from === 'start' ? FROM_START : from;
 }
 
@@ -121,5 +152,5 @@ async function endOf(
   if (end === 'now') {
     return await client.getMaxRecordedPosition(recordingId, { signal });
   }
-  return end === 'never' ? undefined : end;
+  return end === 'never' || (typeof end === 'number' && end >= MAX_POSITION) ? undefined : end;
 }

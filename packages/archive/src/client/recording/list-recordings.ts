@@ -1,10 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Goes through the recordings of an archive, however many there are. */
 
+import { Expect, type OptionKinds, WAIT_OPTIONS } from '@aeron/core/internal';
 import type { ArchiveAccess, RecordingFilter } from '../control/archive-access.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 
 const PAGE_LENGTH = 100;
+
+export const RECORDING_FILTER: OptionKinds<RecordingFilter> = {
+  ...WAIT_OPTIONS,
+  fromRecordingId: Expect.natural,
+  streamId: Expect.int32,
+  channel: Expect.ascii,
+  sessionId: Expect.int32,
+};
 
 /** Lists recordings by id, which is the order in which they started. Each page is requested only when it is needed. */
 export async function* listRecordings(

@@ -7,7 +7,18 @@
  * position, and write other data. So a position is confirmed only if its publication is still the last one recorded.
  */
 import type { ExclusivePublication, Publication } from '@aeron/client';
-import { AeronError, bytesOf, type Size } from '@aeron/core/internal';
+import { MAX_POSITION } from '@aeron/codecs/internal';
+import {
+  AeronError,
+  bytesOf,
+  checkArgument,
+  checkOptions,
+  Expect,
+  type OptionKinds,
+  type Size,
+  WAIT_OPTIONS,
+  waitOptionsOf,
+} from '@aeron/core/internal';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
@@ -37,6 +48,21 @@ export interface PositionWaitOptions extends ArchiveWaitOptions {
    * wait begins, or else for the next data that is recorded there.
    */
   readonly publication?: Pick<Publication, 'sessionId'> | undefined;
+}
+
+export const RESUME_OPTIONS: OptionKinds<ArchiveWaitOptions & ResumeOptions> = {
+  ...WAIT_OPTIONS,
+  resume: Expect.boolean,
+  maxUnconfirmedBytes: Expect.size(1),
+};
+const POSITION_WAIT_OPTIONS = { ...WAIT_OPTIONS, publication: Expect.object('a publication', 'sessionId') };
+const POSITION = Expect.integer(0, MAX_POSITION);
+
+/** @throws AeronError INVALID_ARGUMENT. A negative result of `offer` is no position, and would count as recorded. */
+export function checkPositionWait(recordingId: number, position: number, options: PositionWaitOptions): void {
+  checkArgument('recordingId', recordingId, Expect.safeInteger);
+  checkArgument('position', position, POSITION);
+  checkOptions('options', options, POSITION_WAIT_OPTIONS);
 }
 
 interface Entry {
@@ -74,12 +100,6 @@ export class OwnPublications {
     open: () => Promise<AddedPublication>,
   ): Promise<RecordedPublication<ExclusivePublication | ResumingPublication>> {
     const maxUnconfirmedBytes = bytesOf('maxUnconfirmedBytes', given) ?? DEFAULT_MAX_UNCONFIRMED_BYTES;
-    if (!(Number.isSafeInteger(maxUnconfirmedBytes) && maxUnconfirmedBytes > 0)) {
-      throw new AeronError(
-        'INVALID_ARGUMENT',
-        `expected a positive integer: maxUnconfirmedBytes=${maxUnconfirmedBytes}`,
-      );
-    }
     const added = await open();
     const { publication, recording } = added;
     const { recordingId } = recording;
@@ -147,12 +167,16 @@ export class OwnPublications {
   async #checked(stage: Stage, recordingId: number, position: number, options: PositionWaitOptions): Promise<number> {
     const last = this.#last.get(recordingId);
     const { publication = last?.publication } = options;
-    const confirmed = await this.#waits.wait(stage, recordingId, position, options);
+    const confirmed = await this.#waits.wait(stage, recordingId, position, waitOptionsOf(options));
     const reported = typeof confirmed === 'number' ? undefined : confirmed.sessionId;
     if (publication !== undefined && reported !== undefined) {
       this.#checkIsLast(recordingId, publication, reported);
     } else if (publication !== undefined && !this.#isUninterrupted(recordingId, publication)) {
-      this.#checkIsLast(recordingId, publication, (await this.#client.listRecording(recordingId, options))?.sessionId);
+      this.#checkIsLast(
+        recordingId,
+        publication,
+        (await this.#client.listRecording(recordingId, waitOptionsOf(options)))?.sessionId,
+      );
     }
     const confirmedPosition = typeof confirmed === 'number' ? confirmed : confirmed.position;
     if (last !== undefined && last.publication === publication) {

@@ -4,7 +4,7 @@
 import type { ExclusivePublication } from '@aeron/client';
 import { NULL_VALUE } from '@aeron/client/low-level';
 import { ChannelUri, composeVersion } from '@aeron/codecs/internal';
-import { AeronError, NS_PER_MS } from '@aeron/core/internal';
+import { AeronError, NS_PER_MS, waitOptionsOf } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
@@ -79,7 +79,7 @@ export async function addRecordedPublication(
     const ended = new Promise<RecordingEnd>((resolve) => {
       onEnd = resolve;
     });
-    const recording = await startRecording(client, target, { ...options, autoStop: true }, onEnd);
+    const recording = await startRecording(client, target, { ...waitOptionsOf(options), autoStop: true }, onEnd);
     return { publication, recording, ended };
   } catch (error) {
     publication.close();

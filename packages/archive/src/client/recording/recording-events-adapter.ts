@@ -9,6 +9,7 @@ import type {
   RecordingStartedFields,
   RecordingStoppedFields,
 } from '@aeron/codecs/internal-archive';
+import { checkArgument, checkListener, Expect } from '@aeron/core/internal';
 import { ControlStream } from '../control/archive-proxy.ts';
 
 /**
@@ -29,6 +30,8 @@ export interface RecordingEventsListener {
 export class RecordingEventsAdapter extends ControlStream {
   /** @param subscription a subscription to the archive's `recordingEventsChannel` and `recordingEventsStreamId`. */
   constructor(listener: RecordingEventsListener, subscription: Subscription, fragmentLimit?: number) {
+    checkArgument('listener', listener, Expect.record);
+    checkListener(listener, { onStart: Expect.function, onProgress: Expect.function, onStop: Expect.function });
     super(
       subscription,
       {

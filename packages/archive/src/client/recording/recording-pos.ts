@@ -7,7 +7,15 @@
 import { CounterState, type CountersReader, NULL_COUNTER_ID, NULL_VALUE } from '@aeron/client/low-level';
 import { ARCHIVE_COUNTERS, type RecordingCounterKey, readRecordingCounterKey } from '@aeron/codecs/internal';
 import { COUNTER_KEY_OFFSET, counterMetadataOffset } from '@aeron/core';
-import { COUNTER_METADATA_LENGTH, COUNTER_TYPE_ID_OFFSET, readCounter, readCounters } from '@aeron/core/internal';
+import {
+  COUNTER_METADATA_LENGTH,
+  COUNTER_TYPE_ID_OFFSET,
+  checkArgument,
+  Expect,
+  ExpectObject,
+  readCounter,
+  readCounters,
+} from '@aeron/core/internal';
 
 /** Pass it as the archive id to find a recording of any archive. */
 const ANY_ARCHIVE = BigInt(NULL_VALUE);
@@ -25,6 +33,7 @@ export const RecordingPos = Object.freeze({
 
   /** @returns the id of the counter, or NULL_COUNTER_ID if the recording is not active. */
   findCounterIdByRecording(counters: CountersReader, recordingId: number, archiveId: bigint = ANY_ARCHIVE): number {
+    checkArgument('recordingId', recordingId, Expect.safeInteger);
     return (
       findActiveRecording(counters, (key) => key.recordingId === recordingId, archiveId)?.counterId ?? NULL_COUNTER_ID
     );
@@ -32,6 +41,7 @@ export const RecordingPos = Object.freeze({
 
   /** Finds the recording of a publication by its session id. @returns as `findCounterIdByRecording`. */
   findCounterIdBySession(counters: CountersReader, sessionId: number, archiveId: bigint = ANY_ARCHIVE): number {
+    checkArgument('sessionId', sessionId, Expect.int32);
     return findActiveRecording(counters, (key) => key.sessionId === sessionId, archiveId)?.counterId ?? NULL_COUNTER_ID;
   },
 
@@ -47,6 +57,8 @@ export const RecordingPos = Object.freeze({
 
   /** Whether the counter still shows this recording. */
   isActive(counters: CountersReader, counterId: number, recordingId: number): boolean {
+    checkCounter(counters, counterId);
+    checkArgument('recordingId', recordingId, Expect.safeInteger);
     // This function is called in duty cycles, so it reads only the recording id at the start of the key. If the counter
     // is freed meanwhile, its key reads as recording 0. So the counter's state is checked again after the id is read.
     const offset = counterMetadataOffset(counterId) + COUNTER_KEY_OFFSET;
@@ -64,6 +76,8 @@ export function findActiveRecording(
   matches: (key: RecordingCounterKey) => boolean,
   archiveId: bigint = ANY_ARCHIVE,
 ): { readonly counterId: number; readonly recordingId: number; readonly position: number } | undefined {
+  checkArgument('counters', counters, ExpectObject.countersReader);
+  checkArgument('archiveId', archiveId, Expect.bigint64);
   return readCounters(counters, ARCHIVE_COUNTERS.RECORDING_POSITION.typeId, (counterId) => {
     const key = readRecordingCounterKey(counters.getCounterKey(counterId));
     return key !== undefined && matches(key) && (archiveId === ANY_ARCHIVE || key.archiveId === archiveId)
@@ -72,7 +86,13 @@ export function findActiveRecording(
   })[0];
 }
 
+function checkCounter(counters: CountersReader, counterId: number): void {
+  checkArgument('counters', counters, ExpectObject.countersReader);
+  checkArgument('counterId', counterId, Expect.int32);
+}
+
 function readKey(counters: CountersReader, counterId: number): RecordingCounterKey | undefined {
+  checkCounter(counters, counterId);
   return readCounter(counters, counterId, (id) =>
     isRecordingCounter(counters, id) ? readRecordingCounterKey(counters.getCounterKey(id)) : undefined,
   );

@@ -12,6 +12,7 @@ import {
   ADMIN_ACTION,
   BACK_PRESSURED,
   CLOSED,
+  checkMessageAndRange,
   delay,
   type ExclusivePublication,
   type MessageBytes,
@@ -139,7 +140,8 @@ export class ResumingPublication {
    */
   offer(message: MessageBytes | MessageParts): number;
   offer(message: MessageRange, offset: number, length: number): number;
-  offer(message: MessageBytes | MessageParts, offset = 0, length?: number): number {
+  offer(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
+    checkMessageAndRange(message, offset, length);
     if (this.#isClosed || !this.#isRecorded) {
       return this.#isClosed ? CLOSED : NOT_CONNECTED;
     }
@@ -147,14 +149,14 @@ export class ResumingPublication {
       return BACK_PRESSURED;
     }
     if (message instanceof AtomicBuffer) {
-      return this.#offerRange(message, offset, length ?? message.capacity);
+      return this.#offerRange(message, offset ?? 0, length ?? message.capacity);
     }
-    if (typeof message === 'string') {
+    if (typeof message === 'string' && offset === undefined) {
       const textLength = this.#text.encode(message);
       return this.#offerRange(this.#text.buffer, 0, textLength);
     }
     const bytes = message instanceof Uint8Array ? message : Buffer.concat([message].flat().map(bytesOf));
-    return this.#offerRange(bytes, offset, length ?? bytes.length);
+    return this.#offerRange(bytes, offset ?? 0, length ?? bytes.length);
   }
 
   /**
@@ -162,7 +164,7 @@ export class ResumingPublication {
    *
    * @throws AeronError NOT_RECORDED if the recording can't be continued.
    */
-  offerAsync(message: MessageBytes | MessageParts, options: WaitOptions = {}): Promise<number> {
+  offerAsync(message: MessageBytes | MessageParts, options?: WaitOptions): Promise<number> {
     return this.#publication.turns.pass(this.#offers.offer(message, options));
   }
 

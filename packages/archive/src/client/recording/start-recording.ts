@@ -3,7 +3,15 @@
 
 import { ChannelUri } from '@aeron/codecs/internal';
 import { SourceLocation } from '@aeron/codecs/internal-archive';
-import { AeronError, millisecondsOf, NS_PER_MS } from '@aeron/core/internal';
+import {
+  AeronError,
+  checkArgument,
+  Expect,
+  millisecondsOf,
+  NS_PER_MS,
+  type OptionKinds,
+  WAIT_OPTIONS,
+} from '@aeron/core/internal';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveRequest } from '../control/archive-request.ts';
@@ -115,9 +123,9 @@ export async function startRecording(
 function requestRecording(
   client: ArchiveAccess,
   { recordingId, channel, streamId, sourceLocation }: RecordTarget & { readonly sourceLocation: SourceLocationName },
-  options: Parameters<ArchiveAccess['request']>[2] & RecordOptions,
+  { autoStop, ...options }: Parameters<ArchiveAccess['request']>[2] & RecordOptions,
 ): Promise<ArchiveRequest> {
-  const fields = recordFields(channel, streamId, sourceLocation, options);
+  const fields = recordFields(channel, streamId, sourceLocation, { autoStop });
   return recordingId === undefined
     ? client.request('StartRecordingRequest2', fields, options)
     : client.request('ExtendRecordingRequest2', { recordingId, ...fields }, options);
@@ -171,4 +179,13 @@ export function recordFields(
   { autoStop = false }: RecordOptions,
 ) {
   return { channel, streamId, sourceLocation: SourceLocation[sourceLocation], autoStop };
+}
+
+export const SOURCE_LOCATION = Expect.oneOf('LOCAL', 'REMOTE');
+export const RECORD_OPTIONS: OptionKinds<RecordOptions> = { ...WAIT_OPTIONS, autoStop: Expect.boolean };
+
+/** For a call that does something else before the request, whose layout would check these. */
+export function checkStream(channel: string, streamId: number): void {
+  checkArgument('channel', channel, Expect.ascii);
+  checkArgument('streamId', streamId, Expect.int32);
 }

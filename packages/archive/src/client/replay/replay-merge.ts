@@ -9,12 +9,22 @@
  * ```
  */
 import type { FragmentHandler, Image, Subscription } from '@aeron/client';
+import { checkPoll } from '@aeron/client/internal';
 import { ChannelUri, connectionAdvice } from '@aeron/codecs/internal';
-import { AeronError, NS_PER_MS, StateMachine, type Transitions } from '@aeron/core/internal';
+import {
+  AeronError,
+  checkOptions,
+  Expect,
+  ExpectObject,
+  NS_PER_MS,
+  type OptionKinds,
+  StateMachine,
+  type Transitions,
+} from '@aeron/core/internal';
 import type { ArchiveRequest } from '../control/archive-request.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 import { RecordedPosition } from '../control/recorded-position.ts';
-import { FROM_START, replayFields } from '../control/replay-params.ts';
+import { FROM_START, OPTIONAL_POSITION, replayFields } from '../control/replay-params.ts';
 import { stopReplay } from './replay.ts';
 
 const DEFAULT_PROGRESS_TIMEOUT_MS = 5000;
@@ -49,6 +59,18 @@ export interface ReplayMergeOptions {
   readonly mergeProgressTimeoutMs?: number | undefined;
 }
 
+const MERGE_OPTIONS: OptionKinds<ReplayMergeOptions> = {
+  subscription: Expect.required(ExpectObject.subscription),
+  session: Expect.required(Expect.object('an ArchiveSession', 'request', 'poll')),
+  replayChannel: Expect.required(Expect.ascii),
+  replayDestination: Expect.required(Expect.ascii),
+  liveDestination: Expect.required(Expect.ascii),
+  recordingId: Expect.required(Expect.natural),
+  startPosition: Expect.required(OPTIONAL_POSITION),
+  fileIoMaxLength: Expect.int32,
+  mergeProgressTimeoutMs: Expect.number(0, Number.POSITIVE_INFINITY),
+};
+
 /**
  * Replays a recording until it catches up with the live stream, and then continues with the live stream.
  *
@@ -79,6 +101,7 @@ export class ReplayMerge {
 
   /** @throws AeronError INVALID_ARGUMENT for IPC, or if `control-mode=manual` or the `session-id` is missing. */
   constructor(options: ReplayMergeOptions) {
+    checkOptions('options', options, MERGE_OPTIONS);
     checkChannels(options);
     const { recordingId, session, mergeProgressTimeoutMs = DEFAULT_PROGRESS_TIMEOUT_MS } = options;
     this.#options = options;
@@ -126,6 +149,7 @@ export class ReplayMerge {
    * @throws as `doWork`.
    */
   poll(handler: FragmentHandler, fragmentLimit: number): number {
+    checkPoll(handler, 'fragmentLimit', fragmentLimit);
     this.doWork();
     return this.#image?.poll(handler, fragmentLimit) ?? 0;
   }

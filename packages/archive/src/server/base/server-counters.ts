@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Counters with the state of the whole archive. They belong to its Aeron client, and are freed when that closes. */
 import type { Aeron, Counter } from '@aeron/client';
-import { addLimitCounters, type LimitCounters } from '@aeron/client/internal';
+import { addDescribedCounter, addLimitCounters, type LimitCounters } from '@aeron/client/internal';
 import { ARCHIVE_COUNTERS, type ArchiveCounterName, histogramLabels } from '@aeron/codecs/internal';
 import type { CountersReader } from '@aeron/core';
 import { AtomicCounter, assert, COMMIT, DutyCycleTracker, formatDurationNs, VERSION } from '@aeron/core/internal';
@@ -40,7 +40,7 @@ export async function addServerCounters(
   archiveId: bigint,
   config: ArchiveConfig,
 ): Promise<ServerCounters> {
-  const add = (details: ArchiveCounterDetails): Promise<Counter> => aeron.addCounter(details.typeId, details);
+  const add = (details: ArchiveCounterDetails): Promise<Counter> => addDescribedCounter(aeron, details);
   const plain = (name: ArchiveCounterName): Promise<Counter> => add(archiveCounter(name, archiveId));
   const cycles = async (agent: ArchiveThread): Promise<CycleCounterIds> => {
     const [max, exceeded, heartbeat] = await Promise.all(cycleCounters(agent, archiveId, config).map(add));

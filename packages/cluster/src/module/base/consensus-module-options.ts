@@ -13,9 +13,14 @@ import { ConfigurationError, type ErrorHandler, type ServerDependencies } from '
 import {
   ComponentLogger,
   createConfigured,
+  Expect,
+  ExpectObject,
   ignoredSettingNotices,
   nodePlatform,
+  type OptionKinds,
   type Platform,
+  SERVER_DEPENDENCIES,
+  splitOptions,
   standardLogger,
   type ThreadUse,
 } from '@aeron/core/internal';
@@ -49,6 +54,16 @@ export interface ConsensusModuleDependencies extends ServerDependencies {
   /** Decides which other versions of the application are accepted. Replaces the setting `appVersionValidatorModule`. */
   readonly appVersionValidator?: AppVersionValidator;
 }
+
+const DEPENDENCIES: OptionKinds<ConsensusModuleDependencies> = {
+  ...SERVER_DEPENDENCIES,
+  callingThread: Expect.oneOf('guest', 'owner', 'invoked'),
+  authenticator: ExpectObject.authenticator,
+  authorisationService: ExpectObject.authorisationService,
+  clusterClock: Expect.object('a cluster clock', 'time'),
+  extension: Expect.object('an extension'),
+  appVersionValidator: Expect.function,
+};
 
 /** All options of a consensus module. */
 export type ConsensusModuleOptions = ConsensusModuleSettingsOptions & ConsensusModuleDependencies;
@@ -88,8 +103,8 @@ const AUTHORISATION_SERVICES: ReadonlyMap<string, AuthorisationService> = new Ma
 
 /** @throws ConfigurationError, which names all invalid settings. */
 export async function planConsensusModule(options: ConsensusModuleOptions): Promise<ConsensusModulePlan> {
+  const { settings } = splitOptions(options, consensusModuleSettings, DEPENDENCIES);
   const {
-    errorHandler,
     logger: target = standardLogger({ logLevel: 'info' }),
     callingThread = 'guest',
     authenticator,
@@ -101,7 +116,6 @@ export async function planConsensusModule(options: ConsensusModuleOptions): Prom
     signal,
     platform = nodePlatform(),
     environment = platform.host.environment,
-    ...settings
   } = options;
   const config = resolveConsensusModuleConfig({ options: settings, environment, properties }, platform);
   const logger = new ComponentLogger('consensus', target, platform.clock);

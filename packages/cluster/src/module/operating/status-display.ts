@@ -236,7 +236,7 @@ export class StatusDisplay {
       this.#snapshotStartNs = nowNs;
     } else if (effect.from === 'SNAPSHOT') {
       const durationNs = nowNs - this.#snapshotStartNs;
-      counters.maxSnapshotDuration.proposeMax(durationNs);
+      counters.maxSnapshotDuration.proposeMax(Math.round(durationNs));
       if (durationNs > config.cycleThresholdNs && effect.to === 'ACTIVE' && this.#view.electionState === 'CLOSED') {
         pauses.report(durationNs, 'the log waited until the services had reached a snapshot and copied their state');
       }

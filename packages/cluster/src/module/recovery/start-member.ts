@@ -428,7 +428,7 @@ function* addRecoveryCounter(dependencies: ModuleDependencies, plan: RecoveryPla
     snapshotRecordingIds: snapshots?.serviceRecordingIds ?? [],
     serviceCount: config.serviceCount,
   });
-  const id = aeron.asyncAddCounter(details.typeId, details);
+  const id = aeron.asyncAddCounter(details.typeId, { label: details.label, key: details.key });
   return yield* until('ADD_RECOVERY_COUNTER', () => aeron.getCounter(id));
 }
 

@@ -4,7 +4,7 @@ import { defaultPrincipal } from '@aeron/client/internal';
 import { ALLOW_ALL_AUTHENTICATOR } from '@aeron/client/low-level';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 import { AeronError } from '@aeron/core';
-import { SCHEMA_ID_OFFSET } from '@aeron/core/internal';
+import { checkArgument, Expect, SCHEMA_ID_OFFSET } from '@aeron/core/internal';
 import { sessionOwner } from '../../state/session-owner.ts';
 import type { ConsensusModuleControl } from '../base/consensus-module-extension.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
@@ -28,10 +28,12 @@ export function extensionControl(
       return view.isAppending && publisher.appendBytes(message) !== undefined;
     },
     send: (clusterSessionId, message) => {
+      checkSessionId(clusterSessionId);
       checkSchema(message);
       return clients.sendBytes(clusterSessionId, message);
     },
     principalOf: (id) => {
+      checkSessionId(id);
       const session = sessions.isOpen(id) ? sessions.get(id) : undefined;
       if (session === undefined || session.encodedPrincipal !== undefined) {
         return session?.encodedPrincipal;
@@ -41,7 +43,10 @@ export function extensionControl(
       const owner = dependencies.authenticator === ALLOW_ALL_AUTHENTICATOR ? sessionOwner(session) : undefined;
       return owner === undefined ? new Uint8Array(0) : defaultPrincipal(owner);
     },
-    closeSession: (id) => void sessions.close(id, 'SERVICE_ACTION'),
+    closeSession: (id) => {
+      checkSessionId(id);
+      sessions.close(id, 'SERVICE_ACTION');
+    },
   };
 }
 
@@ -50,6 +55,7 @@ export function extensionControl(
  * other message for a message of the cluster's protocol.
  */
 function checkSchema(message: Uint8Array): void {
+  checkArgument('message', message, Expect.bytes);
   const schemaId = (message[SCHEMA_ID_OFFSET] ?? 0) | ((message[SCHEMA_ID_OFFSET + 1] ?? 0) << 8);
   if (message.length < CLUSTER_SCHEMA.header.length || schemaId === CLUSTER_SCHEMA.id) {
     throw new AeronError(
@@ -57,4 +63,8 @@ function checkSchema(message: Uint8Array): void {
       `a message of an extension must begin with an SBE header of its own schema: schemaId=${schemaId} length=${message.length}`,
     );
   }
+}
+
+function checkSessionId(clusterSessionId: number): void {
+  checkArgument('clusterSessionId', clusterSessionId, Expect.safeInteger);
 }

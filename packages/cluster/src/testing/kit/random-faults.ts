@@ -2,8 +2,7 @@
 /** The default script of a simulation: clients send messages, and faults come and go at random. */
 
 import type { MessageBytes } from '@aeron/client';
-import { ConfigurationError } from '@aeron/core';
-import { type Duration, millisecondsOf } from '@aeron/core/internal';
+import { checkOptions, type Duration, Expect, millisecondsOf, type OptionKinds } from '@aeron/core/internal';
 import type { SeededRandom } from '@aeron/core/internal-testing';
 import type { ClusterClient } from '../../client/cluster-client.ts';
 import type { SimulatedNode } from './simulated-node.ts';
@@ -72,22 +71,27 @@ export const FAULTS: Readonly<Record<FaultName, (cluster: FaultedCluster, victim
 };
 
 /** Longer than the heartbeat timeout of a simulated cluster, so that some faults cause elections and some don't. */
+export const FAULT_NAME = Expect.oneOf(...Object.keys(FAULTS));
+export const FAULT_OPTIONS: OptionKinds<FaultOptions> = {
+  message: Expect.function,
+  clients: Expect.natural,
+  durationMs: Expect.duration,
+  faults: Expect.listOf(FAULT_NAME),
+};
+
 const MAX_FAULT_MS = 3500;
 const MAX_CALM_MS = 2500;
 const MAX_SEND_PAUSE_MS = 100;
 const LAST_LOAD_MS = 500;
 
 export async function runFaults(cluster: FaultedCluster, options: FaultOptions): Promise<void> {
+  checkOptions('options', options, FAULT_OPTIONS);
   const {
     message,
     clients: clientCount = 2,
     durationMs = 15_000,
     faults = Object.keys(FAULTS) as FaultName[],
   } = options;
-  const unknown = faults.find((name) => !Object.hasOwn(FAULTS, name));
-  if (unknown !== undefined) {
-    throw new ConfigurationError(`unknown fault: fault=${unknown} known=${Object.keys(FAULTS).join()}`);
-  }
   const clients = await Promise.all(Array.from({ length: clientCount }, () => cluster.connect()));
   let isOver = false;
   const disturb = async (): Promise<void> => {

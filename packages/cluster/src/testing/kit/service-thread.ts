@@ -2,7 +2,7 @@
 /**
  * Simulates the time that the code of a service takes. Unless that code calls `simulateWork`, it takes no virtual time.
  */
-import { AeronError, type Clock, NS_PER_MS } from '@aeron/core/internal';
+import { type Clock, checkArgument, Expect, NS_PER_MS } from '@aeron/core/internal';
 
 let running: ServiceThread | undefined;
 
@@ -11,9 +11,7 @@ let running: ServiceThread | undefined;
  * to test how a service behaves under overload. Outside of a simulated service it has no effect.
  */
 export function simulateWork(durationMs: number): void {
-  if (!(durationMs >= 0 && Number.isFinite(durationMs))) {
-    throw new AeronError('INVALID_ARGUMENT', `expected a duration of 0 or more: durationMs=${durationMs}`);
-  }
+  checkArgument('durationMs', durationMs, Expect.number(0, Number.MAX_SAFE_INTEGER));
   running?.spend(durationMs * NS_PER_MS);
 }
 

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `simulate` runs one simulation, and turns whatever goes wrong into an error that names the seed. */
 import { ConfigurationError } from '@aeron/core';
-import { millisecondsOf, toError } from '@aeron/core/internal';
+import { checkArgument, checkOptions, Expect, millisecondsOf, type OptionKinds, toError } from '@aeron/core/internal';
 import type { ClusteredService } from '../../service/clustered-service.ts';
 import type { FaultOptions } from './random-faults.ts';
+import { FAULT_OPTIONS } from './random-faults.ts';
 import { SimulatedCluster, type SimulationOptions } from './simulated-cluster.ts';
 import { Timeline } from './timeline.ts';
 
@@ -61,9 +62,10 @@ export function simulate<Service extends ClusteredService>(
 ): Promise<SimulationReport>;
 export async function simulate(
   options: SimulationOptions & FaultOptions,
-  script = (cluster: SimulatedCluster): Promise<unknown> => cluster.runFaults(options),
+  script = (cluster: SimulatedCluster): Promise<unknown> => cluster.runFaults(faultOptionsOf(options)),
 ): Promise<SimulationReport> {
   validate(options);
+  checkArgument('script', script, Expect.function);
   const { seed = 1 } = options;
   const timeLimitMs = millisecondsOf('timeLimitMs', options.timeLimitMs ?? DEFAULT_TIME_LIMIT_MS);
   const timeline = new Timeline(seed, millisecondsOf('stepMs', options.stepMs ?? 1), options.log, {
@@ -92,20 +94,35 @@ export async function simulate(
   }
 }
 
-function validate({ service, module, nodes = 1, seed = 1, stepMs = 1 }: SimulationOptions): void {
-  const factories = [service].flat();
-  if ((factories.length === 0 && module === undefined) || factories.some((create) => typeof create !== 'function')) {
-    throw new ConfigurationError(
-      'service must be a function that creates the service, because each node needs its own',
-    );
+const OPTIONS: OptionKinds<SimulationOptions & FaultOptions> = {
+  ...FAULT_OPTIONS,
+  service: Expect.required({
+    ...Expect.either(Expect.function, Expect.listOf(Expect.function)),
+    expected: 'a function that creates the service, because each node needs its own',
+  }),
+  module: Expect.function,
+  nodes: Expect.integer(1, MAX_NODES),
+  seed: Expect.safeInteger,
+  properties: Expect.record,
+  allowsNodeFailures: Expect.boolean,
+  allowsServiceErrors: Expect.boolean,
+  checksDeterminism: Expect.boolean,
+  timeLimitMs: Expect.timeout,
+  stepMs: Expect.duration,
+  prepare: Expect.function,
+  log: Expect.function,
+  memory: Expect.object('a pool of memory'),
+  hasFixedOrder: Expect.boolean,
+};
+
+function validate(options: SimulationOptions & FaultOptions): void {
+  checkOptions('options', options, OPTIONS);
+  checkArgument('stepMs', millisecondsOf('stepMs', options.stepMs ?? 1), Expect.integer(1));
+  if ([options.service].flat().length === 0 && options.module === undefined) {
+    throw new ConfigurationError('a simulation needs a service, or a module with an extension');
   }
-  if (!Number.isInteger(nodes) || nodes < 1 || nodes > MAX_NODES) {
-    throw new ConfigurationError(`nodes must be from 1 to ${MAX_NODES}: nodes=${nodes}`);
-  }
-  if (!Number.isInteger(millisecondsOf('stepMs', stepMs)) || millisecondsOf('stepMs', stepMs) < 1) {
-    throw new ConfigurationError(`stepMs must be a whole number above 0: stepMs=${stepMs}`);
-  }
-  if (!Number.isSafeInteger(seed)) {
-    throw new ConfigurationError(`seed must be an integer: seed=${seed}`);
-  }
+}
+
+function faultOptionsOf(options: FaultOptions): FaultOptions {
+  return Object.fromEntries(Object.entries(options).filter(([name]) => name in FAULT_OPTIONS));
 }

@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The interface of a simulation for its script: nodes, network, clients and time. */
-import { AeronError, type Duration, millisecondsOf, NS_PER_MS } from '@aeron/core/internal';
+import {
+  AeronError,
+  checkArgument,
+  checkOptions,
+  type Duration,
+  Expect,
+  millisecondsOf,
+  NS_PER_MS,
+  rejecting,
+} from '@aeron/core/internal';
 import {
   type MemoryPool,
   type SeededRandom,
@@ -18,7 +27,7 @@ import { ControlToggle } from '../../module/base/control-toggle.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
 import { AppliedEntries } from './applied-entries.ts';
 import { PolledAgent } from './polled-agent.ts';
-import { FAULTS, type FaultName, type FaultOptions, runFaults } from './random-faults.ts';
+import { FAULT_NAME, FAULTS, type FaultName, type FaultOptions, runFaults } from './random-faults.ts';
 import { type NodeSetup, SimulatedNode } from './simulated-node.ts';
 import { type ModuleFactory, type ServiceFactory, SIMULATION_PROPERTIES } from './simulation-options.ts';
 import { reportText, type Timeline } from './timeline.ts';
@@ -74,6 +83,9 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
 }
 
 const CLIENT_HOST = 'clients';
+const NODE = Expect.object('a node of the cluster', 'host', 'disk');
+const NODE_OR_CLIENTS = Expect.either(NODE, Expect.oneOf(CLIENT_HOST));
+const DELAY_MS = Expect.number(0, Number.MAX_SAFE_INTEGER);
 const POLL_INTERVAL_MS = 100;
 const DEFAULT_WAIT_MS = 60_000;
 
@@ -125,7 +137,9 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
    * Adds a machine whose member joins the cluster when it is started. The member sends its join request to all other
    * nodes. They accept that request if they have `aeron.cluster.authorisation.service.supplier=ALLOW_ALL`.
    */
-  addNode({ standby = false }: { readonly standby?: boolean } = {}): SimulatedNode<Service> {
+  addNode(options: { readonly standby?: boolean } = {}): SimulatedNode<Service> {
+    checkOptions('options', options, { standby: Expect.boolean });
+    const { standby = false } = options;
     const id = this.#nodes.length;
     const join = this.#members.map(({ ingressEndpoint }) => ingressEndpoint).join();
     const node = new SimulatedNode(id, `node${id}`, this.#setup);
@@ -173,8 +187,11 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
    * It never rejects, because a fault that the simulation finds meanwhile ends the whole run.
    */
   advance(durationMs: Duration): Promise<void> {
-    const endMs = this.nowMs + millisecondsOf('durationMs', durationMs);
-    return this.#timeline.when(() => this.nowMs >= endMs);
+    return rejecting(() => {
+      checkArgument('durationMs', durationMs, Expect.duration);
+      const endMs = this.nowMs + millisecondsOf('durationMs', durationMs);
+      return this.#timeline.when(() => this.nowMs >= endMs);
+    });
   }
 
   /**
@@ -184,20 +201,30 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
    * @throws what `check` throws.
    */
   throughout(durationMs: Duration, check: () => void): Promise<void> {
-    const endMs = this.nowMs + millisecondsOf('durationMs', durationMs);
-    return this.#timeline.when(() => {
-      check();
-      return this.nowMs >= endMs;
+    return rejecting(() => {
+      checkArgument('durationMs', durationMs, Expect.duration);
+      checkArgument('check', check, Expect.function);
+      const endMs = this.nowMs + millisecondsOf('durationMs', durationMs);
+      return this.#timeline.when(() => {
+        check();
+        return this.nowMs >= endMs;
+      });
     });
   }
 
   /** Waits for a condition. @param limitMs virtual time; default one minute. @throws AeronError TIMEOUT. */
   until(condition: () => boolean, limitMs?: Duration): Promise<void> {
-    return this.#wait(String(condition), condition, millisecondsOf('limitMs', limitMs));
+    return rejecting(() => {
+      checkArgument('condition', condition, Expect.function);
+      checkArgument('limitMs', limitMs, Expect.optional(Expect.timeout));
+      return this.#wait(String(condition), condition, millisecondsOf('limitMs', limitMs));
+    });
   }
 
   /** As `until`, for a condition that has to ask the cluster. It is tested every 100 ms. @throws AeronError TIMEOUT. */
   async poll(condition: () => Promise<boolean>, limitMs: Duration = DEFAULT_WAIT_MS): Promise<void> {
+    checkArgument('condition', condition, Expect.function);
+    checkArgument('limitMs', limitMs, Expect.timeout);
     for (
       const endMs = this.nowMs + millisecondsOf('limitMs', limitMs);
       !(await condition());
@@ -237,6 +264,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
    * @throws as `ClusterClient.connect`.
    */
   async connect(options: ClusterConnectOptions = {}): Promise<ClusterClient> {
+    checkArgument('options', options, Expect.record);
     const common = {
       platform: this.world.platform(CLIENT_HOST, { minTimerMs: () => this.#timeline.tickMs }),
       properties: this.#setup.properties,
@@ -295,12 +323,17 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
 
   /** Drops all datagrams in one direction, until `heal`. */
   cut(from: SimulatedNode | 'clients', to: SimulatedNode | 'clients'): void {
+    checkArgument('from', from, NODE_OR_CLIENTS);
+    checkArgument('to', to, NODE_OR_CLIENTS);
     this.note(`the network is cut: from=${this.#hostOf(from).name} to=${this.#hostOf(to).name}`);
     this.#cut(this.#hostOf(from), this.#hostOf(to));
   }
 
   /** Separates these members from the others in both directions, until `heal`. Clients still reach all members. */
   partition(...group: readonly SimulatedNode[]): void {
+    for (const node of group) {
+      checkArgument('group', node, NODE);
+    }
     this.note(`the network is partitioned: group=${group.map(({ host }) => host.name).join()}`);
     const addressesOf = (nodes: readonly SimulatedNode[]): string[] => nodes.flatMap(({ host }) => host.addresses);
     this.world.network.partition(addressesOf(group), addressesOf(this.nodes.filter((node) => !group.includes(node))));
@@ -308,12 +341,14 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
 
   /** Loses, duplicates and reorders datagrams, each with this probability, until `heal`. */
   disturb(rate: number): void {
+    checkArgument('rate', rate, Expect.number(0, 1));
     this.note(`the network is disturbed: rate=${rate}`);
     this.world.network.setDefaultLink({ lossRate: rate, duplicateRate: rate, reorderRate: rate });
   }
 
   /** Drops the live log and the catch-up replays that this member sends, until `heal`. Its heartbeats pass. */
   breakLogPath(from: SimulatedNode): void {
+    checkArgument('from', from, NODE);
     this.note(`the log path is broken: from=${from.host.name}`);
     const logPorts = this.#members
       .flatMap(({ logEndpoint, catchupEndpoint }) => [logEndpoint, catchupEndpoint])
@@ -325,6 +360,8 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
 
   /** Drops the datagrams of more than `maxBytes` bytes that this member sends, until `heal`: an MTU black hole. */
   limitMtu(from: SimulatedNode, maxBytes: number): void {
+    checkArgument('from', from, NODE);
+    checkArgument('maxBytes', maxBytes, Expect.natural);
     this.note(`long datagrams are lost: from=${from.host.name} maxBytes=${maxBytes}`);
     this.world.network.filters.push(
       ({ sourceAddress, content }) => content.length > maxBytes && from.host.addresses.includes(sourceAddress),
@@ -333,11 +370,14 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
 
   /** Sets the one-way delay between all machines. `heal` keeps it. */
   delay(delayMs: number): void {
+    checkArgument('delayMs', delayMs, DELAY_MS);
     this.world.network.setDefaultLink({ delayNs: delayMs * NS_PER_MS });
   }
 
   /** Sets the one-way delay between this member and all other machines, until `heal`. */
   distance(node: SimulatedNode, delayMs: number): void {
+    checkArgument('node', node, NODE);
+    checkArgument('delayMs', delayMs, DELAY_MS);
     this.note(`${node.host.name} is far away: delayMs=${delayMs}`);
     const others = [CLIENT_HOST, ...this.nodes.filter((other) => other !== node)] as const;
     for (const own of node.host.addresses) {
@@ -373,7 +413,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   /**
    * Injects random faults while clients send messages. Then it recovers, and compares the snapshots of all members.
    *
-   * @throws ConfigurationError for an unknown fault; AeronError TIMEOUT if the cluster does not recover.
+   * @throws AeronError INVALID_ARGUMENT for an unknown fault; TIMEOUT if the cluster does not recover.
    */
   runFaults(options: FaultOptions = {}): Promise<void> {
     return runFaults(this, options);
@@ -385,6 +425,8 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
    * @throws as `until`, because some faults wait.
    */
   async inject(fault: FaultName, victim: SimulatedNode): Promise<void> {
+    checkArgument('fault', fault, FAULT_NAME);
+    checkArgument('victim', victim, NODE);
     await FAULTS[fault](this, victim);
   }
 
@@ -393,6 +435,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
    * The members must still agree with each other.
    */
   permitLoss(isPermitted = true): void {
+    checkArgument('isPermitted', isPermitted, Expect.boolean);
     for (const { appliedEntries } of this.#setup.services) {
       appliedEntries.permitsLoss = isPermitted;
     }
@@ -408,6 +451,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
 
   /** Adds a line to the trace. */
   note(text: string): void {
+    checkArgument('text', text, Expect.text);
     this.#timeline.note(text);
   }
 

@@ -2,7 +2,14 @@
 /** A machine of a simulated cluster, and its faults. */
 import type { Aeron } from '@aeron/client';
 import type { ClusterCounterName } from '@aeron/codecs/internal';
-import { AeronError, type AtomicCounter, isAeronError } from '@aeron/core/internal';
+import {
+  AeronError,
+  type AtomicCounter,
+  checkArgument,
+  checkOptions,
+  Expect,
+  isAeronError,
+} from '@aeron/core/internal';
 import { changesDisk, type SimulatedHost } from '@aeron/core/internal-testing';
 import { addressOf, type ClusterMember, parseClusterMembers } from '../../config/cluster-members.ts';
 import { ELECTION_STATES, ROLES } from '../../consensus/states.ts';
@@ -17,6 +24,7 @@ import { reportText, type Timeline } from './timeline.ts';
 /** Whether only the process ends, or the machine loses power. */
 export type CrashKind = 'kill' | 'power';
 
+const CRASH_KIND = Expect.oneOf('kill', 'power');
 const electionStateName = enumNames(ELECTION_STATES);
 
 /** The setup that all nodes of a cluster share. */
@@ -165,6 +173,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
    * `lost`, all of them are lost.
    */
   losePower(unsynced: 'random' | 'lost' = 'random'): void {
+    checkArgument('unsynced', unsynced, Expect.oneOf('random', 'lost'));
     this.#note('loses power');
     this.host.losePower(unsynced);
   }
@@ -174,6 +183,9 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
    * and the count continues across restarts.
    */
   crashAtDiskCall(n: number, kind: CrashKind = 'power', pathIncludes = DATA_DIRECTORY): void {
+    checkArgument('n', n, Expect.integer(1));
+    checkArgument('kind', kind, CRASH_KIND);
+    checkArgument('pathIncludes', pathIncludes, Expect.text);
     const { disk } = this.host;
     let count = 0;
     disk.faults.onCall = (operation, path) => {
@@ -194,9 +206,8 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
    * node at the n-th change of the election state from now on.
    */
   crashOnElectionState(when: string | number, kind: CrashKind = 'power'): void {
-    if (typeof when === 'string' && !Object.hasOwn(ELECTION_STATES, when)) {
-      throw new RangeError(`unknown election state: state=${when} known=${Object.keys(ELECTION_STATES).join()}`);
-    }
+    checkArgument('when', when, Expect.either(Expect.integer(1), Expect.oneOf(...Object.keys(ELECTION_STATES))));
+    checkArgument('kind', kind, CRASH_KIND);
     const crash = { state: this.electionState, changeCount: 0 };
     this.#electionCrash = crash;
     void this.#setup.timeline.when(() => {
@@ -233,6 +244,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
 
   /** Leaves only this many bytes free on the disk, until `freeDisk`. */
   fillDisk(freeBytes = 0): void {
+    checkArgument('freeBytes', freeBytes, Expect.natural);
     this.#note(`has a full disk: freeBytes=${freeBytes}`);
     const volume = this.host.disk.volumeOf(DATA_DIRECTORY);
     volume.capacity = volume.used + freeBytes;
@@ -245,6 +257,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
 
   /** Stalls one part until `resume`; by default all, as a long garbage collection does. */
   pause(part?: 'driver' | 'archive' | 'module' | 'service'): void {
+    checkArgument('part', part, Expect.optional(Expect.oneOf('driver', 'archive', 'module', 'service')));
     this.#note(`is paused: part=${part ?? 'all'}`);
     for (const each of part === undefined ? (['driver', 'archive', 'module', 'service'] as const) : [part]) {
       this.#process?.paused.add(each);
@@ -256,6 +269,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
    * `resume`, also across restarts.
    */
   limitCpu(share: number): void {
+    checkArgument('share', share, Expect.number(0, 1));
     this.#note(`has a slow CPU: share=${share}`);
     this.#cpuShare = share;
   }
@@ -271,6 +285,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
 
   /** Sets the wall clock of the machine forwards or backwards. */
   stepClock(offsetMs: number): void {
+    checkArgument('offsetMs', offsetMs, Expect.number(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER));
     this.#note(`steps its clock: offsetMs=${offsetMs}`);
     this.host.setClockBy(offsetMs);
   }
@@ -345,21 +360,31 @@ export class NodeDisk {
 
   /** Reads a file. @throws Error ENOENT. */
   copy(path: string): FileCopy {
+    checkArgument('path', path, Expect.name);
     const file = this.#disk.file('read', path);
     return { path, data: file.readData(), length: file.length };
   }
 
   /** Replaces a file by a copy. */
-  restore({ path, data, length }: FileCopy): void {
+  restore(copy: FileCopy): void {
+    checkOptions('copy', copy, {
+      path: Expect.required(Expect.name),
+      data: Expect.required(Expect.bytes),
+      length: Expect.required(Expect.natural),
+    });
+    const { path, data, length } = copy;
     this.#note(`gets another copy of a file: path=${path}`);
     this.#disk.plantFile(path, data, length);
   }
 
   /** Inverts one bit, from 0 to 7, of the byte at the offset. @throws RangeError if the file has no such bit. */
   flip(path: string, offset: number, bit = 0): void {
+    checkArgument('path', path, Expect.name);
+    checkArgument('offset', offset, Expect.natural);
+    checkArgument('bit', bit, Expect.integer(0, 7));
     const file = this.#disk.file('write', path);
     const where = `path=${path} offset=${offset} bit=${bit}`;
-    if (!(offset >= 0 && offset < file.length && bit >= 0 && bit < 8)) {
+    if (offset >= file.length) {
       throw new RangeError(`the file has no such bit: ${where} length=${file.length}`);
     }
     this.#note(`has a flipped bit: ${where}`);
@@ -368,6 +393,9 @@ export class NodeDisk {
 
   /** Puts other bytes into a file, as a lost or misdirected write does. The file grows if needed. */
   overwrite(path: string, offset: number, bytes: Uint8Array): void {
+    checkArgument('path', path, Expect.name);
+    checkArgument('offset', offset, Expect.natural);
+    checkArgument('bytes', bytes, Expect.bytes);
     this.#note(`has an overwritten block: path=${path} offset=${offset} length=${bytes.length}`);
     const { data, length } = this.copy(path);
     const changed = new Uint8Array(Math.max(data.length, offset + bytes.length));
@@ -381,18 +409,23 @@ export class NodeDisk {
    * rewritten.
    */
   spoil(path: string, offset: number): void {
+    checkArgument('path', path, Expect.name);
+    checkArgument('offset', offset, Expect.natural);
     this.#note(`has an unreadable sector: path=${path} offset=${offset}`);
     this.#disk.file('write', path).spoil(offset);
   }
 
   /** Shortens a file to this number of bytes. 0 empties it. */
   cut(path: string, length: number): void {
+    checkArgument('path', path, Expect.name);
+    checkArgument('length', length, Expect.natural);
     this.#note(`has a cut file: path=${path} length=${length}`);
     this.#disk.plantFile(path, this.copy(path).data.subarray(0, length), length);
   }
 
   /** Deletes a file. */
   delete(path: string): void {
+    checkArgument('path', path, Expect.name);
     this.#note(`loses a file: path=${path}`);
     this.#disk.loseFile(path);
   }
@@ -402,6 +435,8 @@ export class NodeDisk {
    * later sync stores it.
    */
   failSyncs(count = 1, pathIncludes = DATA_DIRECTORY): void {
+    checkArgument('count', count, Expect.limit(0));
+    checkArgument('pathIncludes', pathIncludes, Expect.text);
     this.#note(`has failing syncs: count=${count} path=${pathIncludes}`);
     this.#disk.faults.failNext({ operation: 'sync', pathIncludes, count }, 'EIO');
   }
@@ -411,6 +446,7 @@ export class NodeDisk {
    * the consensus module.
    */
   slowSyncs(durationMs: number): void {
+    checkArgument('durationMs', durationMs, Expect.number(0, Number.MAX_SAFE_INTEGER));
     this.#note(`has slow syncs: durationMs=${durationMs}`);
     this.#disk.faults.syncMs = durationMs;
   }

@@ -19,6 +19,7 @@ export * from './detach-segments-request.ts';
 export * from './durable-position-request.ts';
 export * from './extend-recording-request.ts';
 export * from './extend-recording-request2.ts';
+export * from './field-types.ts';
 export * from './file-chunk.ts';
 export * from './find-last-matching-recording-request.ts';
 export * from './keep-alive-request.ts';

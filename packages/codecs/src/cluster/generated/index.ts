@@ -42,6 +42,7 @@ export * from './deleted-files.ts';
 export * from './disk-query.ts';
 export * from './disk-report.ts';
 export * from './event-code.ts';
+export * from './field-types.ts';
 export * from './heartbeat-request.ts';
 export * from './heartbeat-response.ts';
 export * from './join-cluster.ts';

@@ -6,6 +6,7 @@ export * from './add-static-counter.ts';
 export * from './add-subscription.ts';
 export * from './correlated-command.ts';
 export * from './destination-command.ts';
+export * from './field-types.ts';
 export * from './get-next-available-session-id.ts';
 export * from './on-available-image.ts';
 export * from './on-client-timeout.ts';

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Checks the fields of a request against its layout. A flyweight writes whatever it gets, so `undefined` or `NaN` would
+ * become 0, which is a valid id.
+ */
+import { type ArgumentKind, checkArgument, Expect } from '@aeron/core/internal';
+
+/** The end of a stream with the longest terms. Positions are multiples of 32, so a number holds them beyond 2^53. */
+export const MAX_POSITION = 2 ** 61;
+
+const FIELD_KINDS = {
+  u8: Expect.integer(0, 0xff),
+  i32: Expect.int32,
+  i64: Expect.safeInteger,
+  position: Expect.integer(Number.MIN_SAFE_INTEGER, MAX_POSITION),
+  /** A field that takes a bigint too. */
+  wide64: Expect.int64,
+  boolean: Expect.boolean,
+  ascii: Expect.ascii,
+  bytes: Expect.bytes,
+} as const satisfies Record<string, ArgumentKind>;
+
+export type FieldType = keyof typeof FIELD_KINDS;
+
+/** The fields of one request. tools/codegen writes these tables from the layouts. */
+export type FieldTypes = Readonly<Record<string, FieldType>>;
+
+/**
+ * Checks each field of a request.
+ *
+ * @param ownNames the fields that the client fills in, and that are therefore left out.
+ * @throws AeronError INVALID_ARGUMENT.
+ */
+export function checkFields(types: FieldTypes, fields: object, ownNames: readonly string[] = []): void {
+  checkArgument('fields', fields, Expect.record);
+  for (const name in types) {
+    if (!ownNames.includes(name)) {
+      checkArgument(name, (fields as Record<string, unknown>)[name], FIELD_KINDS[types[name] as FieldType]);
+    }
+  }
+}
+
+/**
+ * Replaces each character that is not ASCII with `?`, as Java Aeron does. Use it only for a text that is read by
+ * people, or that a peer has sent.
+ */
+export function asciiOf(text: string): string {
+  return text.replace(/[\u0080-\uffff]/g, '?');
+}
