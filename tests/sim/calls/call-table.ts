@@ -105,7 +105,7 @@ const ARCHIVE_OPERATIONS: Record<string, unknown[]> = {
   ),
   stopReplay: [1n],
   listRecordingsForUri: [0, 1, 'ipc', 1],
-  listRecordingSubscriptions: [0, 1, 'ipc', 1, true],
+  listRecordingSubscriptions: [0, 1, 'ipc', 1],
   findLastMatchingRecording: [0, 'ipc', 1, 1],
   getPositionAtTime: [UNKNOWN_ID, new Date(0)],
   applyRetention: [{ maxAgeMs: 1e12 }],

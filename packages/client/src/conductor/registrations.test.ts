@@ -484,7 +484,7 @@ describe('an invalid argument', () => {
       ['channel=undefined', () => aeron.addPublication(noChannel, 1)],
       ['channel=undefined', () => aeron.addExclusivePublication(noChannel, 1)],
       ['channel=undefined', () => aeron.addSubscription(noChannel, 1)],
-      ['typeId=x', () => aeron.addCounter('x' as unknown as number, 'label')],
+      ['typeId="x"', () => aeron.addCounter('x' as unknown as number, 'label')],
       ['timeoutMs=NaN', () => aeron.addPublication(channel, 1, { timeoutMs: Number.NaN })],
       ['timeoutMs=-1', () => aeron.addSubscription(channel, 1, { timeoutMs: -1 })],
       ['streamId=1.5', async () => aeron.asyncAddPublication(channel, 1.5)],
