@@ -145,6 +145,16 @@ it.each([false, true])(
   },
 );
 
+it('an answer that waits only for its memory does not count as unread', () =>
+  simulate(
+    { service: echo, nodes: 1, properties: { 'aeron.cluster.service.egress.queue.bytes': '1m' } },
+    async (cluster) => {
+      const client = await cluster.connect({ egressChannel: 'aeron:udp?endpoint=clients:0|term-length=16m' });
+      await client.request('hello', () => true);
+      expect((await client.request('?', () => true)).data.length).toBe(LONG_ANSWER.length);
+    },
+  ));
+
 it('without any free memory, sessions still close, and a leader whose log is blocked says why', () =>
   simulate({ service: echo, nodes: 1, stepMs: 8, properties: LONG_TERMS, prepare: limitTo(96) }, async (cluster) => {
     const leader = await cluster.awaitLeader();

@@ -7,7 +7,7 @@ import { expectThat } from '../model/expect.ts';
 
 export const MIB = 2 ** 20;
 export const HOST = 'machine';
-const DIRECTORY = '/dev/shm/aeron';
+export const DIRECTORY = '/dev/shm/aeron';
 const PAGE_LENGTH = 4096;
 /** The byte at this offset of a page is never 0 once a message has covered it: it is payload, or a frame's type. */
 const PROBE_OFFSET = 6;

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A driver with little shared memory. `npm run sim -- --scenario memory` runs more seeds. */
+import { Aeron } from '@aeron/client';
+import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
+import { readCounters } from '@aeron/core/internal';
 import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { runSeed } from '../run-seed.ts';
-import { allowedBytesOf, LimitedDriver, type MemorySizes, MIB } from './limited-driver.ts';
+import { allowedBytesOf, DIRECTORY, HOST, LimitedDriver, type MemorySizes, MIB } from './limited-driver.ts';
 
 const SEED = Number(process.env.AERON_SIM_SEED ?? 1);
 const UDP = 'aeron:udp?endpoint=127.0.0.1:7000';
@@ -44,6 +47,22 @@ it.each([{ limitMiB: 80 }, { limitMiB: 81 }, { limitMiB: 4096 }, {}])(
     expect(driver.usedBytes()).toBeLessThan(32 * MIB);
   },
 );
+
+it("quiet images with long windows don't spend the quota of their peer, and a busy one gets its window", async () => {
+  const { driver, add } = await launch({ fileSystemMiB: 50 });
+  // Their least windows take 7 MiB of a quota of 19. If whole windows took the half for growth, none could grow.
+  const streams = add(40, `${UDP}|term-length=2m|rcv-wnd=1m|so-rcvbuf=1m`);
+  for (let step = 0; step < 250; step++) {
+    streams.at(-1)?.send(4096, 64);
+    driver.step();
+  }
+  const counters = driver.aeron.countersReader;
+  const received = readCounters(counters, DRIVER_COUNTERS.RECEIVER_POSITION.typeId, (id) =>
+    counters.getCounterValue(id),
+  );
+  expect(Math.max(...received)).toBeGreaterThan(0.95 * MIB);
+  expect(driver.errors).toEqual([]);
+});
 
 it('with ample memory, the longest message is taken wherever the publisher limit admits one', async () => {
   const { driver, repeat } = await launch({});
@@ -104,6 +123,25 @@ it.each([{ limitMiB: 64 }, { fileSystemMiB: 26 }])(
     }
   },
 );
+
+it('when the budget is exceeded, only publishers that do not ask for memory are stopped', async () => {
+  const { world, driver, repeat } = await launch({ fileSystemMiB: 64 });
+  const ours = driver.add(LONG_IPC);
+  // The driver takes a client without wake pipes for a Java or C client.
+  const options = { aeronDirectoryName: DIRECTORY, useConductorAgentInvoker: true };
+  const foreign = Aeron.connectNow({ ...options, platform: world.platform(HOST) });
+  driver.aeron.asyncAddSubscription('aeron:ipc', 99);
+  const id = foreign.asyncAddPublication(LONG_IPC, 99);
+  const poll = () => foreign.conductorAgentInvoker?.invoke();
+  const publication = driver.until('a publication', () => poll() !== undefined && foreign.getPublication(id));
+  const haveWindows = () => [ours.publication, publication].map(({ availableWindow }) => availableWindow > 0);
+  const volume = world.host(HOST).disk.volumeOf(DIRECTORY);
+  for (const moreMiB of [0, 50, -50]) {
+    volume.used += moreMiB * MIB;
+    repeat(2500, poll);
+    expect(haveWindows()).toEqual([true, moreMiB <= 0]);
+  }
+});
 
 it('in a shortage, neither the data for retransmits nor an untethered subscriber stops a stream', async () => {
   const { world, driver, repeat } = await launch({ limitMiB: 64 });

@@ -24,7 +24,7 @@ import { LossDetector } from '../strategies/loss-detector.ts';
 import { type GapRequests, WindowLossDetector } from '../strategies/window-loss-detector.ts';
 import { allOrNothing, type Keep } from './all-or-nothing.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
-import { ImageFlow } from './image-flow.ts';
+import { ImageFlow, MIN_IMAGE_WINDOW_LENGTH } from './image-flow.ts';
 import { createCongestionControl, feedbackDelay, hasMulticastSemantics, requestsAllGaps } from './image-strategies.ts';
 import { linkAt, newPosition } from './link-subscriptions.ts';
 import { imageLogParameters } from './log-parameters.ts';
@@ -32,9 +32,6 @@ import { type NewImageSpec, PublicationImage } from './publication-image.ts';
 import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
 import { resultOf, type Steps } from './steps.ts';
 import type { SubscriptionLink } from './subscription-link.ts';
-
-/** An image always has a window of this length, whatever other streams use. Two frames of the maximum length fit. */
-const MIN_WINDOW_LENGTH = 128 * 1024;
 
 /** @source aeron-driver/DriverConductor (CreatePublicationImageCommand) */
 export function* createImage(request: ImageSetup, dependencies: ConductorDependencies): Steps {
@@ -89,7 +86,7 @@ function* createIfWanted(
   const booking = budgets.admit(request.identity, 'image', {
     termLength,
     isSparse,
-    minWindowLength: Math.min(params.receiverWindowLength, MIN_WINDOW_LENGTH),
+    minWindowLength: Math.min(params.receiverWindowLength, MIN_IMAGE_WINDOW_LENGTH),
   });
   let freePlace: (() => void) | undefined;
   let image: PublicationImage | undefined;

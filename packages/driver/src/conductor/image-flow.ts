@@ -37,6 +37,10 @@ const MAX_SCAN_INTERVAL_NS = 200_000_000;
  * memory with padding and gaps, which cost it nothing to send.
  */
 const USED_PER_RECEIVED = 4;
+/** The image of a peer that has much memory already may book this many bytes for each one that it uses. */
+const BOOKED_PER_USED = 4;
+/** An image always has a window of this length, whatever other streams use. Two frames of the maximum length fit. */
+export const MIN_IMAGE_WINDOW_LENGTH = 128 * 1024;
 /**
  * How far the memory booking runs ahead of the highest position if the sender does not wait for this receiver, as
  * in a multicast group.
@@ -334,7 +338,13 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
       ? Math.max(maxWindowLength, Math.min(WIDE_LEAD_LENGTH, this.termLength / 2))
       : maxWindowLength;
     booking.onWritten(Math.min(this.highest.value, booking.end));
-    booking.extend(this.slowest + windowLength, this.highest.value + this.leadLength, maxWindowLength + paidLength);
+    // A peer with many quiet streams would spend its quota on their windows, so those grow only with their traffic.
+    const busyLength = booking.owner.isModest(maxWindowLength)
+      ? Number.POSITIVE_INFINITY
+      : BOOKED_PER_USED * booking.usedLength;
+    const neededLength = Math.min(windowLength, MIN_IMAGE_WINDOW_LENGTH + busyLength / 2);
+    const maxLength = Math.min(maxWindowLength + paidLength, busyLength);
+    booking.extend(this.slowest + neededLength, this.highest.value + this.leadLength, maxLength);
     if (booking.end !== this.bookedPosition.value) {
       this.bookedPosition.value = booking.end;
       state.bookedPosition = booking.end;

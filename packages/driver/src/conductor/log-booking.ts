@@ -38,6 +38,8 @@ export interface LogOwner {
   readonly isTrusted: boolean;
   /** Whether more was written for this owner than it may book. */
   isInDebt(): boolean;
+  /** Whether the owner would still have only a small part of its quota with `length` more bytes. */
+  isModest(length: number): boolean;
   /** Whether the owner's quota allows `length` more bytes. */
   mayBook(length: number, need: Need): boolean;
   /** No stream can move on without page tables, so a refusal stops it until the owner closes other streams. */
@@ -109,6 +111,10 @@ export class LogBooking {
 
   get bookedLength(): number {
     return this.#length + this.#otherLength + this.#pageTablesLength;
+  }
+
+  get usedLength(): number {
+    return this.#usedLength;
   }
 
   /** The bytes that the log may book without having shown that it needs them. */
@@ -230,7 +236,8 @@ export class LogBooking {
       const end = Math.max(this.end, usedEnd);
       this.#start = start;
       this.#canGiveBack = canGiveBack;
-      this.#usedLength = Math.min(usedEnd - start, this.#ringLength);
+      // Padding can move the start of an image beyond its used pages.
+      this.#usedLength = Math.min(Math.max(usedEnd - start, 0), this.#ringLength);
       this.#length = this.#lengthTo(end);
       this.#pageTablesLength = this.#pageTablesTo(end);
       this.#charge();

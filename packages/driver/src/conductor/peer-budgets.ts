@@ -31,7 +31,7 @@ const LONG_TERM_LENGTH = 128 * 1024 * 1024;
 const QUOTA_FRACTIONS: Readonly<Record<Need, number>> = { growth: 1 / 2, backlog: 1 / 2, message: 15 / 16 };
 /**
  * A peer within this fraction of its quota gets page tables even if others have booked the rest of the budget, because
- * its streams would otherwise stop through no fault of its own.
+ * its streams would otherwise stop through no fault of its own. Its images get their whole window before they need it.
  */
 const MODEST_FRACTION = 1 / 16;
 /** That ends when all peers together have this fraction of the budget, because an attacker may have many addresses. */
@@ -145,6 +145,7 @@ export class PeerBudgets {
     return {
       isTrusted: true,
       isInDebt: () => this.memoryBudget.isExceeded,
+      isModest: () => true,
       mayBook: () => true,
       mayAddPageTables: () => true,
       book: () => undefined,
@@ -161,13 +162,15 @@ export class PeerBudgets {
       isExempt || memory.heldBy(identity) + length <= memory.each * fraction;
     const mayBook = (length: number, need: Need): boolean => isWithin(length, QUOTA_FRACTIONS[need]);
     const isModest = (length: number): boolean =>
-      isWithin(length, MODEST_FRACTION) && memory.total + length <= this.memoryBudget.maxLength * MODEST_PEERS_FRACTION;
+      isWithin(length, MODEST_FRACTION) &&
+      (isExempt || memory.total + length <= this.memoryBudget.maxLength * MODEST_PEERS_FRACTION);
     return {
       isTrusted: isExempt,
       isInDebt: () => !isWithin(0, 1) || this.memoryBudget.isExceeded,
+      isModest,
       mayBook,
       mayAddPageTables: (length) =>
-        isExempt || isModest(length) || (isWithin(length, 1) && this.memoryBudget.fits(length, 'streamOfPeer')),
+        isModest(length) || (isWithin(length, 1) && this.memoryBudget.fits(length, 'streamOfPeer')),
       book: (length) => memory.take(identity, length),
       onShort: () => memory.count(),
       onLongWait: (length) => {

@@ -61,7 +61,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   readonly #maxWindowLength: number;
   readonly #packetEnd = new Int64Cell();
   readonly #highest = new Int64Cell();
-  /** The reserved position, as it was last read. */
+  /** The booked position, as it was last read. */
   readonly #bookedPosition = new Int64Cell();
   /** Version of the conductor's state that was processed last. */
   #conductorChange: number;
