@@ -203,6 +203,13 @@ describe('tokens', () => {
     expect((await open(await own.sign())).first).toMatchObject({ caller: 'user:shop' });
   });
 
+  it('whose header has many values are refused before it is parsed', async () => {
+    const { page } = await start({ peersFile });
+    const header = Buffer.from(JSON.stringify({ alg: 'EdDSA', more: Array(500).fill({ 1000: 0 }) }));
+    const { body } = await http(page, { token: shop.token.replace(/^[^.]+/, header.toString('base64url')) });
+    expect(body).toMatchObject({ code: 'UNAUTHENTICATED', message: expect.stringContaining('maxValues=32') });
+  });
+
   it('of a key of zeros, for which anybody can sign, open no session', async () => {
     const kid = Buffer.alloc(32).toString('base64');
     const { page } = await start({ peersFile: write('zeros', `client ${kid} retired\n`) });

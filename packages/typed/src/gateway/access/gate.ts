@@ -105,7 +105,8 @@ export class Gate {
    * has added. The network is only used for fair scheduling, and never for rights.
    */
   networkOf({ headers, socket }: IncomingMessage, line: Line): string {
-    const client = headers['x-forwarded-for']?.toString().split(',').at(-1)?.trim() ?? '';
+    const addresses = String(headers['x-forwarded-for'] ?? '');
+    const client = addresses.slice(addresses.lastIndexOf(',') + 1).trim();
     return isIP(client) !== 0 && this.#isProxy(socket.remoteAddress) ? networkOf(client) : line.network;
   }
 
@@ -131,6 +132,8 @@ export abstract class Visit implements Bearer, Holder {
   caller: string | undefined;
   protected readonly gate: Gate;
   readonly #line: Line;
+  /** A body in chunks can end with trailers, which may be as long as a head. */
+  readonly #trailerBytes: number;
 
   constructor(gate: Gate, line: Line, request: IncomingMessage) {
     this.gate = gate;
@@ -140,6 +143,7 @@ export abstract class Visit implements Bearer, Holder {
     line.requests.add(this);
     gate.visits.add(this);
     this.headBytes = headBytesOf(request);
+    this.#trailerBytes = 'transfer-encoding' in request.headers ? GATEWAY_LIMITS.headBytes : 0;
     gate.unauthenticated.onArrival(line);
     gate.unauthenticated.addRequest(this, request);
   }
@@ -163,7 +167,7 @@ export abstract class Visit implements Bearer, Holder {
       this.gate.sockets.use(this.#line);
       this.caller = pass.caller;
       this.gate.unauthenticated.remove(this);
-      this.hold(Math.max(0, this.headBytes - FREE_HEAD_BYTES));
+      this.hold(Math.max(0, this.headBytes - FREE_HEAD_BYTES) + this.#trailerBytes);
     }
     return pass;
   }

@@ -3,6 +3,8 @@
 import { type Format, newerVersion } from '@aeron/core/internal';
 import { CallError, type CallErrorCode, type PassingReason } from '@aeron/thin-client/internal';
 
+const MAX_TEXT_LENGTH = 1000;
+
 export type OnError = (error: Error) => void;
 
 export function refusal(code: CallErrorCode, text: string): CallError {
@@ -31,9 +33,12 @@ export function asCallError(thrown: unknown, onError: OnError): CallError {
   return new CallError('UNAVAILABLE', 'the gateway has failed. Its log has the cause', { outcome: 'unknown' });
 }
 
-/** The message without the code and the outcome, which travel in fields of their own. */
+/**
+ * The message without the code and the outcome, which travel in fields of their own. It is cut, because it may quote
+ * what a client has sent.
+ */
 export function textOf({ message }: CallError): string {
-  return message.replace(/: code=\S+ outcome=\S+$/, '');
+  return message.replace(/: code=\S+ outcome=\S+$/, '').slice(0, MAX_TEXT_LENGTH);
 }
 
 /** @returns undefined unless the client asks for a newer version than this release has. */

@@ -42,6 +42,8 @@ const CLOCK_TOLERANCE_S = 60;
  * at a time would be too slow for many clients behind one address.
  */
 const CHECKS_PER_NETWORK = 8;
+/** The header is parsed before anybody has signed for it, and each value takes far more memory than its text. */
+const MAX_HEADER_VALUES = 32;
 const MAX_CACHED_COUNT = 1024;
 /** The most tokens that wait for new keys. Anybody can send such a token, and leave. */
 const MAX_WAITING_COUNT = 256;
@@ -260,7 +262,7 @@ export class Tokens {
 
   async #verify(token: string): Promise<Pass> {
     try {
-      const { typ, kid } = decodeProtectedHeader(token);
+      const { typ, kid } = headerOf(token);
       refuseNewer(FORMATS.keyToken, versionOfText(FORMATS.keyToken, String(typ)));
       return await (typ === KEY_TOKEN_TYPE ? this.#verifyByKey(token, kid ?? '') : this.#verifyByProvider(token));
     } catch (error) {
@@ -314,6 +316,18 @@ export class Tokens {
   }
 }
 
+/** @throws if the header is malformed, or may have too many values. */
+function headerOf(token: string): ReturnType<typeof decodeProtectedHeader> {
+  const [encoded = ''] = token.split('.', 1);
+  const parts = Buffer.from(encoded, 'base64url')
+    .toString('latin1')
+    .split(/[,[{]/, MAX_HEADER_VALUES + 1);
+  if (parts.length > MAX_HEADER_VALUES) {
+    throw new RangeError(`its header has too many values: maxValues=${MAX_HEADER_VALUES}`);
+  }
+  return decodeProtectedHeader(token);
+}
+
 function onlyClusterOf(peers: readonly PeerEntry[]): string | undefined {
   const clusters = clustersOf(peers);
   if (clusters.length > 1) {
@@ -327,7 +341,7 @@ function onlyClusterOf(peers: readonly PeerEntry[]): string | undefined {
 function refuseNamedCluster(token: string | undefined): void {
   let audience: unknown;
   try {
-    const isOurs = token && token.length <= MAX_TOKEN_LENGTH && decodeProtectedHeader(token).typ === KEY_TOKEN_TYPE;
+    const isOurs = token && token.length <= MAX_TOKEN_LENGTH && headerOf(token).typ === KEY_TOKEN_TYPE;
     audience = isOurs ? decodeJwt(token).aud : undefined;
   } catch {
     return; // a text that is no token names no cluster

@@ -45,9 +45,10 @@ interface Network {
   readonly holders: Map<Holder, { readonly socket: Socket; readonly bytes: number }>;
 }
 
-/** The memory that the head of a request takes. */
+/** The memory that the head of a request takes. Node keeps a second copy of each name, in lower case. */
 export function headBytesOf({ url = '', rawHeaders }: IncomingMessage): number {
-  return rawHeaders.reduce((sum, text) => sum + STRING_OVERHEAD_BYTES + text.length, url.length);
+  const bytesOf = ({ length }: string, index: number) => STRING_OVERHEAD_BYTES + (index % 2 === 0 ? 2 : 1) * length;
+  return rawHeaders.reduce((sum, text, index) => sum + bytesOf(text, index), url.length);
 }
 
 export class Unauthenticated {

@@ -45,7 +45,7 @@ export const STATUSES: Readonly<Record<CallErrorCode, number>> = {
 export class RequestError extends CallError {
   readonly status: number;
 
-  constructor(status: 400 | 405 | 413 | 415 | 426 | 431, text: string) {
+  constructor(status: 400 | 405 | 413 | 414 | 415 | 426 | 431, text: string) {
     super('INVALID_INPUT', text, { outcome: 'not-applied' });
     this.status = status;
   }

@@ -116,6 +116,14 @@ export class Exchange extends Visit {
     });
   }
 
+  /**
+   * Discards what is left of the body. Otherwise its first chunks would stay in memory without a charge, for as long as
+   * the request waits.
+   */
+  dropBody(): void {
+    this.request.resume();
+  }
+
   answer(status: number, json: string): void {
     if (this.hasEnded) {
       return;
@@ -228,6 +236,9 @@ export class Exchange extends Visit {
     clearTimeout(this.#timer);
     this.#timer = this.#deadline();
     this.source?.close();
+    if (this.caller !== undefined) {
+      this.dropBody(); // the answer may have to wait behind that of an earlier request
+    }
     this.response.end(text);
   }
 

@@ -2,11 +2,13 @@
 /** Takes an HTTP request through the checks, and to its route. See docs/internals/typed-services.md#the-gateway. */
 import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { unescape as unescapeQuery } from 'node:querystring';
 import { FORMATS } from '@aeron/core/internal';
 import { DROPPED_UPGRADE } from '@aeron/thin-client/internal';
 import { TrieRouter } from 'hono/router/trie-router';
 import type { Gate } from '../access/gate.ts';
 import { refusal, versionRefusal } from '../access/refusal.ts';
+import { GATEWAY_LIMITS } from '../plan/limits.ts';
 import type { Entrance } from '../relay/relay-dependencies.ts';
 import { BUILT_IN_ROUTES, encodeSegment, serviceRoutes } from './call-routes.ts';
 import { Clients } from './clients.ts';
@@ -24,6 +26,8 @@ import { WORK_ROUTES } from './work-routes.ts';
 
 const TOKEN_PARAMETER = 'access_token';
 const NO_BODY = Buffer.alloc(0);
+/** A text that is decoded from a URL or from JSON can take this many bytes of heap for each byte that was sent. */
+const DECODED_GROWTH = 2;
 
 export class HttpApi {
   readonly clients: Clients;
@@ -65,7 +69,7 @@ export class HttpApi {
 
   async #serve(exchange: Exchange): Promise<void> {
     const { request, response } = exchange;
-    const [path = '', search] = (request.url ?? '').split(/\?(.*)/);
+    const [path = '', search = ''] = (request.url ?? '').split(/\?(.*)/);
     response.setHeader('cache-control', 'no-store').setHeader('x-content-type-options', 'nosniff');
     if (path === '/ready') {
       // Anybody may call this route. So the answer omits why the gateway is not ready, because that text names members.
@@ -83,19 +87,21 @@ export class HttpApi {
       return exchange.answer(200, '{}');
     }
     checkVersion(String(request.headers['aeron-version'] ?? 1));
-    const query = new URLSearchParams(search);
-    const { caller } = await exchange.admit(takeToken(request, query));
+    // Parsed text can take many times its length. So nothing is parsed before a wait, unless it is charged.
+    const { caller } = await exchange.admit(tokenOf(request, search));
     if (path === '/openapi.json' && request.method === 'GET') {
       return exchange.answer(200, this.#openApi);
     }
-    const [found, names] = this.#find(exchange, path);
+    exchange.hold(DECODED_GROWTH * (path.length + search.length));
+    const [found, headValues] = this.#route(exchange, path, search);
     const body = found.method === 'POST' ? await exchange.body() : NO_BODY;
+    exchange.dropBody();
     const mediaType = mediaTypeOf(found, request, body);
-    exchange.hold(mediaType === JSON_TYPE ? parsedBytesOf(body, found.maxInputValues) : 0);
+    exchange.hold(
+      mediaType === JSON_TYPE ? DECODED_GROWTH * body.length + parsedBytesOf(body, found.maxInputValues) : 0,
+    );
     const input = {
-      ...valuesOf(found.parameters, 'path', names),
-      ...valuesOf(found.parameters, 'query', queryValuesOf(found, query)),
-      ...valuesOf(found.parameters, 'header', headerValuesOf(found, request)),
+      ...headValues,
       ...valuesOf(found.parameters, 'body', found.content === undefined && body.length > 0 ? parseJson(body) : {}),
     };
     if (exchange.hasEnded) {
@@ -117,16 +123,25 @@ export class HttpApi {
     });
   }
 
+  /** @returns the route, and the checked values of its parameters in the path, the query and the headers. */
+  #route(exchange: Exchange, path: string, search: string): [Route, object] {
+    const [found, names] = this.#find(exchange, path);
+    const values = {
+      ...valuesOf(found.parameters, 'path', names),
+      ...valuesOf(found.parameters, 'query', queryValuesOf(found, search)),
+      ...valuesOf(found.parameters, 'header', headerValuesOf(found, exchange.request)),
+    };
+    return [found, values];
+  }
+
   /**
    * Finds the route for a request.
    *
    * @returns the route, and the values of its path parameters.
    */
   #find({ request: { method }, response }: Exchange, path: string): [Route, object] {
-    const [matches] = this.#router.match(
-      'ALL',
-      path.replace(/[^/]+/g, (part) => encodeSegment(decoded(part))),
-    );
+    const parts = partsOf(path, '/', 'path').map((part) => encodeSegment(decoded(part)));
+    const [matches] = this.#router.match('ALL', parts.join('/'));
     const [found, names = {}] = matches.find(([each]) => each.method === method) ?? [];
     if (found !== undefined) {
       return [found, Object.fromEntries(Object.entries(names).map(([name, part]) => [name, decoded(String(part))]))];
@@ -161,13 +176,37 @@ function allowOrigin({ request: { method, headers }, response }: Exchange): 'pre
 }
 
 /**
- * Returns the token of a request, and removes it from the query. Proxies log URLs, so a token belongs in the
- * `Authorization` header. Only an event stream may have it in the URL, because an EventSource can't set headers.
+ * Returns the token of a request. Proxies log URLs, so a token belongs in the `Authorization` header. Only an event
+ * stream may have it in the URL, because an EventSource can't set headers.
  */
-function takeToken({ method, headers }: IncomingMessage, query: URLSearchParams): string | undefined {
-  const inUrl = method === 'GET' && headers.accept?.includes(STREAM_TYPE) ? query.get(TOKEN_PARAMETER) : null;
-  query.delete(TOKEN_PARAMETER);
-  return /^bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1] ?? inUrl ?? undefined;
+function tokenOf({ method, headers }: IncomingMessage, search: string): string | undefined {
+  const mayBeInUrl = method === 'GET' && headers.accept?.includes(STREAM_TYPE);
+  const inUrl = () => parametersOf(search).find(([name]) => name === TOKEN_PARAMETER)?.[1];
+  return /^bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1] ?? (mayBeInUrl ? inUrl() : undefined);
+}
+
+/** Splits a part of the URL. The number of parts is limited, because each costs far more than its characters. */
+function partsOf(text: string, separator: string, what: 'path' | 'query'): string[] {
+  const { urlPartCount } = GATEWAY_LIMITS;
+  const parts = text.split(separator, urlPartCount + 1);
+  if (parts.length > urlPartCount) {
+    throw new RequestError(414, `the ${what} has too many parts: maxCount=${urlPartCount}`);
+  }
+  return parts;
+}
+
+/**
+ * Decodes a query as `URLSearchParams` does. That class builds a text with many plus signs from as many strings, which
+ * take 16 times its length.
+ */
+function parametersOf(search: string): [name: string, value: string][] {
+  const textOf = (encoded: string): string => unescapeQuery(encoded.split('+').join(' '));
+  return partsOf(search, '&', 'query')
+    .filter((part) => part !== '')
+    .map((part) => {
+      const [name = '', value = ''] = part.split(/=(.*)/s);
+      return [textOf(name), textOf(value)];
+    });
 }
 
 function decoded(part: string): string {
@@ -196,9 +235,9 @@ function mediaTypeOf({ content }: Route, { headers }: IncomingMessage, body: Buf
   return known.includes(mediaType) ? mediaType : JSON_TYPE;
 }
 
-function queryValuesOf({ parameters }: Route, query: URLSearchParams): object {
+function queryValuesOf({ parameters }: Route, search: string): object {
   const values = new Map<string, unknown>();
-  for (const [name, text] of query) {
+  for (const [name, text] of parametersOf(search).filter(([each]) => each !== TOKEN_PARAMETER)) {
     if (values.has(name)) {
       throw refusal('INVALID_INPUT', `the query has a parameter twice: name=${name}`);
     }

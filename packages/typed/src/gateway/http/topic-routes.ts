@@ -2,6 +2,7 @@
 /** Publishing and reading over HTTP. */
 import { fail } from '@aeron/base/internal';
 import {
+  BUILT_IN_CALLS,
   between,
   type CallInput,
   COUNT,
@@ -48,6 +49,7 @@ const REOPEN_MS = 1000;
  */
 export const ANY_VALUE: Schema = { '~standard': { version: 1, validate: (value) => ({ value }) } };
 const LONG_TEXT = textUpTo(8192);
+const EVENT_NAMES = BUILT_IN_CALLS['aeron.read'].fields.only;
 const TIME = field<string>(
   'a time such as 2030-01-31T14:05:00Z',
   (value) => typeof value === 'string' && !!parseTime(value),
@@ -185,7 +187,13 @@ const read = route({
 });
 
 function wantedOf(topic: string, place: string, only: string | undefined): Wanted {
-  return { topic, from: parsePlace(place) ?? fail('a place was not checked'), only: only?.split(',') ?? null };
+  // The list is checked before the request waits for the leader, because it takes many times the memory of its text.
+  const names = only?.split(',') ?? null;
+  const count = names?.length;
+  if (!EVENT_NAMES.accepts(names)) {
+    throw refusal('INVALID_INPUT', `the list of events is invalid: count=${count}. Send ${EVENT_NAMES.doc}`);
+  }
+  return { topic, from: parsePlace(place) ?? fail('a place was not checked'), only: names };
 }
 
 async function readPage(call: RouteCall, input: Read, waitMs: number): Promise<ReadResult> {

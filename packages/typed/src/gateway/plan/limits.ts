@@ -19,6 +19,8 @@ export const GATEWAY_LIMITS = {
   /** The longest head of a request. The pipelined requests of a connection that have no caller yet share it. */
   headBytes: 16 * 1024,
   headerCount: 100,
+  /** The most segments of a path, and the most parameters of a query. No route has half as many. */
+  urlPartCount: 32,
   /** The total memory for connections and requests that have no caller yet. */
   unauthenticatedBytes: 64 * 1024 ** 2,
   /** The longest body of a request. The longest value fits into it, even in base64. */

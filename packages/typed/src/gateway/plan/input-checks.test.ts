@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+import { once } from 'node:events';
+import { BroadcastChannel } from 'node:worker_threads';
+import { defineService } from '@aeron/thin-client';
+import * as v from 'valibot';
+import { serveInputChecks } from './input-checks.ts';
+
+it('the schema for a long input over HTTP has a time limit', async () => {
+  const { rules } = defineService({ version: 1 }).command('put', v.pipe(v.string(), v.regex(/^(a+)+$/)), () => 1);
+  const checkChannel = 'input checks with a time limit';
+  const end = serveInputChecks({ checkChannel }, rules);
+  const channel = new BroadcastChannel(checkChannel);
+  const check = async (input: string) => {
+    channel.postMessage(['id', { version: 1, name: 'put', input, hasKey: false }]);
+    const [event] = await once(channel as unknown as EventTarget, 'message');
+    return event.data[1];
+  };
+  const text = 'a'.repeat(3000);
+  try {
+    expect((await check(`${text}!`)).failure?.text).toContain('too much time');
+    expect((await check(text)).stored).toBe(text);
+  } finally {
+    channel.close();
+    end();
+  }
+});
