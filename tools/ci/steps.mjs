@@ -76,7 +76,7 @@ export const RELEASE_STEPS = [
   step('chaos', 'npm run chaos -- --seed 1 --minutes 2', 5),
   step('chaos-topics', 'npm run chaos -- --seed 1 --minutes 2 --workload topics', 5),
   step('upgrade', 'npm run upgrade', 6),
-  step('hostile', 'npm run hostile -- --seed 1 --minutes 1', 4),
+  step('hostile', 'npm run hostile -- --seed 1 --minutes 1', 5),
 ];
 
 /** The name of each step, its share of the time, and its command up to the number of minutes. */

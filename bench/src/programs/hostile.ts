@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Attacks real gateways: `npm run hostile -- --minutes 10 --seed 1`. Each round prints a `--plan` that repeats it. The
- * benchmark runs single attacks with the same program.
+ * Attacks real members: `npm run hostile -- --minutes 10 --seed 1`. It first compares the costs at each entrance, which
+ * is all that `--minutes 0` does. Each further round prints a `--plan` that repeats it. The benchmark runs single
+ * attacks with the same program.
  */
 import { randomInt } from 'node:crypto';
 import { parseArgs } from 'node:util';
 import { integer, text } from './arguments.ts';
 import type { AttackName } from './hostile/attacks.ts';
+import { compareCosts } from './hostile/costs.ts';
 import { runAttacker, runRound } from './hostile/round.ts';
 import { judge, search } from './hostile/search.ts';
 import { runMember } from './hostile/victim.ts';
@@ -31,8 +33,9 @@ if (values.member !== undefined) {
   console.log(JSON.stringify({ memory: growthMiB, p99: p99Ms, ratio: p99Ms / quietP99Ms }));
 } else {
   const [seed, minutes] = [Number(values.seed ?? randomInt(2 ** 31)), Number(values.minutes ?? 10)];
-  if (!(Number.isInteger(seed) && minutes > 0)) {
-    throw new Error(`expected a whole seed, and minutes above 0: seed=${values.seed} minutes=${values.minutes}`);
+  if (!(Number.isInteger(seed) && minutes >= 0)) {
+    throw new Error(`expected a whole seed, and minutes from 0 on: seed=${values.seed} minutes=${values.minutes}`);
   }
-  process.exitCode = (await search(seed, minutes)) ? 0 : 1;
+  const results = [await compareCosts(), minutes === 0 || (await search(seed, minutes))];
+  process.exitCode = results.every(Boolean) ? 0 : 1;
 }

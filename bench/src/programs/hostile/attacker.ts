@@ -47,6 +47,7 @@ export class Attacker {
   onNextWrite: (() => void) | undefined;
   readonly #target: Target;
   readonly #secureContext = createSecureContext();
+  readonly #sockets = new Set<Socket>();
   readonly #tokens = new Map<string, string>();
 
   constructor(target: Target) {
@@ -69,10 +70,10 @@ export class Attacker {
   }
 
   /** It also resolves if the gateway ends the connection, which an attacker must expect at any time. */
-  connect(hasTls = this.#target.hasTls): Promise<Socket> {
+  connect(hasTls = this.#target.hasTls, port = this.#target.port): Promise<Socket> {
     const options = {
       host: '127.0.0.1',
-      port: this.#target.port,
+      port,
       localAddress: '127.0.0.9',
       rejectUnauthorized: false,
       secureContext: this.#secureContext,
@@ -81,7 +82,24 @@ export class Attacker {
       const done = (): void => resolve(socket);
       const socket: Socket = hasTls ? connectSecurely(options, done) : connect(options, done);
       socket.on('error', done).on('close', done).setNoDelay().resume();
+      this.#sockets.add(socket.on('close', () => this.#sockets.delete(socket)));
     });
+  }
+
+  connectToHealth(): Promise<Socket> {
+    return this.connect(false, this.#target.healthPort);
+  }
+
+  /** Asks `/ready` on a new connection. Its bytes do not count as sent. */
+  async awaitReady(): Promise<void> {
+    const socket = await this.connect();
+    socket.write('GET /ready HTTP/1.1\r\nhost: a\r\n\r\n');
+    await answered(socket);
+  }
+
+  /** Ends all its connections. */
+  close(): void {
+    this.#sockets.forEach((socket) => void socket.destroy());
   }
 
   write(socket: Socket, data: string | Uint8Array): Socket {

@@ -55,7 +55,7 @@ export async function runAttacker({
 }
 
 /** Alice alternates between a command, and a message of 2 KiB that she awaits in her event stream. */
-class HonestCaller {
+export class HonestCaller {
   readonly failures: string[] = [];
   readonly #target: Target;
   readonly #token: string;

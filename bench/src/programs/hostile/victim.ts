@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { generateKeyPairSync, randomBytes, sign } from 'node:crypto';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
+import { Session } from 'node:inspector/promises';
 import { join } from 'node:path';
 import { defineService, type Schema, type ServeOptions, serve } from '@aeron/typed';
 import * as v from 'valibot';
@@ -13,6 +14,8 @@ import type { JobSite } from '../everyday/site.ts';
 const FIRST_PORT = 19_600;
 const ISSUER = 'https://login.example.com/';
 export const ROOM_COUNT = 1000;
+/** The question for the memory that the thread of a member's gateway keeps. */
+export const GATEWAY_MEMORY = 'gatewayMemory';
 
 const Line = v.object(Object.fromEntries(Array.from({ length: 16 }, (_, index) => [`field${index}`, v.string()])));
 const Order = v.object({ lines: v.pipe(v.array(Line), v.maxLength(100)) });
@@ -21,17 +24,25 @@ const ThoroughOrder: Schema = { '~standard': { version: 1, validate: Order['~sta
 const Filter: v.GenericSchema = v.nullable(
   v.union(['and', 'or'].map((kind) => v.object({ lines: v.lazy(() => Filter), kind: v.literal(kind) }))),
 );
+/** A widespread pattern, whose time grows with the square of a text's length. */
+const Invitation = v.object({ email: v.pipe(v.string(), v.regex(/^[^\s@]+@[^\s@]+\.[^\s@]+$/)) });
 const service = defineService({ version: 1, topics: true })
   .command('ping', v.null(), () => 'pong')
   .command('order', Order, () => 'taken')
   .command('import', ThoroughOrder, () => 'taken')
   .command('filter', Filter, () => 'set')
+  .command('upload', v.pipe(v.string(), v.parseJson(), v.array(Line)), () => 'taken')
+  .command('invite', Invitation, () => 'sent')
+  .command('promote', Invitation, () => 'done')
   .query('quote', Order, () => 1)
+  .query('lookUp', Invitation, () => 1)
+  .allow('promote', ({ caller }) => caller === 'user:admin')
   .allow('*', ({ caller }) => caller !== 'user:outcast');
 
 /** What a client needs to reach one gateway, as any user. */
 export interface Target {
   readonly port: number;
+  readonly healthPort: number;
   readonly hasTls: boolean;
   readonly providerKey: string;
 }
@@ -60,7 +71,38 @@ export async function runMember(options: ServeOptions): Promise<void> {
   for (let first = 0; first < roomCount; first += 100) {
     await times(Math.min(100, roomCount), (index) => client.topic(`room${first + index}`));
   }
+  process.on('message', async (question) => question === GATEWAY_MEMORY && process.send?.(await gatewayBytes()));
   process.send?.(client.cluster.session?.leaderMemberId);
+}
+
+/** Collects the garbage of the gateway's thread, and returns what is left. Only the inspector reaches that thread. */
+async function gatewayBytes(): Promise<number> {
+  const session = new Session();
+  session.connect();
+  try {
+    const attached = new Promise<string>((resolve) =>
+      session.on('NodeWorker.attachedToWorker', ({ params }) => {
+        if (params.workerInfo.title.includes('gateway')) {
+          resolve(params.sessionId);
+        }
+      }),
+    );
+    await session.post('NodeWorker.enable', { waitForDebuggerOnStart: false });
+    const sessionId = await attached;
+    const ask = async (method: string, params = {}) => {
+      const answered = once(session, 'NodeWorker.receivedMessageFromWorker');
+      await session.post('NodeWorker.sendMessageToWorker', {
+        sessionId,
+        message: JSON.stringify({ id: 1, method, params }),
+      });
+      return JSON.parse((await answered)[0].params.message).result;
+    };
+    await ask('HeapProfiler.collectGarbage');
+    const expression = 'process.memoryUsage().heapUsed + process.memoryUsage().arrayBuffers';
+    return (await ask('Runtime.evaluate', { expression })).result.value;
+  } finally {
+    session.disconnect();
+  }
 }
 
 /** This program in another process and role. */
@@ -109,7 +151,9 @@ export function planMembers({ disk, memory }: JobSite, count: number, hasTls: bo
     const provider = { jwks, issuer: ISSUER, audience: 'events' };
     const gateway = { address: `127.0.0.1:${port}`, provider, ...(hasTls && { tls }) };
     const [directory, properties] = [join(disk, `member${id}`), { 'aeron.dir': join(memory, `member${id}`) }];
-    const options = { self, peers, directory, gateway, securityKeyFile, securityPeersFile, properties };
-    return { options, target: { port, hasTls, providerKey } };
+    const healthPort = port + 1;
+    const health = `127.0.0.1:${healthPort}`;
+    const options = { self, peers, directory, health, gateway, securityKeyFile, securityPeersFile, properties };
+    return { options, target: { port, healthPort, hasTls, providerKey } };
   });
 }
