@@ -46,6 +46,19 @@ it('answers each probe with its status, and refuses a bad endpoint', async () =>
   await expect(serveHealth('8080', source)).rejects.toThrow('expected host:port');
 });
 
+it('needs about as much processor time for a long malformed request as for a valid one', async () => {
+  const { socketWith } = await open();
+  const processorMsOf = async (end: string, status: string): Promise<number> => {
+    const start = process.cpuUsage();
+    for (let i = 0; i < 50; i++) {
+      expect(await received(await socketWith(`GET /${'a'.repeat(8150)}${end}\r\n\r\n`))).toContain(status);
+    }
+    return process.cpuUsage(start).user / 1000;
+  };
+  const validMs = await processorMsOf(' HTTP/1.1', '404');
+  expect(await processorMsOf('', '400')).toBeLessThan(5 * validMs + 500);
+});
+
 it.each(['', 'GET /hea', REQUEST])(
   'answers a probe beside more connections than it keeps, which have sent %j',
   async (text) => {

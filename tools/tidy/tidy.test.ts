@@ -11,6 +11,19 @@ function findingsFor(path: string, body: string): string[] {
 
 describe('tidy', () => {
   it.each([
+    [String.raw`/^(GET|HEAD) (\/[^ ?]*)\S* HTTP/`, true],
+    [String.raw`/^(\w+\s?)*$/`, true],
+    [String.raw`/\d+$/`, true],
+    [String.raw`new RegExp('\\d+$')`, true],
+    [`new RegExp(\`^\${WORD}\${WORD}$\`)`, true],
+    [String.raw`/:\d+$/`, false],
+    [`new RegExp(\`^\${WORD} \${WORD}$\`)`, false],
+  ])('checks whether the pattern %s backtracks', (pattern, isRefused) => {
+    const body = `const WORD = String.raw\`\\w+\`;\n${pattern}.test(WORD);`;
+    expect(findingsFor('packages/core/src/a.ts', body).includes('patterns')).toBe(isRefused);
+  });
+
+  it.each([
     ['packages/core/src/a.ts', "import { x } from '@aeron/client';", ['imports']],
     ['packages/client/src/a.ts', "import { x } from '@aeron/driver/internal';", ['imports']],
     ['packages/client/src/a.ts', "import { x } from '@aeron/core/internal';", []],

@@ -6,13 +6,26 @@ import { exports } from './rules/exports.ts';
 import { hot } from './rules/hot.ts';
 import { imports } from './rules/imports.ts';
 import { layers } from './rules/layers.ts';
+import { patterns } from './rules/patterns.ts';
 import { settings } from './rules/settings.ts';
 import { syntax } from './rules/syntax.ts';
 import { text } from './rules/text.ts';
 import { words } from './rules/words.ts';
 import type { Finding, Rule, SourceFile } from './source-files.ts';
 
-const RULES: readonly Rule[] = [imports, layers, exports, constants, settings, syntax, hot, text, comments, words];
+const RULES: readonly Rule[] = [
+  imports,
+  layers,
+  exports,
+  constants,
+  settings,
+  syntax,
+  hot,
+  text,
+  comments,
+  words,
+  patterns,
+];
 
 export function tidy(files: readonly SourceFile[]): Finding[] {
   return RULES.flatMap((rule) => rule(files)).sort((a, b) => a.path.localeCompare(b.path) || a.line - b.line);

@@ -75,7 +75,7 @@ export function planBackup(options: ClusterBackupOptions) {
   checkArchiveClientOptions(clusterArchive);
   const settings = resolveSettings(clusterBackupSettings, { options: data, properties, environment: host.environment });
   const catchupEndpoint = checkEndpoints(settings.clusterConsensusEndpoints, settings.catchupEndpoint);
-  const freePort = catchupEndpoint.replace(/\d+$/, '0');
+  const freePort = catchupEndpoint.replace(/(?<=:)\d+$/, '0');
   const config = {
     ...settings,
     catchupChannel: withEndpoint(settings.catchupChannel, catchupEndpoint),

@@ -164,5 +164,5 @@ function portOf(endpoint: string): number {
 }
 
 function withPort(endpoint: string, port: number): string {
-  return endpoint.replace(/\d+$/, String(port));
+  return endpoint.replace(/(?<=:)\d+$/, String(port));
 }

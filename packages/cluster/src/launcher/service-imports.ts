@@ -43,7 +43,8 @@ export async function reportImports<Result>(hooks: URL, start: () => Promise<Res
   } catch (error) {
     // Node removes a CommonJS module that has failed from its cache, so only the stack names it.
     const stack = String(((error as Error).cause as Error | undefined)?.stack);
-    report(Array.from(stack.matchAll(/(?:^|\(|at )([^(\n]+?\.c?js):\d+/gm), ([, path]) => path as string));
+    const places = stack.split(/[(\n]/).map((part) => part.trimStart().replace(/^at /, ''));
+    report(places.flatMap((place) => /^(.+?\.c?js):\d/.exec(place)?.[1] ?? []));
     throw error;
   } finally {
     // The hooks do not see `require`.

@@ -59,7 +59,7 @@ export function membershipOf({ aeron, context, greetedMembers: greeted }: Cluste
     ingressStreamId,
     ingressChannel: ingressChannel === 'aeron:udp' ? `aeron:udp?${SHORT_TERM}` : ingressChannel,
     ...(!hasOwnEndpoint && { ingressEndpoints: formatIngressEndpoints(members) }),
-    egressChannel: `aeron:udp?endpoint=${self.ingressEndpoint.replace(/\d+$/, '0')}|${SHORT_TERM}`,
+    egressChannel: `aeron:udp?endpoint=${self.ingressEndpoint.replace(/(?<=:)\d+$/, '0')}|${SHORT_TERM}`,
   };
   return { memberId, voterIds: members.map(({ id }) => id), clientOptions };
 }

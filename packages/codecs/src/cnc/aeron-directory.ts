@@ -18,7 +18,7 @@ export function defaultAeronDirectory(
   host: Pick<Host, 'operatingSystem' | 'hasSharedMemoryDirectory' | 'temporaryDirectory' | 'userName'>,
 ): string {
   const isShared = host.operatingSystem === 'linux' && host.hasSharedMemoryDirectory;
-  const base = isShared ? '/dev/shm' : host.temporaryDirectory.replace(/[/\\]+$/, '');
+  const base = isShared ? '/dev/shm' : host.temporaryDirectory.replace(/(?<![/\\])[/\\]+$/, '');
   return `${base}/aeron-${host.userName === '' ? 'default' : host.userName}`;
 }
 

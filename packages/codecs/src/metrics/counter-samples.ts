@@ -268,5 +268,6 @@ function recordedStream(label: string): CounterLabels {
 
 /** The client's name, which it has appended to the label of its heartbeat or session counter. */
 function clientName(label: string): string {
-  return / name=(.*?) version=/.exec(label)?.[1] ?? '';
+  const rest = / name=(.*)/.exec(label)?.[1] ?? '';
+  return rest.slice(0, Math.max(0, rest.indexOf(' version=')));
 }

@@ -6,20 +6,25 @@ import { URI_PARAMETERS } from './uri-parameters.ts';
 const DURATION_NAMES = Object.values(URI_PARAMETERS).flatMap(({ name, kind }) =>
   kind.name === 'duration' ? [name] : [],
 );
-/** Matches a duration in `m`, `h` or `d`, as the value of a duration parameter or as the timeout within `fc`. */
-const LONG_DURATION = new RegExp(
-  `(?<=[?|](?:(?:${DURATION_NAMES.join('|')})=|fc=[^|]*,t:))\\d+[mhdMHD](?=[|,]|$)`,
-  'g',
-);
+const PARAMETER = /([?|])([^=|?]+)=([^|]*)/g;
+const LONG_DURATION = /^\d+[mhd]$/i;
+const FLOW_CONTROL_TIMEOUT = /(?<=,t:)[^,]*/g;
 const CHANNEL_FIELD = /(channel|destination)$/i;
 
 /** Writes `linger=1m` as `linger=60s`, and leaves everything else as it is. */
 function withAeronUnits(channel: string): string {
-  return channel.replace(LONG_DURATION, (text) => {
-    const durationNs = parseDurationNs(text);
-    // An invalid duration stays as it is, so that the driver refuses it and says why.
-    return durationNs === undefined ? text : formatDurationNs(durationNs);
+  return channel.replace(PARAMETER, (parameter, separator: string, name: string, value: string) => {
+    if (name === 'fc') {
+      return parameter.replace(FLOW_CONTROL_TIMEOUT, inAeronUnits);
+    }
+    return DURATION_NAMES.some((each) => each === name) ? `${separator}${name}=${inAeronUnits(value)}` : parameter;
   });
+}
+
+/** An invalid duration stays as it is, so that the driver refuses it and says why. */
+function inAeronUnits(duration: string): string {
+  const durationNs = LONG_DURATION.test(duration) ? parseDurationNs(duration) : undefined;
+  return durationNs === undefined ? duration : formatDurationNs(durationNs);
 }
 
 /**

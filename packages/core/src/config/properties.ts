@@ -73,7 +73,7 @@ function logicalLines(text: string): LogicalLine[] {
 }
 
 function endsWithOddBackslashes(content: string): boolean {
-  const run = /\\*$/.exec(content);
+  const run = /(?<!\\)\\*$/.exec(content);
   return run !== null && run[0].length % 2 === 1;
 }
 

@@ -122,7 +122,7 @@ export function decimal<const S extends IntegerInfo>(info: S): Setting<Unless<S,
   return define(info, {
     kind: 'decimal',
     bounds: boundsText(info.min, info.max),
-    parse: (input) => (/^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i.test(input) ? bounded(Number(input)) : expected),
+    parse: (input) => (/^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(input) ? bounded(Number(input)) : expected),
     accept: (option: unknown) => (typeof option === 'number' && Number.isFinite(option) ? bounded(option) : expected),
     format: String,
   });

@@ -239,7 +239,7 @@ function settingOption(
  * Rejects a duration without a unit. `--max-age 7` would mean 7 ns, which nobody intends, and would delete everything.
  */
 function requireUnit(text: string): string {
-  if (/^\s*\d*[1-9]\d*\s*$/.test(text)) {
+  if (/^\s*0*[1-9]\d*\s*$/.test(text)) {
     throw new InvalidArgumentError(`Expected ${DURATION_FORMS}.`);
   }
   return text;

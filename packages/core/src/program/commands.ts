@@ -52,7 +52,7 @@ export function findCommand<Row extends CommandInfo>(
     );
   }
   const { usage = '' } = row;
-  const words: readonly string[] = usage.match(/\[[^\]]*\]|<[^>]*>/g) ?? [];
+  const words: readonly string[] = usage.match(/\[[^[\]]*\]|<[^<>]*>/g) ?? [];
   const missing = words.filter((word) => word.startsWith('<'))[args.length];
   const excess = words.at(-1)?.includes('...') ? undefined : args[words.length];
   if (missing !== undefined || excess !== undefined) {

@@ -119,6 +119,6 @@ export function usageErrorText(program: string, problem: string): string {
   const text = problem
     .trim()
     .replace(/^error: /, '')
-    .replace(/\s*\n\s*/g, ' ');
+    .replace(/\s+/g, (space) => (space.includes('\n') ? ' ' : space));
   return `${program}: ${text}\n${USAGE_ADVICE}\n`;
 }

@@ -166,7 +166,10 @@ function errorLines(error: Error, advice: readonly string[] | undefined, wantsSt
   // An error of the operating system is recognised by its message, because it loses its other fields when it comes from
   // another thread.
   if (advice !== undefined || /^(\w+ )?E[A-Z]{3,}\b/.test(error.message)) {
-    return [error.message, ...(advice ?? (/'.+'$/.test(error.message) ? ['Check the path and its permissions.'] : []))];
+    return [
+      error.message,
+      ...(advice ?? (/'[^']+'$/.test(error.message) ? ['Check the path and its permissions.'] : [])),
+    ];
   }
   return [`${error.name}: ${error.message}`, ...(wantsStack ? [] : ['--stack-trace shows where this has happened.'])];
 }

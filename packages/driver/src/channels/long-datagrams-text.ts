@@ -5,7 +5,6 @@
  */
 
 export const LONG_DATAGRAMS = 'the network seems to drop long datagrams';
-const LONG_DATAGRAMS_PATTERN = new RegExp(`${LONG_DATAGRAMS}.*? mtu=(\\d+).*? streamId=(-?\\d+) sessionId=(-?\\d+)`);
 
 export interface DroppedStream {
   readonly streamId: number;
@@ -14,6 +13,11 @@ export interface DroppedStream {
 
 /** Parses the `LONG_DATAGRAMS` warning from the text of an error log entry. @returns undefined for any other text. */
 export function parseLongDatagramsWarning(text: string): (DroppedStream & { readonly mtuLength: number }) | undefined {
-  const [mtuLength, streamId, sessionId] = LONG_DATAGRAMS_PATTERN.exec(text)?.slice(1).map(Number) ?? [];
-  return mtuLength === undefined ? undefined : { mtuLength, streamId: Number(streamId), sessionId: Number(sessionId) };
+  const start = text.indexOf(LONG_DATAGRAMS);
+  const warning = start < 0 ? '' : text.slice(start);
+  const mtu = / mtu=(\d+)/.exec(warning);
+  const stream = / streamId=(-?\d+) sessionId=(-?\d+)/.exec(warning);
+  return mtu === null || stream === null
+    ? undefined
+    : { mtuLength: Number(mtu[1]), streamId: Number(stream[1]), sessionId: Number(stream[2]) };
 }

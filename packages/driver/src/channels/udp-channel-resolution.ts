@@ -252,7 +252,7 @@ export function multicastControlAddress(data: SocketAddress): SocketAddress {
   }
   // Wraps from 255 to 0 without a carry, as in Java Aeron.
   bytes[last] = (bytes[last] ?? 0) + 1;
-  const scope = /%.*$/.exec(data.address)?.[0] ?? '';
+  const scope = /%.*/s.exec(data.address)?.[0] ?? '';
   return { family: data.family, address: formatIpAddress(bytes) + scope, port: data.port };
 }
 

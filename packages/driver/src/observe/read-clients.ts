@@ -14,7 +14,7 @@ export function readClients(platform: ObserverPlatform, table: CounterTable, kno
   return new Map(
     table.of(DRIVER_COUNTERS.CLIENT_HEARTBEAT).map((counter) => {
       const id = counter.keyInt64(0);
-      const name = / name=(.*?)(?: version=|$)/.exec(counter.label)?.[1] ?? '';
+      const name = / name=(.*)/.exec(counter.label)?.[1]?.split(' version=')[0] ?? '';
       return [id, { id, name, pid: known.get(id)?.pid ?? processOf(platform, counter.referenceId) }];
     }),
   );

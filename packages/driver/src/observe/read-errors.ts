@@ -9,7 +9,7 @@ const ERROR_TEXT_LENGTH = 4000;
 
 /** Advice by error text. The first matching pattern is used. The patterns cover our texts and those of Java Aeron. */
 const ADVICE: readonly (readonly [RegExp, string])[] = [
-  [/\[SECURITY\].*aeron\.security\.\w+\.file=/, 'Correct the file. The driver reads it again every second.'],
+  [/^(?=.*\[SECURITY\]).*aeron\.security\.\w+\.file=/m, 'Correct the file. The driver reads it again every second.'],
   [/\[SECURITY_(NO_ANSWER|SEND_FAILED)\]/, 'Check that the peer runs and can be reached. Then read its error log.'],
   [
     /\[SECURITY\w*\]/,

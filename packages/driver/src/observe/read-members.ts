@@ -25,7 +25,7 @@ type Streams = Pick<DriverState, 'publications' | 'images'>;
  */
 const SERVICE_METRIC = { typeId: 10_030 };
 const TOPIC_LABEL = /^topic_messages_total(\{topic="([ -~]*)"\})$/;
-const LAG_LABEL = /^consumer_lag_messages(\{topic="([ -~]*)",consumer="([ -~]*)"\})$/;
+const LAG_LABEL = /^consumer_lag_messages(\{topic="([ !#-~]*)",consumer="([ !#-~]*)"\})$/;
 
 export function readMembers(sample: Sample, streams: Streams): MemberState[] {
   const { table, trends } = sample;

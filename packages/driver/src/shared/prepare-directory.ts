@@ -204,7 +204,7 @@ function saveErrors(
   const report = formatErrorLog(cnc.errorLog);
   if (report.distinctErrorCount > 0 && config.dirDeleteOnShutdown) {
     // The stack traces are removed, because an old trace that is printed at the start would look like a new crash.
-    const text = report.text.replace(/^\s+at .*\n/gm, '');
+    const text = report.text.replace(/^[ \t]+at .*\n/gm, '');
     logger.log('EARLIER_ERRORS', `the last driver in ${directory} has logged these errors:\n${text}`);
   } else if (report.distinctErrorCount > 0) {
     try {

@@ -146,6 +146,6 @@ export function showBoundAddress(counters: CountersManager, counter: AtomicCount
 
 /** Aeron's format: `address:port`, with brackets around IPv6 addresses. */
 export function formatSocketAddress({ family, address, port }: SocketAddress): string {
-  const scope = /%(.*)$/.exec(address)?.[1];
-  return family === 'IPv6' ? `[${hostAddressText(address.replace(/%.*$/, ''), scope)}]:${port}` : `${address}:${port}`;
+  const scope = /%(.*)/s.exec(address)?.[1];
+  return family === 'IPv6' ? `[${hostAddressText(address.replace(/%.*/s, ''), scope)}]:${port}` : `${address}:${port}`;
 }

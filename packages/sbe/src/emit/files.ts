@@ -65,7 +65,7 @@ const SHARED = [
   'type SbeLayout',
 ];
 
-const COMMENT_OR_STRING = /\/\*[\s\S]*?\*\/|'[^'\n]*'|"(?:\\.|[^"\\\n])*"|`[^`]*`/g;
+const COMMENT_OR_STRING = /\/\*[\s\S]*?(?:\*\/|$)|'[^'\n]*'|"(?:\\.|[^"\\\n])*"?|`[^`]*`/g;
 /** Matches an identifier in generated code, except where it names a property in an access or a declaration. */
 const REFERENCE = /(?<![\w.#]|^[gs]et )[A-Za-z_]\w*(?!\w|\??:)/gm;
 

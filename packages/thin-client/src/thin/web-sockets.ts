@@ -176,7 +176,7 @@ function proxyFor(url: URL, libraries: Libraries): URL | undefined {
   const text = Object.values(globalThis.process.env).includes(found) ? found : found.replace(/^https/, 'http');
   if (!/^https?:/i.test(text) || !URL.canParse(text)) {
     throw new ConfigurationError(
-      `the proxy in HTTPS_PROXY, HTTP_PROXY or ALL_PROXY must be an http or https URL: proxy=${text.replace(/\/\/.*@/, '//')}. To connect directly, add ${url.hostname} to NO_PROXY`,
+      `the proxy in HTTPS_PROXY, HTTP_PROXY or ALL_PROXY must be an http or https URL: proxy=${text.replace(/^([^/]*\/\/)?.*@/s, '$1')}. To connect directly, add ${url.hostname} to NO_PROXY`,
     );
   }
   return new URL(text);

@@ -60,7 +60,7 @@ async function connectAsMember(
     properties,
     clientName: `gateway-${memberId}`,
     ingressEndpoints: formatIngressEndpoints(membersOf(peers)),
-    egressChannel: `aeron:udp?endpoint=${memberAt(0, self).ingressEndpoint.replace(/\d+$/, '0')}`,
+    egressChannel: `aeron:udp?endpoint=${memberAt(0, self).ingressEndpoint.replace(/(?<=:)\d+$/, '0')}`,
     credentialsSupplier: encodedCredentials && { encodedCredentials: () => encodedCredentials, onChallenge },
     errorHandler: (error) => {
       // A driver shutdown is not reported here, because the member itself reports why its driver has ended.

@@ -43,7 +43,7 @@ export function planMemberGateway(
   const { securityKeyFile, securityPeersFile } = resolveSettings(securitySettings, sources);
   const authenticatorOf = (given: NodeSources) => resolveSettings(sessionSettings, given).authenticatorSupplier;
   return planGateway(option, {
-    defaultPort: Number(/\d+$/.exec(self)?.[0]) + PORT_OFFSET,
+    defaultPort: Number(/(?<=:)\d+$/.exec(self)?.[0]) + PORT_OFFSET,
     securityKeyFile,
     securityPeersFile,
     cluster: inspectKeys({ securityKeyFile, securityPeersFile }, nodePlatform())?.cluster,
@@ -75,7 +75,7 @@ export async function startGateway(
     throw error;
   });
   const url = String(first.info);
-  const samePort = { ...data.plan, port: Number(/\d+$/.exec(url)?.[0]), isDefaultPort: false };
+  const samePort = { ...data.plan, port: Number(/(?<=:)\d+$/.exec(url)?.[0]), isDefaultPort: false };
   let onClose = (): void => undefined;
   const closing = new Promise<'closing'>((resolve) => {
     onClose = () => resolve('closing');

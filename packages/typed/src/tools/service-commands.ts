@@ -64,7 +64,7 @@ function withService(call: ClusterToolCall, method: string, use: (calls: Calls) 
         ingressChannel: `aeron:udp?${SHORT_TERM}`,
         ingressStreamId: node.header.ingressStreamId,
         ingressEndpoints: members.map(({ memberId, ingressEndpoint }) => `${memberId}=${ingressEndpoint}`).join(),
-        egressChannel: `aeron:udp?endpoint=${self.ingressEndpoint.replace(/\d+$/, '0')}|${SHORT_TERM}`,
+        egressChannel: `aeron:udp?endpoint=${self.ingressEndpoint.replace(/(?<=:)\d+$/, '0')}|${SHORT_TERM}`,
       });
       const nowMs = () => platform.clock.nanoTime() / NS_PER_MS;
       const calls = new Calls(transportOf(client, { nowMs, batchLength: MAX_LIST_LENGTH }));

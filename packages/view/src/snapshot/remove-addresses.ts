@@ -34,7 +34,7 @@ function cleanSeriesName(series: string, rename: Rename): string {
   const [, start, path = '', measure] = /^((?:topic|consumer) [^/]*)\/(.*) (\w+)$/.exec(series) ?? [];
   // Split at the last slash, because the name of a topic of dead letters contains slashes, whereas a consumer's name
   // has none.
-  const [, topic = '', consumer] = (series.startsWith('topic') ? /(.*)/ : /(.*)\/(.*)/).exec(path) ?? [];
+  const [, topic = '', consumer] = (series.startsWith('topic') ? /^(.*)/ : /^(.*)\/([^/]*)$/).exec(path) ?? [];
   const names = [start, rename('name', topic), consumer === undefined ? [] : rename('name', consumer)].flat();
   return start === undefined ? series : `${names.join('/')} ${measure}`;
 }

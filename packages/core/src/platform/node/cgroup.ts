@@ -7,7 +7,7 @@ import type { CgroupMemory } from '../memory-limit.ts';
 /** If a machine has both versions, the memory controller belongs to the first. */
 const VERSIONS = [
   {
-    ownPath: /^\d+:(?:\w+,)*memory(?:,\w+)*:(.*)$/m,
+    ownPath: /^\d+:(?:\w+,){0,32}memory(?:,\w+){0,32}:(.*)$/m,
     root: '/sys/fs/cgroup/memory',
     limitFiles: ['memory.limit_in_bytes'],
     shared: /^total_shmem (\d+)$/m,

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The functions that read the channels and error texts of peers, and texts that are made to slow them down. */
+
+import { errorRecord, recordText } from '@aeron/base/internal';
+import { ChannelUri, channelsWithAeronUnits, parseIpAddress } from '@aeron/codecs/internal';
+import { LONG_DATAGRAMS, parseLongDatagramsWarning } from '../../packages/driver/src/channels/long-datagrams-text.ts';
+
+export interface TextReader {
+  /** What comes before the part that a peer repeats. */
+  readonly start: string;
+  readonly read: (text: string) => unknown;
+}
+
+export const TEXT_READERS: Readonly<Record<string, TextReader>> = {
+  'channel: parameters': { start: 'aeron:udp?alias=', read: (channel) => ChannelUri.parse(channel).toString() },
+  'channel: durations': { start: 'aeron:udp?alias=', read: (channel) => channelsWithAeronUnits({ channel }) },
+  'channel: flow control': { start: 'aeron:udp?fc=min', read: (channel) => channelsWithAeronUnits({ channel }) },
+  'channel: address': { start: 'fe80::1', read: parseIpAddress },
+  'error text: record of the log': {
+    start: 'refused: ',
+    read: (text) => recordText(errorRecord(new Error(text), 'test', 0)),
+  },
+  'error text: diagnosis': { start: LONG_DATAGRAMS, read: parseLongDatagramsWarning },
+};
+
+export const HONEST_UNIT = 'a';
+/** Each looks like the beginning of something that a reader searches for. */
+export const HOSTILE_UNITS = [
+  '%',
+  '1',
+  ':',
+  ' ',
+  '\n',
+  '(a',
+  ' a=',
+  '|a=1',
+  '?a',
+  ',t:',
+  ',t:1m',
+  ' mtu=1',
+  LONG_DATAGRAMS,
+];
+
+/** The end keeps a pattern from matching, so that it tries all its ways. */
+export function textOf({ start }: TextReader, unit: string, length: number): string {
+  const end = '\n!';
+  return start.padEnd(length - end.length, unit) + end;
+}
+
+/** Reads a text. A refusal is as good as a result. */
+export function readOrRefuse({ read }: TextReader, text: string): unknown {
+  try {
+    return read(text);
+  } catch (error) {
+    return error;
+  }
+}
