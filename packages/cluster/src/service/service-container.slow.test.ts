@@ -341,7 +341,7 @@ describe('a service container', () => {
     ['returned=[object Undefined]', { onTakeSnapshot: () => undefined }],
     ['returned=[object Promise]', { onTakeSnapshot: () => Promise.resolve([]) }],
     ['returned=[object Map]', { onTakeSnapshot: () => new Map([['key', 'value']]) }],
-    ['a string or bytes: type=number', { onTakeSnapshot: () => [42] }],
+    ['a string or bytes: message=42', { onTakeSnapshot: () => [42] }],
   ])('goes on without a snapshot, and says: %s', async (text, callbacks) => {
     const service = Object.assign(new ListService(), callbacks);
     const module = await joined(service);

@@ -81,7 +81,7 @@ describe('a PersistentSubscription', () => {
 
   it.each([{ liveChannel: '' }, { replayStreamId: -1 }, { recordingId: -2 }, { startPosition: -3 }])(
     'refuses %j',
-    (options) => expect(open(options)).rejects.toMatchObject({ name: 'ConfigurationError' }),
+    (options) => expect(open(options)).rejects.toThrow(Object.keys(options)[0]),
   );
 
   it('fails when its Aeron client is closed', async () => {
