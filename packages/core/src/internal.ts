@@ -127,7 +127,7 @@ export { expectDebugger } from './platform/node/host.ts';
 export { preferArenas } from './platform/node/mapping/arenas.ts';
 export * from './platform/node/mapping/choose-mapper.ts';
 export * from './platform/node/native/bind-koffi.ts';
-export { findOwnFileAbove } from './platform/node/native/file-access.ts';
+export { type FoundFile, findOwnFileAbove } from './platform/node/native/file-access.ts';
 export * from './platform/node/native/runtime.ts';
 export * from './platform/node/native/trim-malloc.ts';
 export * from './platform/node/node-platform.ts';

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Imports the module of a service. TypeScript is compiled in the same way on every version of Node. See ADR 20. */
-import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { ConfigurationError, findOwnFileAbove, isBunOrDeno } from '@aeron/core/internal';
+import { ConfigurationError, type FoundFile, fail, findOwnFileAbove, isBunOrDeno } from '@aeron/core/internal';
 
 const TYPESCRIPT_FILE = /^file:.*\.[cm]?ts$/;
 const LOADER = '@oxc-node/core';
@@ -10,15 +8,15 @@ const LOADER = '@oxc-node/core';
 const RELATIVE_OPTION = /"(paths|baseUrl|extends|references)"/;
 
 /** The loader of this thread, and the tsconfig with which it compiles all files. */
-let loader: { readonly tsconfig: string; readonly registered: Promise<void> } | undefined;
+let loader: { readonly tsconfig: FoundFile; readonly registered: Promise<void> } | undefined;
 
 /** @throws ConfigurationError if this thread has loaded a service with another tsconfig; AeronError FILE_ACCESS. */
 export async function importService(specifier: string): Promise<Readonly<Record<string, unknown>>> {
   if (TYPESCRIPT_FILE.test(specifier) && !isBunOrDeno()) {
     const tsconfig = findOwnFileAbove(specifier, 'tsconfig.json') ?? emptyTsconfig();
-    loader ??= { tsconfig, registered: registerLoader(tsconfig) };
+    loader ??= { tsconfig, registered: registerLoader(tsconfig.path) };
     if (!areInterchangeable(loader.tsconfig, tsconfig)) {
-      const details = `first=${loader.tsconfig} second=${tsconfig}`;
+      const details = `first=${loader.tsconfig.path} second=${tsconfig.path}`;
       const advice = 'Put both modules below one tsconfig.json, or compile one of them to JavaScript';
       throw new ConfigurationError(`one thread can use only one tsconfig: ${details}. ${advice}`);
     }
@@ -38,14 +36,13 @@ async function registerLoader(tsconfig: string): Promise<void> {
   await importByName(`${LOADER}/register`);
 }
 
-/** The loader needs a file in order not to search. Any JSON without `compilerOptions` gives it its defaults. */
-function emptyTsconfig(): string {
-  return createRequire(import.meta.url).resolve('@aeron/core/package.json');
+/** The loader needs a file in order not to search. Our manifest has no `compilerOptions`, so it gives the defaults. */
+function emptyTsconfig(): FoundFile {
+  return findOwnFileAbove(import.meta.url, 'package.json') ?? fail('a service in TypeScript needs a tsconfig.json');
 }
 
-function areInterchangeable(first: string, second: string): boolean {
-  const text = readFileSync(first, 'utf8');
-  return first === second || (!RELATIVE_OPTION.test(text) && text === readFileSync(second, 'utf8'));
+function areInterchangeable(first: FoundFile, second: FoundFile): boolean {
+  return first.path === second.path || (first.text === second.text && !RELATIVE_OPTION.test(first.text));
 }
 
 /**

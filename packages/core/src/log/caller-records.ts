@@ -6,7 +6,7 @@
 const RECORDS_PER_CALLER = 20;
 /** Beyond this many records in a second, each further caller gets only its first. */
 const CROWDED_COUNT = 100;
-const MAX_COUNT = 1000;
+const RECORDS_PER_SECOND = 1000;
 
 export class CallerRecords {
   readonly #counts = new Map<string, number>();
@@ -21,7 +21,10 @@ export class CallerRecords {
       this.#totalCount = 0;
     }
     const count = this.#counts.get(caller) ?? 0;
-    if (this.#totalCount >= MAX_COUNT || count >= (this.#totalCount < CROWDED_COUNT ? RECORDS_PER_CALLER : 1)) {
+    if (
+      this.#totalCount >= RECORDS_PER_SECOND ||
+      count >= (this.#totalCount < CROWDED_COUNT ? RECORDS_PER_CALLER : 1)
+    ) {
       return false;
     }
     this.#counts.set(caller, count + 1);

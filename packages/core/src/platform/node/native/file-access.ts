@@ -123,13 +123,18 @@ export function refuseForeignLinks(absolute: string, linkCount = 0): void {
   }
 }
 
+export interface FoundFile {
+  readonly path: string;
+  readonly text: string;
+}
+
 /**
  * Finds the nearest file of this name in the parent directories of a module, such as its tsconfig.
  *
- * @returns its path; undefined if there is none.
+ * @returns undefined if there is none.
  * @throws AeronError FILE_ACCESS if another user has put that file into a directory in which all users can write.
  */
-export function findOwnFileAbove(moduleUrl: string, name: string): string | undefined {
+export function findOwnFileAbove(moduleUrl: string, name: string): FoundFile | undefined {
   const url = new URL(moduleUrl);
   // The import of a missing module reports that itself.
   let directory = fs.existsSync(url) ? fs.realpathSync(url) : path.sep;
@@ -144,7 +149,7 @@ export function findOwnFileAbove(moduleUrl: string, name: string): string | unde
       const text = `refusing to use a ${name} of another user, in a directory in which all users can write: path=${found} uid=${stats.uid}`;
       throw new AeronError('FILE_ACCESS', `${text}. Remove the file, or move the module`);
     }
-    return found;
+    return { path: found, text: fs.readFileSync(found, 'utf8') };
   }
   return undefined;
 }
