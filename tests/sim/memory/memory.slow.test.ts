@@ -129,7 +129,7 @@ it('when the budget is exceeded, only publishers that do not ask for memory are 
   const ours = driver.add(LONG_IPC);
   // The driver takes a client without wake pipes for a Java or C client.
   const options = { aeronDirectoryName: DIRECTORY, useConductorAgentInvoker: true };
-  const foreign = Aeron.connectNow({ ...options, platform: world.platform(HOST) });
+  const foreign = Aeron.connectNow({ ...options, platform: { ...world.platform(HOST), wakePipes: undefined } });
   driver.aeron.asyncAddSubscription('aeron:ipc', 99);
   const id = foreign.asyncAddPublication(LONG_IPC, 99);
   const poll = () => foreign.conductorAgentInvoker?.invoke();
