@@ -15,12 +15,16 @@ import type { Exchange } from './exchange.ts';
  */
 const REST_PER_WORK = 3;
 const MIN_REST_MS = 4;
+/** After a slow check, all callers wait at most this long. Only the caller that has caused it waits for the rest. */
+const MAX_COMMON_REST_MS = 250;
 
 export class InputChecker {
   readonly #channelName: string;
   #channel: BroadcastChannel | undefined;
   readonly #ofCallers = new Queues();
   readonly #ofAll = new Queues();
+  /** The callers that rest after a slow check. */
+  readonly #rests = new Map<string, Promise<unknown>>();
   #restUntilMs = 0;
 
   constructor(channelName: string) {
@@ -46,12 +50,14 @@ export class InputChecker {
         refusal('TIMEOUT', `the service of this member has not checked the input: timeoutMs=${DEFAULT_TIMEOUT_MS}`),
       );
     const timer = setTimeout(onTimeout, DEFAULT_TIMEOUT_MS).unref();
-    return this.#ofCallers
-      .run(caller, () => this.#ofAll.run('', () => this.#ask(questionOf, signal)))
-      .finally(() => clearTimeout(timer));
+    const askInTurn = async (): Promise<unknown> => {
+      await this.#rests.get(caller);
+      return this.#ofAll.run('', () => this.#ask(caller, questionOf, signal));
+    };
+    return this.#ofCallers.run(caller, askInTurn).finally(() => clearTimeout(timer));
   }
 
-  async #ask(questionOf: () => InputQuestion, signal: AbortSignal): Promise<unknown> {
+  async #ask(caller: string, questionOf: () => InputQuestion, signal: AbortSignal): Promise<unknown> {
     const restMs = this.#restUntilMs - performance.now();
     if (restMs >= MIN_REST_MS) {
       await pause(restMs);
@@ -72,7 +78,12 @@ export class InputChecker {
       };
       this.#channel.postMessage([id, question]);
     });
-    this.#restUntilMs = startMs + (1 + REST_PER_WORK) * durationMs;
+    const fullRestMs = REST_PER_WORK * durationMs;
+    this.#restUntilMs = Math.min(startMs + durationMs + fullRestMs, performance.now() + MAX_COMMON_REST_MS);
+    if (fullRestMs > MAX_COMMON_REST_MS) {
+      const rested = pause(fullRestMs, undefined, { ref: false }).then(() => this.#rests.delete(caller));
+      this.#rests.set(caller, rested);
+    }
     if (failure !== undefined) {
       throw refusal(failure.code, `${question.name}: ${failure.text.slice(0, LONGEST_MESSAGE)}`);
     }
