@@ -268,7 +268,8 @@ export class Observer {
   #set(label: string, value: number): void {
     const counter = this.#counters.get(label);
     if (counter?.isClosed === false) {
-      counter.set(Math.round(value));
+      // A sum can grow without bound, and a counter refuses what 64 bits can't hold.
+      counter.set(Math.min(Math.round(value), Number.MAX_SAFE_INTEGER));
     }
   }
 
