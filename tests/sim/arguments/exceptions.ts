@@ -59,7 +59,7 @@ const HUGE: readonly BadValue[] = ['Infinity', 'huge'];
 export const ALSO_VALID: Readonly<Record<string, readonly BadValue[]>> = {
   ...each(
     `timeoutMs, sendTimeoutMs, connectTimeoutMs, limitMs, timeLimitMs, saveIntervalMs, mergeProgressTimeoutMs,
-    timeoutNs, connectResponseTimeoutNs`,
+    timeoutNs, connectResponseTimeoutNs, NodeDisk durationMs`,
     [...HUGE, 'fraction'],
   ),
   ...each('durationMs, delayMs, offsetMs, maxAgeMs, nowNs, answer, DriverDirectory driverTimeoutMs', ['fraction']),

@@ -107,7 +107,7 @@ it('with a storage reserve, full members take no messages, but keep sessions, el
     const client = await cluster.connect();
     const sessionId = client.session?.clusterSessionId;
     for (const node of cluster.nodes) {
-      node.fillDisk(4.3 * 2 ** 20);
+      node.fillDisk(Math.round(4.3 * 2 ** 20));
     }
     for (let count = 0; count < 1000; count++) {
       client.offer(`${cluster.nowMs} ${'x'.repeat(5000)}`);

@@ -149,7 +149,7 @@ describe('shared work', () => {
         1, 2,
       ]);
       expect(reports.map((text) => /it will come again|it becomes a dead letter/.exec(text)?.[0])).toHaveLength(3);
-      expect(reports[0]).toContain('reason=failed: no such account');
+      expect(reports[0]).toContain('reason=failed: no such\\u000aaccount');
       const letter = await topic.deadLetters('billing').last();
       const headers = { source: 'x', 'aeron-offset': '0', 'aeron-deliveries': '3', 'aeron-error': 'no such\naccount' };
       expect(letter).toMatchObject({ key: 'a', id: 'p', value: Buffer.from('poison'), headers });

@@ -446,7 +446,7 @@ export class NodeDisk {
    * the consensus module.
    */
   slowSyncs(durationMs: number): void {
-    checkArgument('durationMs', durationMs, Expect.number(0, Number.MAX_SAFE_INTEGER));
+    checkArgument('durationMs', durationMs, Expect.number(0, Number.POSITIVE_INFINITY));
     this.#note(`has slow syncs: durationMs=${durationMs}`);
     this.#disk.faults.syncMs = durationMs;
   }
