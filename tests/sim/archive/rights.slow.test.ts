@@ -102,6 +102,7 @@ function fieldsFor(recordingId: number, more: object = {}): object {
     channel: ORDERS,
     sourceLocation: 1,
     autoStop: false,
+    isDurable: false,
     replayChannel: 'aeron:udp?endpoint=guest:9100',
     replayStreamId: 2002,
     fileIoMaxLength: -1,

@@ -59,7 +59,7 @@ it('refuses commands without logging them, also beside an allowed one, and delet
       const full = 'DISK_FULL not-applied';
       expect(await Promise.all(mixed.map(codeOf))).toEqual([full, true, full, false, full, full]);
       expect(await late.size()).toBe(3);
-      await fill(RESERVE_LENGTH / 20, 'can only read and delete');
+      await fill(Math.round(RESERVE_LENGTH / 20), 'can only read and delete');
       expect(await codeOf(topic.consume('b').next())).toBe(full);
       expect([await drop('none'), await client.remove('a'), await topic.delete()]).toEqual([
         false,

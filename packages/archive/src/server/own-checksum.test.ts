@@ -54,7 +54,8 @@ describe("an application's own checksum", () => {
   });
 
   it.each([
-    [{ checksum: (async () => 1) as never }, 'must be a function that returns an integer'],
+    [{ checksum: (async () => 1) as never }, 'checksum must be synchronous'],
+    [{ checksum: (() => 'text') as never }, 'must be a function that returns an integer'],
     [{ checksum, threadingMode: 'DEDICATED', callingThread: 'guest' }, 'name its module'],
     [{ recordChecksum: 'CRC-33' }, 'aeron.archive.record.checksum=CRC-33'],
   ] as const)('is refused at the start if it could not work: %j', async (options, problem) => {

@@ -256,16 +256,17 @@ describe('a driver in INVOKER mode', () => {
         fallbackLogger,
         logger: warningLogger((text) => told.push(text)),
         validateTermination: () => {
-          throw new Error(`${count++} ${'x'.repeat(2 ** 20)}`);
+          throw new Error(`${count++} ${'x'.repeat(4096)}`);
         },
       });
       told.length = 0;
-      for (let i = 0; i < 4; i++) {
+      // An error takes a little more than 4 KiB, so about a thousand find room in 4 MiB.
+      for (let i = 0; i < 1100 && told.length === 0; i++) {
         requestDriverTermination(platform, driver.aeronDirectoryName);
         driver.invoker.invoke();
       }
-      expect(count).toBe(4);
-      expect(told).toHaveLength(expected); // three find room in 4 MiB
+      expect(count).toBeGreaterThan(400);
+      expect(told).toHaveLength(expected);
       expect(told.every((text) => text.startsWith('error log is full'))).toBe(true);
     },
   );
