@@ -2,7 +2,7 @@
 /** The platform of this thread, over Node and the operating system. */
 
 import diagnosticsChannel from 'node:diagnostics_channel';
-import { realTime } from '@aeron/base/internal';
+import { INT32_MAX, realTime } from '@aeron/base/internal';
 import type { DiagnosticChannel, Diagnostics, Platform, Scheduler } from '../platform.ts';
 import { NodeClock } from './clock.ts';
 import { BatchTransport } from './datagram/batch-transport.ts';
@@ -82,7 +82,8 @@ export class NodeScheduler implements Scheduler {
   }
 
   after(delayMs: number, callback: () => void, keepAlive: boolean): unknown {
-    const timeout = realTime.setTimeout(callback, Math.max(1, Math.ceil(delayMs)));
+    // Node runs a timer with a longer delay at once. The longest is almost 25 days.
+    const timeout = realTime.setTimeout(callback, Math.min(Math.max(1, Math.ceil(delayMs)), INT32_MAX));
     if (!keepAlive) {
       timeout.unref();
     }
