@@ -50,7 +50,7 @@ import { withoutIncarnationId } from '../state/session-owner.ts';
 import { AsyncConnect, type OpenedSession } from './async-connect.ts';
 import { type ClusterClientConfig, type ClusterClientOptions, resolveConnecting } from './cluster-client-options.ts';
 import type { ClusterSessionEvent, EgressListener, NewLeader, RelayListener } from './egress-stream.ts';
-import { checkListener, EgressStream } from './egress-stream.ts';
+import { checkEgressListener, EgressStream } from './egress-stream.ts';
 import { parseEndpoints } from './ingress-endpoints.ts';
 import { IngressMembers } from './ingress-members.ts';
 import type { KnownCluster } from './known-cluster.ts';
@@ -149,7 +149,7 @@ export class AeronCluster {
    * `AeronCluster.connect` instead of this constructor.
    */
   constructor(aeron: Aeron, config: ClusterClientConfig, listener: EgressListener, session: OpenedSession) {
-    checkListener(listener);
+    checkEgressListener(listener);
     checkArgument('aeron', aeron, ExpectObject.aeron);
     checkArgument('config', config, ExpectObject.clientConfig);
     checkArgument('session', session, Expect.object('the result of AsyncConnect.poll', 'clusterSessionId', 'image'));
@@ -193,7 +193,7 @@ export class AeronCluster {
     listener: EgressListener,
     options: ClusterClientOptions & { readonly signal?: AbortSignal | undefined } = {},
   ): Promise<AeronCluster> {
-    checkListener(listener);
+    checkEgressListener(listener);
     const config = resolveConnecting(options, { signal: Expect.signal });
     const { signal } = options;
     const aeron =

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { newSessionHeader, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
-import { EgressStream } from './egress-stream.ts';
+import { checkEgressListener, EgressStream } from './egress-stream.ts';
 
 const UNFRAGMENTED = 0xc0;
 
@@ -20,4 +20,17 @@ it.each([
     void senders.push((given[5] as { context: typeof member }).context.identity);
   new EgressStream({ images: [{ pollRuns }] } as never, 7, { onMessage }, {} as never, readsStandby).poll(false);
   expect(senders).toEqual(expected);
+});
+
+it.each([
+  ['onMessage', undefined],
+  ['onMessage', 7],
+  ['onSessionEvent', 7],
+  ['onNewLeader', 7],
+  ['onAdminResponse', 7],
+  ['onForeignMessage', 7],
+])('refuses a listener whose callback is no function: %s=%s', (name, value) => {
+  expect(() => checkEgressListener({ onMessage: () => undefined, [name]: value })).toThrow(
+    expect.objectContaining({ code: 'INVALID_ARGUMENT', message: expect.stringContaining(`${name}=${value}`) }),
+  );
 });

@@ -17,7 +17,14 @@ import {
   SessionMessageHeaderFlyweight,
 } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { AeronError, type AtomicBuffer, checkArgument, checkSynchronous, Expect } from '@aeron/core/internal';
+import {
+  AeronError,
+  type AtomicBuffer,
+  checkArgument,
+  checkListener,
+  checkSynchronous,
+  Expect,
+} from '@aeron/core/internal';
 import { enumNames } from '../protocol/enum-names.ts';
 import { isSessionMessage, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 
@@ -166,9 +173,16 @@ export class EgressStream {
   }
 }
 
-/** @throws AeronError INVALID_ARGUMENT if a method that borrows a buffer is async. */
-export function checkListener(listener: EgressListener): void {
+/** @throws AeronError INVALID_ARGUMENT if a callback is no function, or if one that borrows a buffer is async. */
+export function checkEgressListener(listener: EgressListener): void {
   checkArgument('listener', listener, Expect.object('a listener with the method onMessage', 'onMessage'));
+  checkListener(listener, {
+    onMessage: Expect.required(Expect.function),
+    onSessionEvent: Expect.function,
+    onNewLeader: Expect.function,
+    onAdminResponse: Expect.function,
+    onForeignMessage: Expect.function,
+  });
   checkSynchronous('onMessage', listener.onMessage);
   checkSynchronous('onForeignMessage', listener.onForeignMessage);
 }
