@@ -51,68 +51,77 @@ function isDuration(value: unknown, maxMs: number): boolean {
     : typeof value === 'number' && value >= 0 && value <= maxMs;
 }
 
+// The table is made by a function, so that a bundler can drop it from a program that does not use it.
+const argumentKinds = () =>
+  ({
+    boolean: kind('true or false', (value) => typeof value === 'boolean'),
+    function: kind('a function', (value) => typeof value === 'function'),
+    text: kind('a string', (value) => typeof value === 'string'),
+    ascii: kind('a string of ASCII characters', (value) => typeof value === 'string' && !/\P{ASCII}/u.test(value)),
+    /** Also a path, which would be the working directory if it were empty. */
+    name: kind('a string that is not empty', (value) => typeof value === 'string' && value !== ''),
+    bytes: { ...kind('a Uint8Array', isBytes), isSecret: true } as ArgumentKind,
+    date: kind('a valid Date', (value) => value instanceof Date && !Number.isNaN(value.getTime())),
+    signal: kind('an AbortSignal', (value) => isObject(value) && 'aborted' in value),
+    /** An object whose properties are data, and can have any name. */
+    record: kind(
+      'an object',
+      (value) => isObject(value) && Object.prototype.toString.call(value) === '[object Object]',
+    ),
+
+    integer,
+    int32: kind('a signed 32-bit integer', (value) => isIntegerIn(value, -INT32_MAX - 1, INT32_MAX)),
+    /** A larger number may have been rounded. */
+    safeInteger: kind('an integer below 2^53', Number.isSafeInteger),
+    int64: kind('a signed 64-bit integer, and a bigint from 2^53 on', (value) =>
+      typeof value === 'bigint' ? BigInt.asIntN(64, value) === value : Number.isSafeInteger(value),
+    ),
+    bigint64: kind('a bigint of 64 bits', (value) => typeof value === 'bigint' && BigInt.asIntN(64, value) === value),
+    /** A position, an id, an index or a length. */
+    natural: integer(0),
+    /** The most that a call may do. Any huge value means all that there is. */
+    limit: (min: number): ArgumentKind =>
+      kind(
+        `an integer of ${min} or more, or Infinity`,
+        (value) => value === Number.POSITIVE_INFINITY || isIntegerIn(value, min, Number.MAX_VALUE),
+      ),
+    number: (min: number, max: number): ArgumentKind =>
+      kind(`a number from ${min} to ${max}`, (value) => typeof value === 'number' && value >= min && value <= max),
+
+    duration: kind(`0 or more ms, or ${DURATION_FORMS}`, (value) => isDuration(value, Number.MAX_SAFE_INTEGER)),
+    /** A duration for which any huge value means never. */
+    timeout: kind(`0 or more ms, Infinity, or ${DURATION_FORMS}`, (value) =>
+      isDuration(value, Number.POSITIVE_INFINITY),
+    ),
+    size: (min = 0, max = Number.MAX_SAFE_INTEGER): ArgumentKind =>
+      kind(`${integer(min, max).expected}, or ${SIZE_FORMS}`, (value) =>
+        isIntegerIn(typeof value === 'string' ? parseSize(value) : value, min, max),
+      ),
+
+    oneOf: (...values: readonly unknown[]): ArgumentKind =>
+      kind(values.map(showValue).join(' or '), (value) => values.includes(value)),
+    either: (...kinds: readonly ArgumentKind[]): ArgumentKind =>
+      kind(kinds.map(({ expected }) => expected).join(', or '), (value) => kinds.some((each) => each.accepts(value))),
+    listOf: (element: ArgumentKind): ArgumentKind =>
+      kind(
+        `an array in which each element is ${element.expected}`,
+        (value) => Array.isArray(value) && Array.from(value).every((each) => element.accepts(each)),
+      ),
+    /** An object that has these members. Its class does not matter, so a test may pass a stand-in. */
+    object: (what: string, ...members: readonly string[]): ArgumentKind =>
+      kind(what, (value) => isObject(value) && !(value instanceof Date) && members.every((member) => member in value)),
+    optional: (argument: ArgumentKind): ArgumentKind => ({
+      ...argument,
+      accepts: (value) => value === undefined || argument.accepts(value),
+    }),
+    required: (option: ArgumentKind): ArgumentKind => ({ ...option, isRequired: true }),
+  }) as const;
+
 /** The kinds of argument, and the functions that make further ones. */
-export const Expect = {
-  boolean: kind('true or false', (value) => typeof value === 'boolean'),
-  function: kind('a function', (value) => typeof value === 'function'),
-  text: kind('a string', (value) => typeof value === 'string'),
-  ascii: kind('a string of ASCII characters', (value) => typeof value === 'string' && !/\P{ASCII}/u.test(value)),
-  /** Also a path, which would be the working directory if it were empty. */
-  name: kind('a string that is not empty', (value) => typeof value === 'string' && value !== ''),
-  bytes: { ...kind('a Uint8Array', isBytes), isSecret: true } as ArgumentKind,
-  date: kind('a valid Date', (value) => value instanceof Date && !Number.isNaN(value.getTime())),
-  signal: kind('an AbortSignal', (value) => isObject(value) && 'aborted' in value),
-  /** An object whose properties are data, and can have any name. */
-  record: kind('an object', (value) => isObject(value) && Object.prototype.toString.call(value) === '[object Object]'),
-
-  integer,
-  int32: kind('a signed 32-bit integer', (value) => isIntegerIn(value, -INT32_MAX - 1, INT32_MAX)),
-  /** A larger number may have been rounded. */
-  safeInteger: kind('an integer below 2^53', Number.isSafeInteger),
-  int64: kind('a signed 64-bit integer, and a bigint from 2^53 on', (value) =>
-    typeof value === 'bigint' ? BigInt.asIntN(64, value) === value : Number.isSafeInteger(value),
-  ),
-  bigint64: kind('a bigint of 64 bits', (value) => typeof value === 'bigint' && BigInt.asIntN(64, value) === value),
-  /** A position, an id, an index or a length. */
-  natural: integer(0),
-  /** The most that a call may do. Any huge value means all that there is. */
-  limit: (min: number): ArgumentKind =>
-    kind(
-      `an integer of ${min} or more, or Infinity`,
-      (value) => value === Number.POSITIVE_INFINITY || isIntegerIn(value, min, Number.MAX_VALUE),
-    ),
-  number: (min: number, max: number): ArgumentKind =>
-    kind(`a number from ${min} to ${max}`, (value) => typeof value === 'number' && value >= min && value <= max),
-
-  duration: kind(`0 or more ms, or ${DURATION_FORMS}`, (value) => isDuration(value, Number.MAX_SAFE_INTEGER)),
-  /** A duration for which any huge value means never. */
-  timeout: kind(`0 or more ms, Infinity, or ${DURATION_FORMS}`, (value) => isDuration(value, Number.POSITIVE_INFINITY)),
-  size: (min = 0, max = Number.MAX_SAFE_INTEGER): ArgumentKind =>
-    kind(`${integer(min, max).expected}, or ${SIZE_FORMS}`, (value) =>
-      isIntegerIn(typeof value === 'string' ? parseSize(value) : value, min, max),
-    ),
-
-  oneOf: (...values: readonly unknown[]): ArgumentKind =>
-    kind(values.map(showValue).join(' or '), (value) => values.includes(value)),
-  either: (...kinds: readonly ArgumentKind[]): ArgumentKind =>
-    kind(kinds.map(({ expected }) => expected).join(', or '), (value) => kinds.some((each) => each.accepts(value))),
-  listOf: (element: ArgumentKind): ArgumentKind =>
-    kind(
-      `an array in which each element is ${element.expected}`,
-      (value) => Array.isArray(value) && Array.from(value).every((each) => element.accepts(each)),
-    ),
-  /** An object that has these members. Its class does not matter, so a test may pass a stand-in. */
-  object: (what: string, ...members: readonly string[]): ArgumentKind =>
-    kind(what, (value) => isObject(value) && !(value instanceof Date) && members.every((member) => member in value)),
-  optional: (argument: ArgumentKind): ArgumentKind => ({
-    ...argument,
-    accepts: (value) => value === undefined || argument.accepts(value),
-  }),
-  required: (option: ArgumentKind): ArgumentKind => ({ ...option, isRequired: true }),
-} as const;
+export const Expect = /* @__PURE__ */ argumentKinds();
 
 /** The options of each call that waits. */
-export const WAIT_OPTIONS = { signal: Expect.signal, timeoutMs: Expect.timeout } as const;
+export const WAIT_OPTIONS = /* @__PURE__ */ (() => ({ signal: Expect.signal, timeoutMs: Expect.timeout }) as const)();
 
 /** @throws AeronError INVALID_ARGUMENT unless `value` is of this kind. */
 export function checkArgument(name: string, value: unknown, kind: ArgumentKind): void {
