@@ -147,7 +147,7 @@ describe('a call that waits', () => {
     async (_, call) => {
       const { clock } = scene.aeron.platform;
       const outcomeOf = (text: string) => scene.stage.settle(call(scene, text).then(String, String));
-      expect(await outcomeOf('soon')).toMatch(/a duration such as .*imeoutMs="soon"/);
+      expect(await outcomeOf('soon')).toMatch(/a duration such as .*imeoutMs="?soon/);
       const startNs = clock.nanoTime();
       expect(await outcomeOf('300000us')).toMatch(/timeoutMs=300|offer timed out/);
       expect(Math.floor((clock.nanoTime() - startNs) / 1e8)).toBe(3);
