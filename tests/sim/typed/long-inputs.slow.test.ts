@@ -3,6 +3,9 @@
  * No long command reaches the log before its schema has ended within the time limit. The client here writes its own
  * requests, because ours would run the schema itself. See docs/internals/typed-services.md#validation.
  */
+import { DATA_HEADER_FRAME_LENGTH_OFFSET, DATA_HEADER_TERM_OFFSET_OFFSET } from '@aeron/codecs/internal';
+import { fail } from '@aeron/core/internal';
+import { Wiretap } from '@aeron/driver/testing/security-harness';
 import { defineService, table } from '@aeron/typed';
 import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
@@ -23,6 +26,7 @@ const service = defineService({ version: 1, state: { rows: table<number>() } })
   .command('open', v.void(), ({ state }) => state.rows.set('open', 1))
   .command('guarded', Name, (_, name) => name.length)
   .command('ping', v.void(), () => 'pong')
+  .command('echo', v.object({ zeros: v.instance(Uint8Array), name: Name }), (_, { name }) => name)
   .query('get', Name, (_, name) => name.length)
   .allow('guarded', ({ state }) => state.rows.has('open'));
 const OPTIONS = { seed: SEED, service, properties: { 'aeron.term.buffer.length': '1m' } };
@@ -74,6 +78,39 @@ it('refuses a slow long input before the log, in each form, and keeps the order 
     expect(await honest.ping()).toBe('pong');
     expect(commitPositionOf(cluster) - startPosition).toBeLessThan(LENGTH);
     expect(await honest.put(HONEST)).toBe(LENGTH);
+  }));
+
+it('appends the bytes that were validated, even if the client has overwritten them in the image since', () =>
+  simulateService(OPTIONS, async ({ cluster }) => {
+    const [leader, raw] = [await cluster.awaitLeader(), await cluster.connect()];
+    const answers: unknown[][] = [];
+    raw.on('message', ({ data }) => answers.push(decode(data) as unknown[]));
+    await raw.offerAsync(encode([0, 0, 1, SECRET]).slice());
+    await cluster.until(() => answers.length === 1);
+
+    const tap = new Wiretap(cluster.world);
+    // The attack makes this name invalid. With a longer one, it would hang the members.
+    const name = 'a'.repeat(16);
+    leader.pause('service');
+    const input = { zeros: new Uint8Array(LENGTH), name };
+    await raw.offerAsync(encode([1, 1, answers[0]?.[2], SECRET, 0, null, 'echo', input]).slice());
+    await cluster.advance(100);
+
+    // A receiver takes any packet that begins where the term has zeros, even in the middle of another frame.
+    const last = tap.seen.find(({ content }) => Buffer.from(content).includes(name)) ?? fail('no last fragment');
+    const original = Buffer.from(last.content);
+    const nameOffset = original.indexOf(name);
+    const start = 32 * Math.floor(nameOffset / 32) - 64;
+    const content = Buffer.concat([original.subarray(0, 32), original.subarray(start + 32)]);
+    content.writeInt32LE(content.length, DATA_HEADER_FRAME_LENGTH_OFFSET);
+    content.writeInt32LE(original.readInt32LE(DATA_HEADER_TERM_OFFSET_OFFSET) + start, DATA_HEADER_TERM_OFFSET_OFFSET);
+    content.write('!', nameOffset - start + name.length - 1);
+    tap.inject({ ...last, content });
+    await cluster.advance(100);
+    leader.resume();
+
+    await cluster.until(() => answers.length === 2);
+    expect(answers[1]).toEqual([1, null, name]);
   }));
 
 it('does not wait for a commit after each long command of a session', () =>

@@ -8,7 +8,8 @@
  * into each commit. Such a command therefore gets an early validation first. That does not wait, so it sees an older
  * state. It can accept the command, but only the ordinary validation can refuse it.
  */
-import { mayBeLongCommand } from '@aeron/core/internal';
+import { AtomicBuffer, mayBeLongCommand } from '@aeron/core/internal';
+import { copyOf } from '../../protocol/copy-of.ts';
 import type { ServiceLink } from '../base/service-link.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
 import type { Session } from './admission-accounts.ts';
@@ -32,6 +33,21 @@ export class Validation {
   /** Whether the service validates messages, and queries can reach it without the log. */
   get isPossible(): boolean {
     return this.#serviceLink.traits.validates && this.#queries.isPossible;
+  }
+
+  /**
+   * Returns the message that admission must use in place of this delivery. A client can overwrite the unread frames of
+   * its image. So a long command is copied at its first delivery, and that copy is validated and appended.
+   */
+  keep(session: Session, delivered: Arrival): Arrival {
+    if (session.longCommand === undefined && this.#isLongCommand(delivered)) {
+      const buffer = new AtomicBuffer(copyOf(delivered.buffer.bytes, delivered.offset, delivered.length));
+      session.longCommand = { ...delivered, buffer, offset: 0 };
+      // Any progress of admission belongs to other bytes, which the client has replaced.
+      session.validation = 'none';
+      session.restCount = 0;
+    }
+    return session.longCommand ?? delivered;
   }
 
   /**

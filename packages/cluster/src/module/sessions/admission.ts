@@ -18,6 +18,7 @@ import { newSessionRun } from '../../protocol/session-batch.ts';
 import { SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
 import type { CostListener, ServiceLink } from '../base/service-link.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
+import type { Session } from './admission-accounts.ts';
 import { Fairness } from './admission-fairness.ts';
 import { FullDiskAdmission } from './admission-full-disk.ts';
 import { Validation } from './admission-validation.ts';
@@ -80,6 +81,14 @@ export class Admission implements CostListener, DiversionListener {
     if (session === undefined) {
       return appendToLog(this.#dependencies, arrival.clusterSessionId, arrival) !== undefined;
     }
+    const isTaken = this.#offerOfSession(session, this.#validation.keep(session, arrival));
+    if (isTaken) {
+      session.longCommand = undefined;
+    }
+    return isTaken;
+  }
+
+  #offerOfSession(session: Session, arrival: Arrival): boolean {
     if (session.validation === 'none' && session.restCount === 0) {
       session.isAtFullDisk = this.isDiskFull;
     }
