@@ -160,7 +160,14 @@ async function assemble(
     }
   };
   const entry = () => ({ logPosition: state.logPosition, timeMs: nowMsOf(state) });
-  const failures = new ServiceFailures({ serviceId, clock: platform.clock, onError, count, entry, past });
+  const failures = new ServiceFailures({
+    serviceId,
+    clock: platform.clock,
+    onError: errors.onErrorOf,
+    count,
+    entry,
+    past,
+  });
   const holdAnswers = (): void => {
     if (link.hasExtendedProtocol && state.role === 'LEADER') {
       link.hold.failedPosition = state.logPosition;

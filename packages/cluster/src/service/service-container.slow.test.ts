@@ -453,6 +453,25 @@ describe('a service container', () => {
     expect(errors.map((text) => /account: (\w+)/.exec(text)?.[1])).toEqual([...Array(20).fill('noise'), 'real']);
   });
 
+  it("keeps room in the mark file's error log for other callers, however long one goes on failing", async () => {
+    const service = new ListService();
+    service.onText = (text) => {
+      throw new Error(`no such account: ${text} ${'€'.repeat(4000)}`);
+    };
+    const module = await joined(service);
+    module.openSession(1, 'aeron:ipc?owner=client:mallory');
+    module.openSession(2, 'aeron:ipc?owner=client:alice');
+    for (let count = 20; count <= 100; count += 20) {
+      module.commit(Math.max(...Array.from({ length: 20 }, () => module.message(1, 'noise'))));
+      await module.until(() => service.list.length === count);
+      await stage.advance(1000, 50);
+    }
+    module.commit(module.message(2, 'of-alice'));
+    await module.until(() => errors.length === 101);
+    const markFile = Buffer.from(stage.platform().files.read('/data/cluster/cluster-mark-service-0.dat'));
+    expect(markFile.includes('of-alice')).toBe(true);
+  });
+
   it('reports a callback that returns a promise, and its rejection', async () => {
     const module = await joined({ onSessionMessage: () => Promise.reject(new Error('too late')) });
     module.commit(module.message(1, 'one'));

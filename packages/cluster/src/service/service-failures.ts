@@ -6,7 +6,7 @@
 
 import type { Counter } from '@aeron/client';
 import { AgentTerminationError, type AtomicBuffer } from '@aeron/core';
-import { AeronError, CallerRecords, type Clock, type ErrorHandler, errorText, NS_PER_MS } from '@aeron/core/internal';
+import { AeronError, CallerRecords, type Clock, errorText, NS_PER_MS } from '@aeron/core/internal';
 
 const LONGEST_TEXT = 1000;
 
@@ -17,7 +17,7 @@ interface FailureTargets {
   readonly entry: () => { readonly logPosition: number; readonly timeMs: number };
   readonly past: PastEntries;
   /** Logs and counts. */
-  readonly onError: ErrorHandler;
+  readonly onError: (error: Error, caller: string) => void;
   /** Only counts. */
   readonly count: () => void;
 }
@@ -55,6 +55,7 @@ export class ServiceFailures {
       const text = `at logPosition=${logPosition} (isReplay=${isReplay}), ${this.describe(place, cause)}`;
       onError(
         new AeronError('CLUSTER_SERVICE', text, { cause: plainError(cause), category: isRepeated ? 'WARN' : 'ERROR' }),
+        caller,
       );
     }
   }

@@ -7,7 +7,7 @@
  */
 
 import { errorText } from '../base/error-data.ts';
-import { DistinctErrorLog } from '../counters/distinct-error-log.ts';
+import { DistinctErrorLog, ERROR_TEXT_OFFSET } from '../counters/distinct-error-log.ts';
 import type { ComponentLogger } from '../log/component-logger.ts';
 import type { MarkFile } from '../mark-file/mark-file.ts';
 import type { Clock } from '../platform/platform.ts';
@@ -27,11 +27,21 @@ export class CountedErrorHandler {
   counter: CountedErrorHandlerOptions['errorCounter'];
   /** Handles one error. The function needs no `this`, so it can be passed as a callback. */
   readonly onError: ErrorHandler;
+  /**
+   * Like `onError`, for an error that a caller has caused. The error log is never emptied, so a caller may fill only
+   * half of what the others have left. Its further errors are still counted, and passed to the delegate.
+   */
+  readonly onErrorOf: (error: Error, caller: string) => void;
+  /** The texts that callers have caused, and their bytes. The length of the error log bounds both collections. */
+  readonly #callerTexts = new Set<string>();
+  readonly #lengthByCaller = new Map<string, number>();
+  #callersLength = 0;
   #isClosed = false;
 
   constructor(options: CountedErrorHandlerOptions) {
     this.counter = options.errorCounter;
     this.onError = (error) => this.#onError(error, options);
+    this.onErrorOf = (error, caller) => this.#onError(error, options, caller);
   }
 
   /** Stops using the error log and the counter. Call it before their memory is unmapped. */
@@ -39,7 +49,7 @@ export class CountedErrorHandler {
     this.#isClosed = true;
   }
 
-  #onError(error: Error, options: CountedErrorHandlerOptions): void {
+  #onError(error: Error, options: CountedErrorHandlerOptions, caller?: string): void {
     if (this.#isClosed) {
       options.print(`error log is closed\n${errorText(error)}`);
       return;
@@ -47,12 +57,30 @@ export class CountedErrorHandler {
     if (this.counter?.isClosed === false) {
       this.counter.increment();
     }
-    record(error, options);
+    if (caller === undefined || this.#tryCharge(caller, errorText(error), options.errorLog)) {
+      record(error, options);
+    }
     try {
       options.delegate?.(error);
     } catch (cause) {
       record(new Error('error handler failed', { cause }), options);
     }
+  }
+
+  /** @returns whether the text may be recorded. One that is recorded already takes no more room. */
+  #tryCharge(caller: string, text: string, errorLog: DistinctErrorLog): boolean {
+    if (this.#callerTexts.has(text)) {
+      return true;
+    }
+    const length = ERROR_TEXT_OFFSET + Buffer.byteLength(text);
+    const ownLength = (this.#lengthByCaller.get(caller) ?? 0) + length;
+    if (ownLength > errorLog.buffer.capacity - this.#callersLength - length) {
+      return false;
+    }
+    this.#callerTexts.add(text);
+    this.#lengthByCaller.set(caller, ownLength);
+    this.#callersLength += length;
+    return true;
   }
 }
 
