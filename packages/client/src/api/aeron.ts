@@ -21,6 +21,7 @@ import {
   MAX_COUNTER_KEY_LENGTH,
   MAX_COUNTER_LABEL_LENGTH,
   type Platform,
+  printable,
   refuseSecondCopy,
   WAIT_OPTIONS,
   waitOptionsOf,
@@ -543,7 +544,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
   printCounters(print: (line: string) => void = console.log): void {
     checkArgument('print', print, Expect.function);
     this.countersReader.forEach((value, counterId, label) => {
-      print(`${String(counterId).padStart(3)}: ${value.toLocaleString('en-US').padStart(20)} - ${label}`);
+      print(`${String(counterId).padStart(3)}: ${value.toLocaleString('en-US').padStart(20)} - ${printable(label)}`);
     });
   }
 

@@ -561,11 +561,11 @@ describe('invoker mode', () => {
 describe('the counters of all clients', () => {
   it('can be read and printed while the client is open', () => {
     const harness = ClientHarness.open();
-    const counterId = harness.driver.counters.allocate('some counter', HEARTBEAT_TYPE_ID);
+    const counterId = harness.driver.counters.allocate('some counter\u001b[2J', HEARTBEAT_TYPE_ID);
     harness.driver.counters.setCounterValue(counterId, 1234567);
     const lines: string[] = [];
     harness.aeron.printCounters((line) => lines.push(line));
-    expect(lines.at(-1)).toBe(` ${counterId}:            1,234,567 - some counter`);
+    expect(lines.at(-1)).toBe(` ${counterId}:            1,234,567 - some counter\\u001b[2J`);
     expect(harness.aeron.countersReader.getCounterValue(counterId)).toBe(1234567);
   });
 });
