@@ -80,7 +80,7 @@ it('refuses a slow long input before the log, in each form, and keeps the order 
     expect(await honest.put(HONEST)).toBe(LENGTH);
   }));
 
-it('appends the bytes that were validated, even if the client has overwritten them in the image since', () =>
+it('validates a long command again if the client has overwritten it in the image', () =>
   simulateService(OPTIONS, async ({ cluster }) => {
     const [leader, raw] = [await cluster.awaitLeader(), await cluster.connect()];
     const answers: unknown[][] = [];
@@ -91,6 +91,7 @@ it('appends the bytes that were validated, even if the client has overwritten th
     const tap = new Wiretap(cluster.world);
     // The attack makes this name invalid. With a longer one, it would hang the members.
     const name = 'a'.repeat(16);
+    const { entryCount } = cluster;
     leader.pause('service');
     const input = { zeros: new Uint8Array(LENGTH), name };
     await raw.offerAsync(encode([1, 1, answers[0]?.[2], SECRET, 0, null, 'echo', input]).slice());
@@ -110,7 +111,8 @@ it('appends the bytes that were validated, even if the client has overwritten th
     leader.resume();
 
     await cluster.until(() => answers.length === 2);
-    expect(answers[1]).toEqual([1, null, name]);
+    await cluster.advance(100);
+    expect([answers[1]?.[1], cluster.entryCount]).toEqual(['INVALID_INPUT', entryCount]);
   }));
 
 it('does not wait for a commit after each long command of a session', () =>

@@ -37,17 +37,23 @@ export class Validation {
 
   /**
    * Returns the message that admission must use in place of this delivery. A client can overwrite the unread frames of
-   * its image. So a long command is copied at its first delivery, and that copy is validated and appended.
+   * its image. So a long command is copied, and that copy is validated and appended.
    */
   keep(session: Session, delivered: Arrival): Arrival {
-    if (session.longCommand === undefined && this.#isLongCommand(delivered)) {
-      const buffer = new AtomicBuffer(copyOf(delivered.buffer.bytes, delivered.offset, delivered.length));
-      session.longCommand = { ...delivered, buffer, offset: 0 };
-      // Any progress of admission belongs to other bytes, which the client has replaced.
-      session.validation = 'none';
-      session.restCount = 0;
+    const kept = session.longCommand;
+    if (kept !== undefined && Buffer.compare(bytesOf(kept), bytesOf(delivered)) === 0) {
+      return kept;
     }
-    return session.longCommand ?? delivered;
+    const isLong = this.#isLongCommand(delivered);
+    if (kept === undefined && !isLong) {
+      return delivered;
+    }
+    // Any progress of admission belongs to other bytes: the client has replaced them, or their image has gone.
+    session.validation = 'none';
+    session.restCount = 0;
+    const copy = { ...delivered, buffer: new AtomicBuffer(copyOf(bytesOf(delivered))), offset: 0 };
+    session.longCommand = isLong ? copy : undefined;
+    return copy;
   }
 
   /**
@@ -115,4 +121,8 @@ export class Validation {
       this.#fairness.onAdmitted(session, load, 'queries', queryId, true);
     }
   }
+}
+
+function bytesOf({ buffer, offset, length }: Arrival): Uint8Array {
+  return buffer.subarray(offset, length);
 }
