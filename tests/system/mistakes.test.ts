@@ -144,7 +144,7 @@ describe('channels and streams', () => {
   });
 
   mistake('a stream id that is not a number', async () => {
-    expect(await refusal(aeron.addPublication('aeron:ipc', 'orders' as never))).toContain('streamId=orders');
+    expect(await refusal(aeron.addPublication('aeron:ipc', 'orders' as never))).toContain('streamId="orders"');
     expect(await refusal(aeron.addSubscription('aeron:ipc', 1.5))).toMatch(
       /^INVALID_ARGUMENT streamId must be a signed 32-bit integer: streamId=1.5/,
     );

@@ -44,7 +44,9 @@ describe('client options', () => {
   });
 
   it('are rejected when they are unknown', () => {
-    expect(() => resolve({ clientNmae: 'typo' } as AeronOptions)).toThrow('clientNmae=typo');
+    expect(() => resolve({ clientNmae: 'typo' } as AeronOptions)).toThrow(
+      'clientNmae=a string. Did you mean clientName?',
+    );
   });
 
   it('accept a driver invoker only in invoker mode', () => {

@@ -70,7 +70,7 @@ export function resolveSettings<T extends SettingsTable>(
       sources.warn?.(`${found.name}=${String(found.input)} is ${parsed.problem}: using ${row.format(parsed.bound)}`);
       values[key] = parsed.bound;
     } else {
-      problems.push(`${found.name}=${String(found.input)}: ${parsed.problem}${found.origin}`);
+      problems.push(describeProblem(found, parsed.problem));
       defineUnknown(values, key);
     }
   }
@@ -105,8 +105,24 @@ export function splitOptions<Options extends object, Key extends keyof Options>(
     }
     delete settings[key];
   }
-  refuseProblems(unknownOptions([...Object.keys(table.rows), ...Object.keys(kinds)], settings));
+  // Only this function knows the names of both kinds, from which the suggestion for an unknown option comes.
+  const unknown = unknownOptions([...Object.keys(table.rows), ...Object.keys(kinds)], settings);
+  if (unknown.length > 0) {
+    refuseProblems([...unknown, ...invalidOptions(table, settings as Record<string, unknown>)]);
+  }
   return { settings: settings as Omit<Options, Key>, dependencies };
+}
+
+function invalidOptions({ rows }: SettingsTable, options: Readonly<Record<string, unknown>>): string[] {
+  return Object.entries(rows).flatMap(([key, row]) => {
+    const found = find(key, row, options, {});
+    const problem = found && read(row, found.input).problem;
+    return found === undefined || problem === undefined ? [] : describeProblem(found, problem);
+  });
+}
+
+function describeProblem({ name, input, origin }: Found, problem: string): string {
+  return `${name}=${String(input)}: ${problem}${origin}`;
 }
 
 function refuseProblems(problems: readonly string[]): void {
