@@ -42,7 +42,7 @@ type Stage = SimulatedCluster<ReturnType<typeof service>>;
 let nextId = 0;
 const keyOf = (message: { text(): string }): number => Number(message.text());
 const call = (client: ClusterClient, costMs: number, way: 'request' | 'query' = 'request', length = 0) =>
-  client[way](`${++nextId} ${costMs} 0 `.padEnd(length), nextId, { isRepeatable: true } as object);
+  client[way](`${++nextId} ${costMs} 0 `.padEnd(length), nextId, way === 'request' ? { isRepeatable: true } : {});
 const counterOf = (
   { leader }: Stage,
   name: 'CLIENT_TIMEOUTS' | 'OPEN_SESSIONS' | 'HELD_BACK_CALLERS' | 'REJECTED_MESSAGES',
