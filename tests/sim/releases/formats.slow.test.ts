@@ -105,7 +105,9 @@ it('each file has a format header, and a newer one stops members and tools befor
         for (const words of [['repair', BACKUP], ['invalidate-latest-snapshot']]) {
           await expect(tool(cluster, HOST, '/data/cluster', ...words)).rejects.toThrow(text);
         }
-        const call = { platform, directory: '/data/archive', print: () => undefined, confirm: async () => true };
+        const confirm = async () => true;
+        const answers = { confirm, askForMore: confirm, isForced: false };
+        const call = { platform, directory: '/data/archive', print: () => undefined, ...answers };
         for (const name of row[1].startsWith(call.directory) ? ['verify', 'compact', 'migrate'] : []) {
           await expect(async () => COMMANDS[name]?.run(call as never, [], {} as never)).rejects.toThrow(text);
         }
