@@ -257,7 +257,9 @@ export class BufferClaim {
 }
 
 function throwOutsideClaim(offset: number, length: number, claimed: number): never {
-  throw new RangeError(`the write is not within its claim: offset=${offset} length=${length} claimed=${claimed}`);
+  throw new RangeError(
+    `the write does not fit into the claimed bytes: offset=${offset} length=${length} claimed=${claimed}`,
+  );
 }
 
 function throwNotActive(): never {

@@ -140,7 +140,7 @@ export class PendingRequests {
     try {
       result = entry.offer();
     } catch (error) {
-      // The request is longer than a message may be. Only its own caller may hear of that.
+      // An offer throws if the request is too long. This may run in a poll, so only the request must fail.
       this.#entries.fail(entry, isAeronError(error) ? error : new AeronError('AERON', String(error), { cause: error }));
       return true;
     }

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import { existsSync } from 'node:fs';
+import { itUnless } from '../../../../../tests/support/skips.ts';
 import { runWithin } from './time-limit.ts';
 
 const block = (): unknown => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
-// Elsewhere, the time of other threads counts too.
-const itWithThreadTimes = existsSync('/proc/thread-self/schedstat') ? it : it.skip;
+const NO_THREAD_TIMES = existsSync('/proc/thread-self/schedstat')
+  ? undefined
+  : 'the test needs the processor time of a single thread';
 
-itWithThreadTimes('a run that has got no processor is repeated', () => {
+itUnless(NO_THREAD_TIMES)('a run that has got no processor is repeated', () => {
   let runCount = 0;
   expect(runWithin(200, () => (++runCount === 1 ? block() : 'done'))).toEqual({ result: 'done' });
 });
