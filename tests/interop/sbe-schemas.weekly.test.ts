@@ -7,16 +7,16 @@ import { join } from 'node:path';
 const LIMIT_MS = 300_000;
 
 it(
-  'compiles strictly and has the bytes and values of sbe-tool, for the examples and for random schemas',
+  'compiles strictly and has the bytes and values of sbe-tool, for the examples, random schemas and earlier versions',
   () => {
     const examples = ['car', 'fleet'].map((name) => `tests/support/sbe/${name}.xml`);
-    const args = ['--import', 'tsx', 'tests/interop/sbe/main.ts', '--schemas', '5', ...examples];
+    const args = ['--import', 'tsx', 'tests/interop/sbe/main.ts', '--schemas', '5', '--evolved', '3', ...examples];
     const { stdout, stderr } = spawnSync(process.execPath, args, {
       cwd: join(__dirname, '..', '..'),
       encoding: 'utf8',
       timeout: LIMIT_MS,
     });
-    expect(stdout + stderr).toMatch(/^schemas=7 failed=0 messages=\d{2,3}$/m);
+    expect(stdout + stderr).toMatch(/^schemas=19 failed=0 messages=\d{2,3}$/m);
   },
   LIMIT_MS,
 );

@@ -134,7 +134,7 @@ export const WEEKLY_STEPS = [
   ['settings', 'npm run script -- tests/settings/main.ts simulated real'],
   ['settings-java', 'npm run script -- tests/settings/main.ts java'],
   ['typed-services', 'npm run script -- tests/sim/typed/main.ts 40'],
-  ['sbe', 'npm run script -- tests/interop/sbe/main.ts --schemas 500 --first random'],
+  ['sbe', 'npm run script -- tests/interop/sbe/main.ts --schemas 500 --evolved 25 --first random'],
   ['search', `${SEARCH} pairs,5,1 pairs,4,2 all,2,2 delays,2,0`],
   ['search-members', `${SEARCH} pairs,4,0,vll pairs,3,1,vvl`],
   ['search-moves', `${SEARCH} pairs,3,1,vvv,moves`],

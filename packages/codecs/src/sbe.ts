@@ -4,8 +4,31 @@
  * nothing of Node.
  */
 export { AtomicBuffer } from '@aeron/core/internal-portable';
-export * from './sbe/checks.ts';
+export {
+  checkAbsent,
+  checkBoolean,
+  checkBytes,
+  checkChar,
+  checkDouble,
+  checkElements,
+  checkEnum,
+  checkFloat,
+  checkInt64,
+  checkInteger,
+  checkObject,
+  checkText,
+  checkVersion,
+  checkWritableVersion,
+  hasFlag,
+} from './sbe/checks.ts';
 export * from './sbe/flyweight.ts';
 export * from './sbe/json.ts';
 export type * from './sbe/layout.ts';
+export {
+  decodeMessage,
+  encodeMessage,
+  type SbeEncodeOptions,
+  type SbeMessageType,
+  type SbeWritable,
+} from './sbe/plain-objects.ts';
 export * from './sbe/router.ts';

@@ -2,9 +2,8 @@
 /** What generated code does. Its bytes are compared with those of sbe-tool in tests/interop/sbe. */
 import { inspect } from 'node:util';
 import * as runtime from '@aeron/codecs/sbe';
-import { transformSync } from '@swc/core';
+import { loadGenerated } from '../../../tests/support/sbe/load-generated.ts';
 import { decodeMessages } from './commands/decode.ts';
-import { generateSbe } from './commands/generate.ts';
 import { readSchema } from './schema/schema.ts';
 
 const u16 = (...names: string[]): string =>
@@ -42,23 +41,7 @@ const REQUIRED = {
 };
 const FULL = { ...REQUIRED, route: 1, flag: true, cap: { mantissa: 2n ** 63n - 1n }, stop: { mantissa: -5n } };
 
-function load(options: Parameters<typeof generateSbe>[1]) {
-  const files = generateSbe(FILE, { ...options, importExtension: '.ts' });
-  const run = (path: string): ReturnType<typeof JSON.parse> => {
-    const text = files.find(({ name }) => `./${name}` === path)?.text;
-    if (text === undefined) {
-      return runtime;
-    }
-    const { code } = transformSync(text, {
-      jsc: { parser: { syntax: 'typescript' }, target: 'es2022' },
-      module: { type: 'commonjs' },
-    });
-    return new Function('exports', 'require', `${code}; return exports;`)({}, run);
-  };
-  return run('./index.ts');
-}
-
-const generated = load({});
+const generated = loadGenerated(FILE);
 
 function write(values: object, dirt = 0, { OrderFlyweight } = generated) {
   return new OrderFlyweight()
@@ -117,7 +100,7 @@ it('keeps its place in a group while the message is read and printed', () => {
 });
 
 it.each(['bigint', 'number'] as const)('gives exact JSON, also without generated code: int64=%s', (int64) => {
-  const order = write(FULL, 0, load({ int64 }));
+  const order = write(FULL, 0, loadGenerated(FILE, { int64 }));
   const fields = {
     ...FULL,
     route: 'NEAR',

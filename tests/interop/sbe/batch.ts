@@ -15,6 +15,7 @@ import { type ReadSchema, readSchema } from '../../../packages/sbe/src/schema/sc
 import { valuesOf } from '../../../tools/codegen/sbe-values.ts';
 import { runMaven } from '../../support/maven.ts';
 import { compareValues } from './compare.ts';
+import { loadMessages, type MessageClass } from './load-code.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const PROJECT = join(ROOT, 'tests/interop/java-sbe');
@@ -38,8 +39,15 @@ export interface Outcome {
   readonly problem?: string;
 }
 
-/** @param folder empty, and inside the repository. */
-export function checkBatch(paths: readonly string[], folder: string): Outcome[] {
+/**
+ * @param folder empty, and inside the repository.
+ * @param successors the texts of later versions of schemas, by path. Their code must write the same bytes as Java.
+ */
+export function checkBatch(
+  paths: readonly string[],
+  folder: string,
+  successors: ReadonlyMap<string, string>,
+): Outcome[] {
   const prepared = paths.map((path, index) => attempt(() => prepare(path, join(folder, `s${index}`))));
   const typeErrors = compileStrictly(folder);
   runJava(paths, folder);
@@ -50,9 +58,9 @@ export function checkBatch(paths: readonly string[], folder: string): Outcome[] 
       ...(typeof ours === 'string' ? [`ours: ${ours}`] : []),
       ...(existsSync(refusal) ? [readFileSync(refusal, 'utf8')] : []),
     ];
-    const result =
-      problems.length > 0 ? problems.join('\n') : attempt(() => compare(ours as Ours, join(folder, `s${index}`)));
     const path = paths[index] ?? '';
+    const check = (): number => compare(ours as Ours, join(folder, `s${index}`), successors.get(path));
+    const result = problems.length > 0 ? problems.join('\n') : attempt(check);
     return typeof result === 'number' ? { path, messageCount: result } : { path, messageCount: 0, problem: result };
   });
 }
@@ -107,7 +115,8 @@ function encode(message: Message, values: object): string {
   );
 }
 
-function compare({ model, create, sent }: Ours, folder: string): number {
+function compare({ model, create, sent }: Ours, folder: string, successor: string | undefined): number {
+  const later = successor === undefined ? undefined : loadMessages(successor);
   const lines = readFileSync(join(folder, 'java.txt'), 'utf8').split('\n').slice(0, -1);
   for (const [index, line] of lines.entries()) {
     const [writer, id, hex = '', json = ''] = line.split(' ');
@@ -119,6 +128,11 @@ function compare({ model, create, sent }: Ours, folder: string): number {
     }
     if (writer !== 'older') {
       strictEqual(encode(create(Number(id)), message.toObject()), hex);
+    }
+    if (writer === 'java' && later !== undefined) {
+      const Later = later.get(Number(id)) as MessageClass;
+      const written = Later.encode(Later.decode(bytes), { version: model.schema.version });
+      strictEqual(Buffer.from(written).toString('hex'), hex);
     }
     deepStrictEqual(
       Array.from(decodeMessages(model, bytes), ({ fields }) => fields),

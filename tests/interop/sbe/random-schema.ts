@@ -31,23 +31,32 @@ interface Type {
   readonly valueRef?: string;
 }
 
-/** The text of a schema. The same seed gives the same one. */
-export function randomSchema(seed: number): string {
-  return new SchemaMaker(seed).schema();
+/** The version of an evolved schema. */
+export const EVOLVED_VERSION = 3;
+
+/**
+ * The text of a schema. The same seed gives the same one.
+ *
+ * @param isEvolved whether the schema follows the rules for changes: each version adds its fields behind the others.
+ */
+export function randomSchema(seed: number, isEvolved = false): string {
+  return new SchemaMaker(seed, isEvolved).schema();
 }
 
 class SchemaMaker {
   readonly #random: SeededRandom;
   readonly #version: number;
+  readonly #isEvolved: boolean;
   readonly #typeNames: string[];
   readonly #fieldNames: string[];
   readonly #types: Type[] = [];
   #helpers = '';
   #id = 0;
 
-  constructor(seed: number) {
+  constructor(seed: number, isEvolved: boolean) {
+    this.#isEvolved = isEvolved;
     this.#random = new SeededRandom(seed);
-    this.#version = this.#random.pick([0, 3, 200]);
+    this.#version = isEvolved ? EVOLVED_VERSION : this.#random.pick([0, 3, 200]);
     this.#typeNames = this.#random.shuffle(TYPE_NAMES.slice(1));
     this.#fieldNames = this.#random.shuffle([...FIELD_NAMES]);
   }
@@ -55,7 +64,9 @@ class SchemaMaker {
   schema(): string {
     const random = this.#random;
     for (let i = 0; i < 6; i++) {
-      this.#types.push(this.#type(this.#name(this.#typeNames), 0, { sinceVersion: this.#since(0.1) }));
+      this.#types.push(
+        this.#type(this.#name(this.#typeNames), 0, { sinceVersion: this.#isEvolved ? undefined : this.#since(0.1) }),
+      );
     }
     const small = (name: string, more: Attributes = {}): string =>
       tag('type', {
@@ -163,8 +174,11 @@ class SchemaMaker {
     };
     const values = Object.entries(primitiveType === 'char' ? { blank: ' ', True: "'", slash: '\\' } : numbers);
     const content =
-      values.map(([key, value]) => tag('validValue', { name: key }, `${value}`)).join('') +
-      (this.#maybe('<remark/>') ?? '');
+      values
+        .map(([key, value]) =>
+          tag('validValue', { name: key, sinceVersion: this.#isEvolved && key === 'high' ? 2 : undefined }, `${value}`),
+        )
+        .join('') + (this.#maybe('<remark/>') ?? '');
     const xml = tag(
       'enum',
       { ...about, encodingType: helper ?? primitiveType, ...(helper === undefined && optional) },
@@ -198,14 +212,17 @@ class SchemaMaker {
     });
     let maxLength = 0;
     let content = '';
+    let version = 0;
     for (let i = random.nextInt(depth === 0 ? 10 : 4); i > 0; i--) {
       const type: Omit<Type, 'xml'> =
         this.#maybe({ name: random.pick(PRIMITIVES), maxLength: 8 }) ?? random.pick(this.#types);
       const valueRef = this.#maybe(type.valueRef);
       const stated = type.isConstant ? undefined : random.pick([undefined, undefined, 'optional', 'required']);
       const presence = valueRef === undefined ? stated : 'constant';
+      version = this.#isEvolved ? Math.max(version, this.#since(0.4) ?? 0) : 0;
       content += tag('field', {
         ...member(),
+        ...(this.#isEvolved && { sinceVersion: version }),
         type: type.name,
         presence,
         valueRef,

@@ -13,7 +13,8 @@ const LONE_SURROGATE = /\p{Surrogate}/u;
 const TEXT_ENCODER = new TextEncoder();
 const VALID_VALUES = new WeakMap<object, ReadonlySet<unknown>>();
 
-function refuse(owner: string, field: string, value: unknown, expected: string): never {
+/** Throws the error for an invalid value. */
+export function refuse(owner: string, field: string, value: unknown, expected: string): never {
   const text = typeof value === 'string' ? JSON.stringify(value) : String(value);
   const shown = text.length > MAX_SHOWN_LENGTH ? `${text.slice(0, MAX_SHOWN_LENGTH)}…` : text;
   throw new RangeError(`invalid ${owner}.${field}: value=${shown}, expected ${expected}`);
@@ -180,13 +181,45 @@ function hasCodesUpTo(text: string, maxCode: number): boolean {
   return true;
 }
 
-/**
- * Refuses to write a field that the version of the wrapped message lacks. A message from an older sender has other data
- * in that place.
- */
+/** Refuses a field, an enumeration value or a flag that the version of the wrapped message lacks. */
 export function checkVersion(owner: string, field: string, actingVersion: number, sinceVersion: number): void {
   if (actingVersion < sinceVersion) {
     const versions = `version=${actingVersion} sinceVersion=${sinceVersion}`;
-    throw new RangeError(`the message has no ${owner}.${field}: ${versions}; start one with wrapAndApplyHeader`);
+    throw new RangeError(
+      `the message has no ${owner}.${field}: ${versions}; leave it out, or write a message of version ${sinceVersion} or later`,
+    );
+  }
+}
+
+/** Accepts only an empty value for a field that the message's version lacks. Any other value would be lost. */
+export function checkAbsent(
+  owner: string,
+  field: string,
+  value: unknown,
+  actingVersion: number,
+  sinceVersion: number,
+): void {
+  if (value !== undefined && value !== null && (value as ArrayLike<unknown>).length !== 0) {
+    checkVersion(owner, field, actingVersion, sinceVersion);
+  }
+}
+
+/** Whether a set has the flag with this mask. A value that is no integer has no flags, and fails its own check. */
+export function hasFlag(flags: number | bigint, mask: bigint): boolean {
+  return (typeof flags === 'bigint' || Number.isInteger(flags)) && (BigInt(flags) & mask) !== 0n;
+}
+
+/**
+ * Accepts a schema version in which a message can be written.
+ *
+ * @param reason why the versions below `oldest` can't be written.
+ */
+export function checkWritableVersion(message: string, version: number, newest: number, oldest = 0, reason = ''): void {
+  if (!(Number.isInteger(version) && version >= oldest && version <= newest)) {
+    const shown = typeof version === 'string' ? JSON.stringify(version) : String(version);
+    const why = version >= 0 && version < oldest ? `; before version ${oldest}, ${reason}` : '';
+    throw new RangeError(
+      `${message} can't be written in this schema version: version=${shown}, expected an integer from ${oldest} to ${newest}${why}`,
+    );
   }
 }

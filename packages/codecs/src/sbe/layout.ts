@@ -50,6 +50,8 @@ export interface SbeGroupLayout {
   readonly headerLength: number;
   readonly blockLength: SbeNumberLayout;
   readonly count: SbeNumberLayout;
+  /** Bytes of the fixed fields of an element, in the current version. */
+  readonly elementBytes: number;
   readonly elements: SbeLayout;
   readonly sinceVersion?: number;
 }

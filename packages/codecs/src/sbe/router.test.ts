@@ -26,8 +26,8 @@ function startRecording() {
 }
 
 describe('SbeRouter', () => {
-  const router = new SbeRouter<typeof ARCHIVE_SCHEMA.messages, Session, number>(ARCHIVE_SCHEMA, {
-    StartRecordingRequest: (message, session) =>
+  const router = new SbeRouter(ARCHIVE_SCHEMA, {
+    StartRecordingRequest: (message, session: Session) =>
       session.requests.push(`record ${message.channel} ${message.streamId} for ${message.controlSessionId}`),
   });
 
@@ -46,6 +46,41 @@ describe('SbeRouter', () => {
     buffer.putUint16(TEMPLATE_ID_OFFSET, 999);
     expect(router.route(buffer, OFFSET, encodedLength, session)).toBeUndefined();
     expect(session.requests).toEqual([]);
+  });
+
+  it('infers the types of its context and of its result', () => {
+    const { buffer, length } = startRecording();
+    const count: number | undefined = router.route(buffer, OFFSET, length, { requests: [] });
+    expect(count).toBe(1);
+    // @ts-expect-error The context is a Session.
+    expect(() => router.route(buffer, OFFSET, length, 5)).toThrow(TypeError);
+  });
+
+  it('refuses a handler for a message that the schema lacks', () => {
+    // @ts-expect-error The name is misspelt.
+    expect(() => new SbeRouter(ARCHIVE_SCHEMA, { Pnig: () => 1 })).toThrow('name=Pnig');
+  });
+
+  it.each([
+    [
+      'an unknown message',
+      TEMPLATE_ID_OFFSET,
+      999,
+      'no handler, so its content would be lost: schemaId=101 templateId=999',
+    ],
+    ['a message without a handler', TEMPLATE_ID_OFFSET, ARCHIVE_SCHEMA.messages.Ping.templateId, 'has no handler'],
+    ['another schema', SCHEMA_ID_OFFSET, 111, 'expected schemaId=101, actual=111'],
+    ['a newer version', SCHEMA_ID_OFFSET + 2, ARCHIVE_SCHEMA.version + 1, 'its new fields would be lost'],
+    ['an incomplete message', OFFSET, 200, 'too short'],
+  ])('routeStrictly refuses %s', (_name, at, value, text) => {
+    const session: Session = { requests: [] };
+    const { buffer, length } = startRecording();
+    expect(router.routeStrictly(buffer.subarray(OFFSET, length), session)).toBe(1);
+    buffer.putUint16(at, value);
+    expect(() => router.routeStrictly(buffer.subarray(OFFSET, length), session)).toThrow(
+      expect.objectContaining({ code: 'INVALID_MESSAGE', message: expect.stringContaining(text) }),
+    );
+    expect(session.requests).toHaveLength(1);
   });
 
   it('refuses messages of another schema, and messages that are too short', () => {

@@ -2,6 +2,7 @@
 /** Routes received messages of one schema to a handler per message, after checking them. */
 import { AeronError, type AtomicBuffer } from '@aeron/core/internal-portable';
 import type { SbeFlyweight } from './flyweight.ts';
+import { bufferOf } from './plain-objects.ts';
 
 /** One message of a schema. */
 export interface SbeMessageRow<F extends SbeFlyweight = SbeFlyweight> {
@@ -42,6 +43,14 @@ export type SbeHandlers<M extends SbeMessages, Context, Result> = {
   readonly [Name in keyof M]?: (message: SbeMessageOf<M, Name>, context: Context) => Result;
 };
 
+/**
+ * The same as {@link SbeHandlers}. TypeScript infers nothing through that mapped type, so it gets the first branch to
+ * infer `Context` and `Result` from. That branch is never chosen.
+ */
+export type SbeInferredHandlers<M extends SbeMessages, Context, Result> = [M] extends [never]
+  ? Readonly<Record<string, ((message: never, context: Context) => Result) | undefined>>
+  : SbeHandlers<NoInfer<M>, Context, Result>;
+
 interface Route<Context, Result> {
   readonly name: string;
   readonly message: SbeFlyweight;
@@ -53,12 +62,20 @@ export class SbeRouter<M extends SbeMessages, Context = void, Result = void> {
   readonly #schema: SbeSchema<M>;
   readonly #routes = new Map<number, Route<Context, Result>>();
 
-  /** @param handlers by the names of the messages. */
-  constructor(schema: SbeSchema<M>, handlers: SbeHandlers<M, Context, Result>) {
+  /**
+   * @param handlers by the names of the messages. The type of the context is that of their second parameter.
+   * @throws RangeError if the schema has no message for one of the names.
+   */
+  constructor(schema: SbeSchema<M>, handlers: SbeInferredHandlers<M, Context, Result>) {
     this.#schema = schema;
-    for (const [name, handle] of Object.entries(handlers)) {
+    for (const [name, handle] of Object.entries(
+      handlers as Record<string, Route<Context, Result>['handle'] | undefined>,
+    )) {
       const row = schema.messages[name];
-      if (row !== undefined && handle !== undefined) {
+      if (row === undefined) {
+        throw new RangeError(`the schema has no message for this handler: name=${name} schemaId=${schema.id}`);
+      }
+      if (handle !== undefined) {
         this.#routes.set(row.templateId, { name, message: new row.Flyweight(), handle });
       }
     }
@@ -70,10 +87,41 @@ export class SbeRouter<M extends SbeMessages, Context = void, Result = void> {
    * @param length bytes of the message as received, with its header.
    * @param context passed on to the handler.
    * @returns what the handler returned; undefined for a message without a handler, such as one of a newer schema
-   * version.
+   * version. To read a snapshot, use `routeStrictly`, which skips nothing.
    * @throws AeronError INVALID_MESSAGE for a message of another schema, or one that is shorter than its fields.
    */
   route(buffer: AtomicBuffer, offset: number, length: number, context: Context): Result | undefined {
+    const route = this.#routes.get(this.#templateIdOf(buffer, offset, length));
+    return route?.handle(wrapChecked(route, buffer, offset, length), context);
+  }
+
+  /**
+   * Gives the message to its handler, and throws where `route` would skip a message or a field. Read stored state, such
+   * as a snapshot, with this method.
+   *
+   * @param bytes one message with its header.
+   * @throws AeronError INVALID_MESSAGE as `route` does, and also for a message without a handler, or of a newer schema
+   * version; RangeError if `bytes` is no Uint8Array.
+   */
+  routeStrictly(bytes: Uint8Array, context: Context): Result {
+    const buffer = bufferOf('SbeRouter', 'routeStrictly bytes', bytes);
+    const { id, version } = this.#schema;
+    const templateId = this.#templateIdOf(buffer, 0, bytes.length);
+    const route = this.#routes.get(templateId);
+    if (route === undefined) {
+      const text = `a message has no handler, so its content would be lost: schemaId=${id} templateId=${templateId}`;
+      throw new AeronError('INVALID_MESSAGE', `${text}; add a handler, or run the release that wrote the message`);
+    }
+    const message = wrapChecked(route, buffer, 0, bytes.length);
+    if (message.actingVersion > version) {
+      const text = `a message is of a newer schema version, so its new fields would be lost: message=${route.name}`;
+      const versions = `version=${message.actingVersion} knownVersion=${version}`;
+      throw new AeronError('INVALID_MESSAGE', `${text} ${versions}; run the release that wrote the message`);
+    }
+    return route.handle(message, context);
+  }
+
+  #templateIdOf(buffer: AtomicBuffer, offset: number, length: number): number {
     const { id, header } = this.#schema;
     if (length < header.length) {
       throw new AeronError('INVALID_MESSAGE', `message is shorter than its header: length=${length}`);
@@ -82,14 +130,19 @@ export class SbeRouter<M extends SbeMessages, Context = void, Result = void> {
     if (schemaId !== id) {
       throw new AeronError('INVALID_MESSAGE', `expected schemaId=${id}, actual=${schemaId}`);
     }
-    const route = this.#routes.get(header.templateId(buffer, offset));
-    if (route === undefined) {
-      return undefined;
-    }
-    const problem = route.message.wrap(buffer, offset).validate(length);
-    if (problem !== undefined) {
-      throw new AeronError('INVALID_MESSAGE', `invalid ${route.name}: ${problem}`);
-    }
-    return route.handle(route.message, context);
+    return header.templateId(buffer, offset);
   }
+}
+
+function wrapChecked(
+  { name, message }: Pick<Route<never, unknown>, 'name' | 'message'>,
+  buffer: AtomicBuffer,
+  offset: number,
+  length: number,
+): SbeFlyweight {
+  const problem = message.wrap(buffer, offset).validate(length);
+  if (problem !== undefined) {
+    throw new AeronError('INVALID_MESSAGE', `invalid ${name}: ${problem}`);
+  }
+  return message;
 }

@@ -4,12 +4,13 @@
  * that copy to and from plain objects.
  */
 import type { Block, Data, Field, Group, Schema } from '../model/model.ts';
-import { clearGaps, versionCheck } from './checks.ts';
+import { absentCheck, clearGaps, setterGuard } from './checks.ts';
 import { canBeLeftOut, constantAccessor, fieldAccessors, plainField } from './fields.ts';
 import { writeNull } from './nulls.ts';
 import {
   dataLength,
   emptyParts,
+  emptyTail,
   groupName,
   lengthArgument,
   partsOf,
@@ -18,6 +19,7 @@ import {
   type Scope,
 } from './parts.ts';
 import { body, documented, getter, setter } from './source-text.ts';
+import { blockLengthIn, byVersion, statementsByVersion } from './versions.ts';
 
 const GET_DATA = { ascii: 'getAscii', latin1: 'getAscii', utf8: 'getUtf8', bytes: 'subarray' } as const;
 
@@ -52,8 +54,8 @@ export function blockAccessors(block: Block, scope: Scope): string[][] {
 function groupAccessors(block: Block, scope: Scope, group: Group, index: number): string[][] {
   const { name, doc, sinceVersion } = group;
   const className = groupName(scope.name, group);
-  const older =
-    sinceVersion === 0 ? [] : [`if (this.actingVersion < ${sinceVersion}) {`, 'return cursor.wrapNothing();', '}'];
+  const nothing = `return cursor.wrapNothing(${scope.schema.isForUsers ? 'this.actingVersion' : ''});`;
+  const older = sinceVersion === 0 ? [] : [`if (this.actingVersion < ${sinceVersion}) {`, nothing, '}'];
   return [
     body(`get #${name}Start(): number`, returnStart(scope, block, index)),
     getter(
@@ -83,12 +85,15 @@ function dataAccessors(block: Block, scope: Scope, data: Data, index: number): s
     sinceVersion === 0 ? [] : [`if (this.actingVersion < ${sinceVersion}) {`, `return ${absent};`, '}'];
   const age = sinceVersion === 0 ? '' : `Since version ${sinceVersion}; empty from an older sender.`;
   const put = putData(data, scope);
-  const guard = schema.isForUsers ? versionCheck(data, `'${scope.name}'`) : [];
+  const guard = schema.isForUsers ? setterGuard(data, `'${scope.name}'`) : [];
   const accepted = schema.isForUsers && encoding !== 'bytes' ? 'string | Uint8Array' : dataType(data);
   const parts = partsOf(block);
   const hasTail = index < parts.length - 1 || scope.outerTail.length > 0;
-  const tailFrom = emptyParts(parts.slice(0, index + 1), schema).length;
-  const emptied = `this.buffer.putUint8Array(end, ${scope.emptyTail}, ${tailFrom});`;
+  const tailFrom = byVersion(
+    scope.versions.filter((version) => version >= sinceVersion),
+    (version) => `${emptyParts(parts.slice(0, index + 1), schema, version).length}`,
+  );
+  const emptied = `this.buffer.putUint8Array(end, ${emptyTail(block, scope)}, ${tailFrom});`;
   return [
     body(
       `get ${name}Offset(): number`,
@@ -126,13 +131,14 @@ export function objectMethods(block: Block, scope: Scope): string[][] {
     ...block.groups.map(({ name }) => `${name}: Array.from(this.${name}, (element) => element.toObject()),`),
     ...block.data.map(({ name, encoding }) => `${name}: this.${name}${encoding === 'bytes' ? '.slice()' : ''},`),
   ];
-  const emptied = `this.buffer.putUint8Array(this.offset + this.actingBlockLength, ${scope.emptyTail});`;
+  const emptied = `this.buffer.putUint8Array(this.offset + this.actingBlockLength, ${emptyTail(block, scope)});`;
   const owner = `'${scope.name}'`;
-  const newest = [...block.fields, ...partsOf(block)].sort((a, b) => b.sinceVersion - a.sinceVersion).slice(0, 1);
-  const prepare = [
-    ...newest.flatMap((member) => versionCheck(member, owner)),
-    ...clearGaps(block.fields, block.blockLength),
-  ];
+  const prepare = statementsByVersion(scope.versions, (version) =>
+    clearGaps(
+      block.fields.filter(({ sinceVersion }) => sinceVersion <= version),
+      blockLengthIn(block, version),
+    ),
+  );
   const elements = ({ name, counts }: Group): string =>
     counts === undefined
       ? `values.${name}`
@@ -141,7 +147,10 @@ export function objectMethods(block: Block, scope: Scope): string[][] {
     ...(scope.schema.isForUsers ? prepare : []),
     ...(block.groups.length > 0 ? [emptied] : []),
     ...block.fields.map((field) => fromPlain(field, scope.schema, owner)),
-    ...block.groups.map((group) => `this.${group.name}.addAll(${elements(group)});`),
+    ...block.groups.map((group) => {
+      const add = `this.${group.name}.addAll(${elements(group)});`;
+      return scope.schema.isForUsers ? unlessAbsent(group, owner, add) : add;
+    }),
     ...block.data.map(({ name }) => `this.${name} = values.${name};`),
   ];
   return plainMethods(scope.name, scope.schema, read, write);
@@ -200,7 +209,14 @@ export function fromPlain(field: Field, schema: Schema, owner: string): string {
     return `this.${name} = ${value}${canBeLeftOut(field, schema) && absent !== 'undefined' ? ` ?? ${absent}` : ''};`;
   }
   const set = `this.${name}${sinceVersion > 0 ? '?' : ''}.set(checkObject(${owner}, '${name}', ${value}));`;
-  return absent === ''
-    ? set
-    : `if (${value} === undefined || ${value} === null) {\n${writeNull(field, schema)}\n} else {\n${set}\n}`;
+  const setOrNull = `if (${value} === undefined || ${value} === null) {\n${writeNull(field, schema)}\n} else {\n${set}\n}`;
+  return absent === '' ? set : unlessAbsent(field, owner, setOrNull);
+}
+
+/** Guards the statement with which `set` writes a composite or a group, as `setterGuard` does for other members. */
+function unlessAbsent(member: Field | Group, owner: string, statement: string): string {
+  const check = absentCheck(member, owner, `values.${member.name}`);
+  return member.sinceVersion === 0
+    ? statement
+    : `if (this.actingVersion < ${member.sinceVersion}) {\n${check}\n} else {\n${statement}\n}`;
 }

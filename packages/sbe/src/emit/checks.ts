@@ -42,11 +42,40 @@ export function checkedValue(
 }
 
 /**
- * Emits the statement that throws if a member is written to a message whose version does not have that member. Emits
+ * Emits the statement that throws if a member is used in a message whose version does not have that member. Emits
  * nothing if all versions have the member.
  */
 export function versionCheck({ name, sinceVersion }: Pick<Field, 'name' | 'sinceVersion'>, owner: string): string[] {
   return sinceVersion === 0 ? [] : [`checkVersion(${owner}, '${name}', this.actingVersion, ${sinceVersion});`];
+}
+
+/** Emits the statement that throws if `value` says something that a version without the member can't hold. */
+export function absentCheck(
+  { name, sinceVersion, flags }: Pick<Field, 'name' | 'sinceVersion' | 'flags'>,
+  owner: string,
+  value: string,
+): string {
+  const said = flags === undefined ? value : `Number(${value}) === 0 ? undefined : ${value}`;
+  return `checkAbsent(${owner}, '${name}', ${said}, this.actingVersion, ${sinceVersion});`;
+}
+
+/**
+ * Emits the start of a setter. If the message's version lacks the member, the setter accepts only an empty value, and
+ * writes nothing.
+ */
+export function setterGuard(member: Pick<Field, 'name' | 'sinceVersion' | 'flags'>, owner: string): string[] {
+  return member.sinceVersion === 0
+    ? []
+    : [`if (this.actingVersion < ${member.sinceVersion}) {`, absentCheck(member, owner, 'value'), 'return;', '}'];
+}
+
+/** Emits the statements of a setter that refuse the enumeration values and flags of later versions. */
+export function newerValueChecks({ name, flags, newerValues = [] }: Field, owner: string): string[] {
+  return newerValues.flatMap((newer) => [
+    `if (this.actingVersion < ${newer.sinceVersion} && ${flags === undefined ? `value === ${newer.value}` : `hasFlag(value, ${newer.value}n)`}) {`,
+    `checkVersion(${owner}, '${name}=${newer.name}', this.actingVersion, ${newer.sinceVersion});`,
+    '}',
+  ]);
 }
 
 /** Emits statements that zero all bytes outside the `used` ranges. */

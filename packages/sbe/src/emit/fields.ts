@@ -2,7 +2,7 @@
 /** Emits the properties of fixed fields. Offsets are literals, so that each accessor is a small function of its own. */
 import { type Constant, ENCODING_LENGTH, type Field, type FieldType, type Schema } from '../model/model.ts';
 import { is64Bit, readBigint, readNumber, writeInt64, writeNumber } from '../model/numbers.ts';
-import { checkedValue, versionCheck } from './checks.ts';
+import { checkedValue, newerValueChecks, setterGuard, versionCheck } from './checks.ts';
 import { nullIfEmpty } from './nulls.ts';
 import { body, getter, setter } from './source-text.ts';
 
@@ -60,7 +60,7 @@ export function fieldAccessors(field: Field, schema: Schema, owner: string): str
       return [
         versioned(field, 'string', `getFixedText(this.buffer, ${at}, ${length}, '${type.encoding}')`),
         setter(name, 'string | Uint8Array', [
-          ...versionCheck(field, owner),
+          ...setterGuard(field, owner),
           put(`checkText(${subject}, '${type.encoding}')`),
         ]),
         versioned(
@@ -78,7 +78,7 @@ export function fieldAccessors(field: Field, schema: Schema, owner: string): str
       return [
         versioned(field, 'Uint8Array', `this.buffer.subarray(${at}, ${length})`),
         setter(name, 'Uint8Array', [
-          ...versionCheck(field, owner),
+          ...setterGuard(field, owner),
           ...nullIfEmpty(field, schema),
           put(`checkBytes(${subject})`),
         ]),
@@ -96,7 +96,7 @@ export function fieldAccessors(field: Field, schema: Schema, owner: string): str
         [`#${name}Window: ${type.name}Flyweight | undefined;`],
         body(
           `get ${name}(): ${type.name}Flyweight${orNothing}`,
-          [...older, create, `return this.#${name}Window.wrap(this.buffer, ${at});`],
+          [...older, create, `return this.#${name}Window.wrap(this.buffer, ${at}, this.actingVersion);`],
           docOf(field),
         ),
       ];
@@ -115,7 +115,7 @@ function singleAccessors(field: Field, value: Value, schema: Schema, at: string,
     const absent = isExact && !canBeUndefined(field) ? `${field.absent}n` : field.absent;
     blocks.push(readValue({ ...field, name: other.name, doc, absent }, other.value));
   }
-  const guard = schema.isForUsers ? versionCheck(field, owner) : [];
+  const guard = schema.isForUsers ? [...setterGuard(field, owner), ...newerValueChecks(field, owner)] : [];
   const encoded = checkedValue(field, owner, 'value') ?? value.encode('value');
   if (!canBeUndefined(field)) {
     return [...blocks, setter(field.name, accepted, [...guard, value.write(encoded)])];
@@ -197,7 +197,7 @@ function arrayAccessors(field: Field, type: ArrayType, schema: Schema, at: strin
       `${doc} All ${count} as a new array.`.trim(),
     ),
     setter(name, `readonly ${isBigint ? '(number | bigint)' : element}[]`, [
-      ...versionCheck(field, owner),
+      ...setterGuard(field, owner),
       ...nullIfEmpty(field, schema),
       `for (const [index, element] of checkElements(${owner}, '${name}', value, ${count}, ${count}).entries()) {`,
       write,

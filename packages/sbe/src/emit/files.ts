@@ -31,6 +31,7 @@ export interface EmittedFile {
 /** The names that generated code can import from the flyweight module. A file imports only those that it uses. */
 const SHARED = [
   'arrayIndex',
+  'checkAbsent',
   'checkBoolean',
   'checkBytes',
   'checkChar',
@@ -43,13 +44,17 @@ const SHARED = [
   'checkObject',
   'checkText',
   'checkVersion',
+  'checkWritableVersion',
   'dataEnd',
+  'decodeMessage',
   'describeMessage',
+  'encodeMessage',
   'exactValue',
   'getExactInt64',
   'getFixedText',
   'getInt64Data',
   'getUint64Data',
+  'hasFlag',
   'NO_BUFFER',
   'putAsciiData',
   'putByteData',
@@ -58,11 +63,13 @@ const SHARED = [
   'SbeJsonReader',
   'tooShort',
   'tooShortFor',
+  'type SbeEncodeOptions',
   'type SbeFlyweight',
   'type SbeInput',
   'type SbeJson',
   'type SbeJsonValue',
   'type SbeLayout',
+  'type SbeMessageType',
 ];
 
 const COMMENT_OR_STRING = /\/\*[\s\S]*?(?:\*\/|$)|'[^'\n]*'|"(?:\\.|[^"\\\n])*"?|`[^`]*`/g;

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Emits the class of a repeating group. It is one flyweight that moves from element to element. */
-import { ENCODING_LENGTH, type Encoding, type Group } from '../model/model.ts';
+import { type Block, ENCODING_LENGTH, type Encoding, type Group } from '../model/model.ts';
 import { upperSnake } from '../model/names.ts';
 import { plus, readHeader, readNumber, writeNumber } from '../model/numbers.ts';
 import { blockAccessors, fieldsInterface, inputType, objectMethods } from './blocks.ts';
+import { versionCheck } from './checks.ts';
 import { blockJson } from './json.ts';
 import {
-  emptyParts,
+  emptyTail,
+  emptyTailConstants,
   groupName,
   isGroup,
   lengthArgument,
@@ -24,41 +26,27 @@ const MAX_COUNT = 2 ** 31 - 1;
  * Emits the top-level snippets of a group: first those of its nested groups, then its own.
  *
  * @param around the scope of the message or group that contains this group.
- * @param outerTail the encoded bytes of the groups and data that follow this group in the message, while they are
- * empty.
+ * @param index the position of the group among the groups of `block`, which contains it.
  */
-export function emitGroup(around: Scope, group: Group, outerTail: readonly number[]): string[][] {
-  const { schema } = around;
+export function emitGroup(around: Scope, block: Block, group: Group, index: number): string[][] {
   const name = groupName(around.name, group);
-  const scope: Scope = { schema, name, emptyTail: `${upperSnake(name)}_EMPTY_TAIL`, outerTail };
-  const tail = [...emptyParts(partsOf(group), schema), ...outerTail];
-  const inner = group.groups.flatMap((element, index) =>
-    emitGroup(scope, element, [...emptyParts(partsOf(group).slice(index + 1), schema), ...outerTail]),
-  );
+  const outerTail = [...partsOf(block).slice(index + 1), ...around.outerTail];
+  const scope: Scope = { ...around, name, emptyTail: `${upperSnake(name)}_EMPTY_TAIL`, outerTail };
+  const hasTail = partsOf(group).length + outerTail.length > 0;
   const doc = `The elements of \`${group.name}\` of a ${around.name}, one at a time.`;
   return [
-    ...inner,
-    ...(tail.length > 0 ? [emptyTailConstant(scope, tail, `an element of ${name}`)] : []),
+    ...group.groups.flatMap((inner, place) => emitGroup(scope, group, inner, place)),
+    ...(hasTail ? [emptyTailConstants(group, scope, `an element of ${name}`)] : []),
     fieldsInterface(group, scope),
-    documented(doc, emitClass(group, scope, tail.length > 0)),
+    documented(doc, emitClass(group, scope, hasTail, around.name)),
   ];
 }
 
-/** Emits the constant that holds the encoding of empty groups and data. */
-export function emptyTailConstant(scope: Scope, bytes: readonly number[], of: string): string[] {
-  const value = bytes.some((byte) => byte !== 0)
-    ? `Uint8Array.of(${bytes.join(', ')})`
-    : `new Uint8Array(${bytes.length})`;
-  return documented(`The empty groups and data behind the fixed fields of ${of}.`, [
-    `const ${scope.emptyTail} = ${value};`,
-  ]);
-}
-
-function emitClass(group: Group, scope: Scope, hasTail: boolean): string[] {
+function emitClass(group: Group, scope: Scope, hasTail: boolean, owner: string): string[] {
   const members = [
     ...wrapMembers(group, scope),
     ...iterationMembers(),
-    ...addMembers(group, scope, hasTail),
+    ...addMembers(group, scope, hasTail, owner),
     ...positionMembers(group, scope),
     ...blockAccessors(group, scope),
     ...objectMethods(group, scope),
@@ -101,8 +89,14 @@ function wrapMembers(group: Group, { schema }: Scope): string[][] {
       ? []
       : [
           body(
-            'wrapNothing(): this',
-            ['this.buffer = NO_BUFFER;', 'this.count = 0;', 'this.#passed = 0;', 'return this;'],
+            `wrapNothing(${schema.isForUsers ? 'actingVersion: number' : ''}): this`,
+            [
+              ...(schema.isForUsers ? ['this.actingVersion = actingVersion;'] : []),
+              'this.buffer = NO_BUFFER;',
+              'this.count = 0;',
+              'this.#passed = 0;',
+              'return this;',
+            ],
             'For older senders.',
           ),
         ]),
@@ -125,12 +119,14 @@ function iterationMembers(): string[][] {
   ];
 }
 
-function addMembers({ header, counts }: Group, scope: Scope, hasTail: boolean): string[][] {
+function addMembers(group: Group, scope: Scope, hasTail: boolean, owner: string): string[][] {
+  const { header, counts } = group;
   const countAt = plus('this.#start', header.count.offset);
   return [
     body(
       'add(): this',
       [
+        ...(scope.schema.isForUsers ? versionCheck(group, `'${owner}'`) : []),
         // The count is read again, because another cursor may have added elements.
         `this.count = ${readNumber(header.count.encoding, scope.schema.isLittleEndian, countAt)};`,
         'while (this.hasNext) {',
@@ -142,7 +138,9 @@ function addMembers({ header, counts }: Group, scope: Scope, hasTail: boolean): 
         'this.count++;',
         writeNumber(header.count.encoding, scope.schema.isLittleEndian, countAt, 'this.count'),
         'this.#advance();',
-        ...(hasTail ? [`this.buffer.putUint8Array(this.offset + this.actingBlockLength, ${scope.emptyTail});`] : []),
+        ...(hasTail
+          ? [`this.buffer.putUint8Array(this.offset + this.actingBlockLength, ${emptyTail(group, scope)});`]
+          : []),
         'return this;',
       ],
       'Adds an element behind the last one and moves to it. Set all its fields before the next one is added.',

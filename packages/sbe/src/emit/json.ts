@@ -61,7 +61,8 @@ function layoutMember(layout: object): string[] {
   return documented('The fields as data.', [`static readonly LAYOUT: SbeLayout = ${literal(layout)};`]);
 }
 
-function literal(value: unknown): string {
+/** Emits data as source text. */
+export function literal(value: unknown): string {
   if (Array.isArray(value)) {
     return `[\n${value.map(literal).join(',\n')}]`;
   }

@@ -22,6 +22,7 @@ export function blockLayout(block: Block, types: LayoutTypes): SbeLayout {
       headerLength: length,
       blockLength,
       count,
+      elementBytes: group.blockLength,
       elements: types.elements(group),
       ...since(group),
     };

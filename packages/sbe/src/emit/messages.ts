@@ -3,12 +3,13 @@
 import { ENCODING_LENGTH, type HeaderNumber, type Message, type Schema } from '../model/model.ts';
 import { upperSnake } from '../model/names.ts';
 import { plus, readHeader, writeNumber } from '../model/numbers.ts';
-import { blockAccessors, fieldsInterface, objectMethods } from './blocks.ts';
+import { blockAccessors, fieldsInterface, inputType, objectMethods } from './blocks.ts';
 import { clearGaps } from './checks.ts';
-import { emitGroup, emptyTailConstant } from './groups.ts';
-import { blockJson } from './json.ts';
+import { emitGroup } from './groups.ts';
+import { blockJson, literal } from './json.ts';
 import {
-  emptyParts,
+  emptyTail,
+  emptyTailConstants,
   groupName,
   isGroup,
   lengthArgument,
@@ -19,20 +20,18 @@ import {
   type Scope,
 } from './parts.ts';
 import { body, joined } from './source-text.ts';
+import { blockLengthIn, byVersion, layoutVersions, writableCheck } from './versions.ts';
 
 const INSPECT = "[Symbol.for('nodejs.util.inspect.custom')](): string";
 
 /** The top-level snippets of a message. */
 export function emitMessage(message: Message): string[][] {
   const { schema, name } = message;
-  const scope: Scope = { schema, name, emptyTail: 'EMPTY_TAIL', outerTail: [] };
-  const tail = emptyParts(partsOf(message), schema);
+  const scope: Scope = { schema, name, emptyTail: 'EMPTY_TAIL', outerTail: [], versions: layoutVersions(message) };
   return [
     constants(message),
-    ...(tail.length > 0 ? [emptyTailConstant(scope, tail, `a ${name}`)] : []),
-    ...message.groups.flatMap((group, index) =>
-      emitGroup(scope, group, emptyParts(partsOf(message).slice(index + 1), schema)),
-    ),
+    ...(partsOf(message).length > 0 ? [emptyTailConstants(message, scope, `a ${name}`)] : []),
+    ...message.groups.flatMap((group, index) => emitGroup(scope, message, group, index)),
     fieldsInterface(message, scope),
     [...classDoc(message), ...emitClass(message, scope)],
   ];
@@ -49,7 +48,16 @@ function constants(message: Message): string[] {
     `const BLOCK_LENGTH = ${blockLength};`,
     ...(schema.header.schemaId.constant === undefined ? [`const SCHEMA_ID = ${schema.id};`] : []),
     `const SCHEMA_VERSION = ${schema.version};`,
+    ...(schema.isForUsers ? [messageType(message)] : []),
   ];
+}
+
+function messageType({ name, schema, templateId, blockLength }: Message): string {
+  const { header, isLittleEndian } = schema;
+  const id = (place: HeaderNumber, value: number): unknown[] => [place, place.constant ?? value];
+  const ids = { schemaId: id(header.schemaId, schema.id), templateId: id(header.templateId, templateId) };
+  const type = { name, headerLength: header.length, blockLength, isLittleEndian, ids };
+  return `const MESSAGE_TYPE: SbeMessageType = ${literal(type)};`;
 }
 
 function classDoc({ doc, sinceVersion, schema, templateId }: Message): string[] {
@@ -60,12 +68,7 @@ function classDoc({ doc, sinceVersion, schema, templateId }: Message): string[] 
 function emitClass(message: Message, scope: Scope): string[] {
   const { name, schema } = message;
   const { header } = schema;
-  const write = ({ encoding, offset, constant }: HeaderNumber, value: string): string[] =>
-    constant === undefined
-      ? [writeNumber(encoding, schema.isLittleEndian, plus('offset', offset), value, 'buffer')]
-      : [];
   const read = (number: HeaderNumber): string => readHeader(number, schema, 'offset');
-  const hasTail = partsOf(message).length > 0;
   const blocks = [
     [
       'buffer: AtomicBuffer = NO_BUFFER;',
@@ -74,15 +77,7 @@ function emitClass(message: Message, scope: Scope): string[] {
       'actingBlockLength = BLOCK_LENGTH;',
       'actingVersion = SCHEMA_VERSION;',
     ],
-    body('wrapAndApplyHeader(buffer: AtomicBuffer, offset: number): this', [
-      ...clearHeader(schema),
-      ...write(header.blockLength, 'BLOCK_LENGTH'),
-      ...write(header.templateId, 'TEMPLATE_ID'),
-      ...write(header.schemaId, 'SCHEMA_ID'),
-      ...write(header.version, 'SCHEMA_VERSION'),
-      ...(hasTail ? [`buffer.putUint8Array(offset + ${header.length} + BLOCK_LENGTH, EMPTY_TAIL);`] : []),
-      'return this.wrap(buffer, offset);',
-    ]),
+    applyHeaderMethod(message, scope),
     body('wrap(buffer: AtomicBuffer, offset: number): this', [
       `this.wrapWithoutHeader(buffer, ${plus('offset', header.length)}, ${read(header.blockLength)}, ${read(header.version)});`,
       'this.messageStart = offset;',
@@ -104,11 +99,62 @@ function emitClass(message: Message, scope: Scope): string[] {
     body('get encodedLength(): number', returnStart(scope, message, partsOf(message).length, ' - this.messageStart')),
     validateMethod(message, scope),
     ...objectMethods(message, scope),
+    ...(schema.isForUsers ? byteMethods(message) : []),
     ...blockJson(message, scope, `${name}Flyweight`),
     body('toString(): string', [`return describeMessage('${name}', this);`]),
     ...(schema.isForUsers ? [body(INSPECT, ['return this.toString();'], 'For `console.log`.')] : []),
   ];
   return [`export class ${name}Flyweight implements SbeFlyweight {`, ...joined(blocks), '}'];
+}
+
+function applyHeaderMethod(message: Message, scope: Scope): string[] {
+  const { schema } = message;
+  const { header, isForUsers } = schema;
+  const write = ({ encoding, offset, constant }: HeaderNumber, value: string): string[] =>
+    constant === undefined
+      ? [writeNumber(encoding, schema.isLittleEndian, plus('offset', offset), value, 'buffer')]
+      : [];
+  const lengthIn = (version: number): string =>
+    blockLengthIn(message, version) === message.blockLength ? 'BLOCK_LENGTH' : `${blockLengthIn(message, version)}`;
+  const chosen = byVersion(scope.versions, lengthIn, 'version');
+  const hasTail = partsOf(message).length > 0;
+  const isChosen = chosen !== 'BLOCK_LENGTH' && (hasTail || header.blockLength.constant === undefined);
+  const blockLength = isChosen ? 'blockLength' : 'BLOCK_LENGTH';
+  const tail = emptyTail(message, scope, 'version');
+  return body(
+    `wrapAndApplyHeader(buffer: AtomicBuffer, offset: number${isForUsers ? ', version = SCHEMA_VERSION' : ''}): this`,
+    [
+      ...(isForUsers ? ['if (version !== SCHEMA_VERSION) {', writableCheck(message), '}'] : []),
+      ...(isChosen ? [`const blockLength = ${chosen};`] : []),
+      ...clearHeader(schema),
+      ...write(header.blockLength, blockLength),
+      ...write(header.templateId, 'TEMPLATE_ID'),
+      ...write(header.schemaId, 'SCHEMA_ID'),
+      ...write(header.version, isForUsers ? 'version' : 'SCHEMA_VERSION'),
+      ...(hasTail ? [`buffer.putUint8Array(offset + ${header.length} + ${blockLength}, ${tail});`] : []),
+      'return this.wrap(buffer, offset);',
+    ],
+    isForUsers
+      ? 'Starts a message. With an earlier `version`, it gets the bytes that the code of that version wrote.'
+      : '',
+  );
+}
+
+/** Emits `encode` and `decode`. */
+function byteMethods({ name, schema }: Message): string[][] {
+  const own = `${name}Flyweight`;
+  return [
+    body(
+      `static encode(values: ${inputType(name, schema)}, options?: SbeEncodeOptions): Uint8Array`,
+      [`return encodeMessage(new ${own}(), MESSAGE_TYPE, ${own}.LAYOUT, values, options);`],
+      'The message as new bytes. @throws RangeError for a field that is unknown, missing, invalid or too new.',
+    ),
+    body(
+      `static decode(bytes: Uint8Array): ${name}Fields`,
+      [`return decodeMessage(new ${own}(), MESSAGE_TYPE, bytes).toObject();`],
+      'A copy of the fields. @throws AeronError INVALID_MESSAGE if the bytes are another message, or are incomplete.',
+    ),
+  ];
 }
 
 /** Emits statements that zero all bytes of a message header except its four standard numbers. */
@@ -127,7 +173,7 @@ function computeLength(message: Message): string[][] {
   const fixed = message.schema.header.length + message.blockLength + prefixes;
   const lengths = message.data.map(({ name }) => `${name}Length`);
   const signature = `static computeLength(${lengths.map((name) => `${name}: number`).join(', ')}): number`;
-  const doc = `Bytes of a message with its header${lengths.length > 0 ? ', for variable-length fields of these lengths' : ''}.`;
+  const doc = `Bytes of a message ${message.schema.isForUsers ? 'of the current version ' : ''}with its header${lengths.length > 0 ? ', for variable-length fields of these lengths' : ''}.`;
   return [body(signature, [`return ${[fixed, ...lengths].join(' + ')};`], doc)];
 }
 

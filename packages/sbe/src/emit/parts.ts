@@ -6,6 +6,8 @@
 import { type Block, type Data, ENCODING_LENGTH, type Group, type Schema } from '../model/model.ts';
 import { capitalized } from '../model/names.ts';
 import { bytesOf, readNumber } from '../model/numbers.ts';
+import { documented } from './source-text.ts';
+import { blockLengthIn, variantsOf } from './versions.ts';
 
 /** Describes the message or group for which the emitter is currently generating code. */
 export interface Scope {
@@ -14,11 +16,10 @@ export interface Scope {
   readonly name: string;
   /** The name of the generated constant with the bytes that follow the block while all groups and data are empty. */
   readonly emptyTail: string;
-  /**
-   * The last bytes of `emptyTail`. They encode the empty groups and data that follow in the enclosing message or group.
-   * Empty for a message.
-   */
-  readonly outerTail: readonly number[];
+  /** The groups and data that follow in the enclosing message or group. `emptyTail` ends with their empty forms. */
+  readonly outerTail: readonly Part[];
+  /** The versions in which the layout of the whole message has changed. */
+  readonly versions: readonly number[];
 }
 
 export type Part = Group | Data;
@@ -108,14 +109,42 @@ export function requiredBlockLength(block: Block): string {
   return `${older.join('')}${ends.at(-1)}`;
 }
 
-/** The bytes of the parts while nothing is set: groups without elements, and data of length 0. */
-export function emptyParts(parts: readonly Part[], schema: Schema): number[] {
-  return parts.flatMap((part) =>
-    isGroup(part) ? emptyGroup(part, schema) : new Array<number>(prefixLength(part)).fill(0),
-  );
+/** The bytes of the parts in a version while nothing is set: groups without elements, and data of length 0. */
+export function emptyParts(parts: readonly Part[], schema: Schema, version: number): number[] {
+  return parts
+    .filter(({ sinceVersion }) => sinceVersion <= version)
+    .flatMap((part) =>
+      isGroup(part)
+        ? emptyGroup(part, blockLengthIn(part, version), schema)
+        : new Array<number>(prefixLength(part)).fill(0),
+    );
 }
 
-function emptyGroup({ header, blockLength }: Group, { isLittleEndian }: Schema): number[] {
+function emptyTails(block: Block, { schema, outerTail, versions }: Scope): ReturnType<typeof variantsOf> {
+  return variantsOf(versions, (version) => {
+    const bytes = emptyParts([...partsOf(block), ...outerTail], schema, version);
+    return bytes.some((byte) => byte !== 0) ? `Uint8Array.of(${bytes.join(', ')})` : `new Uint8Array(${bytes.length})`;
+  });
+}
+
+/** Emits the constants that hold the encoding of empty groups and data, one for each version in which it differs. */
+export function emptyTailConstants(block: Block, scope: Scope, of: string): string[] {
+  const { earlier, current } = emptyTails(block, scope);
+  return documented(`The empty groups and data behind the fixed fields of ${of}.`, [
+    `const ${scope.emptyTail} = ${current};`,
+    ...earlier.map(({ beforeVersion, text }) => `const ${scope.emptyTail}_BEFORE_${beforeVersion} = ${text};`),
+  ]);
+}
+
+/** Emits the expression that chooses among the {@link emptyTailConstants}. */
+export function emptyTail(block: Block, scope: Scope, variable = 'this.actingVersion'): string {
+  const choices = emptyTails(block, scope).earlier.map(
+    ({ beforeVersion }) => `${variable} < ${beforeVersion} ? ${scope.emptyTail}_BEFORE_${beforeVersion} : `,
+  );
+  return choices.join('') + scope.emptyTail;
+}
+
+function emptyGroup({ header }: Group, blockLength: number, { isLittleEndian }: Schema): number[] {
   const { offset, encoding, constant } = header.blockLength;
   const bytes = new Array<number>(header.length).fill(0);
   const length = constant === undefined ? ENCODING_LENGTH[encoding] : 0;

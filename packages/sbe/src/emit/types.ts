@@ -35,11 +35,18 @@ export function emitComposite(composite: Composite): string[][] {
   const gaps = clearGaps(fields, composite.length);
   const owner = 'this.fieldPath';
   const blocks = [
-    ['buffer: AtomicBuffer = NO_BUFFER;', 'offset = 0;', '/** The name in errors. */', 'readonly fieldPath: string;'],
+    [
+      'buffer: AtomicBuffer = NO_BUFFER;',
+      'offset = 0;',
+      `actingVersion = ${schema.version};`,
+      '/** The name in errors. */',
+      'readonly fieldPath: string;',
+    ],
     body(`constructor(fieldPath = '${name}')`, ['this.fieldPath = fieldPath;']),
-    body('wrap(buffer: AtomicBuffer, offset: number): this', [
+    body(`wrap(buffer: AtomicBuffer, offset: number, actingVersion = ${schema.version}): this`, [
       'this.buffer = buffer;',
       'this.offset = offset;',
+      'this.actingVersion = actingVersion;',
       'return this;',
     ]),
     ...fields.flatMap((field) => fieldAccessors(field, schema, owner)),

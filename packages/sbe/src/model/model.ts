@@ -92,6 +92,16 @@ export interface Field {
   readonly range?: Range | undefined;
   /** Name of the set, if the number consists of flags. */
   readonly flags?: string | undefined;
+  /** The values of its enumeration, or the flags of its set, that not all versions have. */
+  readonly newerValues?: readonly NewerValue[] | undefined;
+}
+
+/** A value of an enumeration, or a flag of a set, that a later version has added. */
+export interface NewerValue {
+  readonly name: string;
+  /** The value, or the mask of the flag, as source text. */
+  readonly value: string;
+  readonly sinceVersion: number;
 }
 
 /** A field that is not on the wire, because it always has the same value. */
@@ -120,6 +130,14 @@ export interface Data {
   readonly sinceVersion: number;
 }
 
+/** How the fixed fields of a block were laid out in earlier versions. */
+export interface BlockHistory {
+  /** The length in bytes for the versions below `beforeVersion`, in rising order of the versions. */
+  readonly earlierLengths: readonly { readonly beforeVersion: number; readonly blockLength: number }[];
+  /** Changes because of which the versions below `beforeVersion` can't be written. */
+  readonly obstacles: readonly { readonly beforeVersion: number; readonly reason: string }[];
+}
+
 /** Fixed fields, groups and data: a message without its header, or one element of a group. */
 export interface Block {
   /** Bytes of the fixed fields. */
@@ -128,6 +146,8 @@ export interface Block {
   readonly constants: readonly Constant[];
   readonly groups: readonly Group[];
   readonly data: readonly Data[];
+  /** Missing in the tables of this repository, whose messages are written only in their current version. */
+  readonly history?: BlockHistory;
 }
 
 /** A number in the header of a message or of a group. */
@@ -174,9 +194,9 @@ export interface Schema {
   readonly source: string;
   readonly isLittleEndian: boolean;
   /**
-   * Whether the generated messages have `toJSON` and clear their unused bytes. This is false for the schemas in this
-   * repository's own tables. Their code must stay small, because every server loads it. Their unused bytes must not be
-   * cleared, because some files store other data there.
+   * Whether the generated messages have `toJSON`, `encode` and `decode`, can write earlier versions, and clear their
+   * unused bytes. This is false for the schemas in this repository's own tables. Their code must stay small, because
+   * every server loads it. Their unused bytes must not be cleared, because some files store other data there.
    */
   readonly isForUsers: boolean;
   readonly header: MessageHeader;

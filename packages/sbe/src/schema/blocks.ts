@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the fields, groups and data of messages and groups. */
 
-import type { Block, Constant, Data, Field, Group } from '../model/model.ts';
+import type { Block, Constant, Data, Field, Group, HeaderNumber } from '../model/model.ts';
 import { capitalized } from '../model/names.ts';
 import type { Element } from './element.ts';
 import { fieldOf, placeOf, suffixesOf } from './fields.ts';
@@ -9,6 +9,7 @@ import { headerNumber, requireFit } from './headers.ts';
 import { MemberNames } from './member-names.ts';
 import type { Types } from './types.ts';
 import { textEncodingOf } from './values.ts';
+import { historyOf, type PlacedField } from './versions.ts';
 
 /** Fields come first, then groups, then data. */
 const ORDER = ['field', 'group', 'data'];
@@ -18,13 +19,21 @@ const ORDER = ['field', 'group', 'data'];
  *
  * @param owner the name of the message or group in the generated code.
  * @param sinceVersion the first schema version that has the message. Every sender has the fields of that version.
+ * @param inHeader the number in the header that holds the length of the block.
  */
-export function readBlock(element: Element, types: Types, owner: string, sinceVersion: number): Block {
+export function readBlock(
+  element: Element,
+  types: Types,
+  owner: string,
+  sinceVersion: number,
+  inHeader: HeaderNumber,
+): Block {
   const names = new MemberNames();
   const fields: Field[] = [];
   const constants: Constant[] = [];
   const groups: Group[] = [];
   const data: Data[] = [];
+  const placed: PlacedField[] = [];
   let last = 0;
   let end = 0;
   for (const child of element.childrenOf(ORDER, types.warn)) {
@@ -47,6 +56,9 @@ export function readBlock(element: Element, types: Types, owner: string, sinceVe
       // its offset.
       end = placeOf(child, end);
       const found = readField(child, types, names, newer, end);
+      const length = found !== undefined && 'length' in found ? found.length : 0;
+      const { extendedInVersion = 0 } = length > 0 ? types.named(child.require('type'), child) : {};
+      placed.push({ element: child, sinceVersion: newer, offset: end, length, extendedInVersion });
       if (found === undefined) {
         types.warn(child.error('is constant and has no value, so it is left out', 'Remove the presence.'));
       } else if ('value' in found) {
@@ -61,7 +73,7 @@ export function readBlock(element: Element, types: Types, owner: string, sinceVe
   if (blockLength < end) {
     throw element.error(`has a blockLength of ${blockLength}`, `Its fields need at least ${end}.`);
   }
-  return { blockLength, fields, constants, groups, data };
+  return { blockLength, fields, constants, groups, data, history: historyOf(element, placed, inHeader, types.warn) };
 }
 
 /** The first version that has a field. */
@@ -114,7 +126,7 @@ function readGroup(
   if (count.constant !== undefined) {
     throw dimension.error('has a constant numInGroup', 'Remove its presence.');
   }
-  const block = readBlock(child, types, className, version);
+  const block = readBlock(child, types, className, version, blockLength);
   requireFit(child, 'blockLength', block.blockLength, blockLength);
   const header = { length: types.membersOf(dimension).length, blockLength, count };
   return { className, doc: child.doc, header, counts: [min, max], ...block };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Makes a field of a message, group or composite from its type. */
-import type { Field, FieldType, Range } from '../model/model.ts';
+import type { Field, FieldType, NewerValue, Range } from '../model/model.ts';
 import type { Element } from './element.ts';
 import type { ConstantValue } from './values.ts';
 
@@ -20,6 +20,9 @@ export interface ResolvedType {
   readonly constant?: ConstantValue;
   /** The values of an enumeration, by the names that a `valueRef` uses. */
   readonly values?: ReadonlyMap<string, ConstantValue>;
+  readonly newerValues?: readonly NewerValue[];
+  /** The last version that added a member to the composite, or to a composite inside it. */
+  readonly extendedInVersion?: number;
 }
 
 /**
@@ -33,7 +36,7 @@ export function fieldOf(
   place: Pick<Field, 'name' | 'offset' | 'doc' | 'sinceVersion'>,
   isOptional = resolved.isOptional === true,
 ): Field {
-  const { type, length, flags, optionalNull } = resolved;
+  const { type, length, flags, optionalNull, newerValues } = resolved;
   const range =
     resolved.range !== undefined && isOptional && optionalNull !== undefined
       ? { ...resolved.range, nullValue: optionalNull }
@@ -47,6 +50,7 @@ export function fieldOf(
     length,
     range,
     flags,
+    newerValues,
     absent,
     nullValue: absent === 'undefined' ? range?.nullValue : undefined,
   };

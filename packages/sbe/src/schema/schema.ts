@@ -106,7 +106,7 @@ function readMessages(elements: readonly Element[], types: Types): Message[] {
     }
     const named = types.nameOf(element);
     const sinceVersion = element.integer('sinceVersion', 0);
-    const block = readBlock(element, types, named.name, sinceVersion);
+    const block = readBlock(element, types, named.name, sinceVersion, schema.header.blockLength);
     requireFit(element, 'id', templateId, schema.header.templateId);
     requireFit(element, 'blockLength', block.blockLength, schema.header.blockLength);
     return {

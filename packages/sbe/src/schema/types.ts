@@ -3,7 +3,7 @@
  * Resolves the types of a schema. A resolved type says how a field is encoded, and how the generated code presents it.
  */
 
-import type { Constant, Definition, Encoding, Field, FieldType, Named, Schema } from '../model/model.ts';
+import type { Constant, Definition, Encoding, Field, FieldType, Named, NewerValue, Schema } from '../model/model.ts';
 import { capitalized, kebab, upperSnake } from '../model/names.ts';
 import { is64Bit } from '../model/numbers.ts';
 import type { Element, Warn } from './element.ts';
@@ -253,27 +253,35 @@ export class Types {
       primitive.nullValue;
     const isOptional = (element.get('presence') ?? encodingType.get('presence')) === 'optional';
     const info = { length: lengthOf(encoding), doc, isOptional, range: { ...limitsOf(encoding), nullValue } };
-    const rows = lastOfEachName(
-      element.childrenOf(['validValue'], this.warn).map((child) => enumValueOf(child, encoding)),
-    );
+    const children = element.childrenOf(['validValue'], this.warn);
+    const rows = lastOfEachName(children.map((child) => enumValueOf(child, encoding)));
+    const newer = (textOf: (value: string) => string): NewerValue[] =>
+      newerValues(children, (child) => textOf(enumValueOf(child, encoding).value));
     if (encoding !== 'char' && isBoolean(rows)) {
       const values = new Map(
         rows.map(({ name, value }) => [name, { value: `${value === '1'}`, type: 'boolean', json: value === '1' }]),
       );
-      return { ...info, type: { kind: 'boolean', encoding }, values };
+      return {
+        ...info,
+        type: { kind: 'boolean', encoding },
+        values,
+        newerValues: newer((value) => `${value === '1'}`),
+      };
     }
     const named = this.nameOf(element, owner);
     const values = new Map(
       rows.map(({ name }) => [name, { value: `${named.name}.${name}`, type: named.name, json: name }]),
     );
     this.definitions.push({ kind: 'sbe-enum', ...named, doc, encoding, values: rows });
-    return { ...info, type: { kind: 'enum', encoding, name: named.name, isOpen: false }, values };
+    const type = { kind: 'enum', encoding, name: named.name, isOpen: false } as const;
+    return { ...info, type, values, newerValues: newer(String) };
   }
 
   #flagSet(element: Element, named: Named): ResolvedType {
     const length = lengthOf(this.#encodingOf(element)[0].encoding);
     const encoding = `u${length * 8}` as Encoding;
-    const bits = lastOfEachName(element.childrenOf(['choice'], this.warn).map((child) => flagOf(child, length * 8)));
+    const children = element.childrenOf(['choice'], this.warn);
+    const bits = lastOfEachName(children.map((child) => flagOf(child, length * 8)));
     this.definitions.push({ kind: 'sbe-set', ...named, doc: element.doc, encoding, bits });
     const type: FieldType =
       encoding === 'u64'
@@ -281,7 +289,9 @@ export class Types {
         : { kind: 'number', encoding, withExact: false };
     // A u32 set also accepts negative numbers, because the operator `|` gives one if bit 31 is set.
     const range = { min: encoding === 'u32' ? limitsOf('i32').min : '0', max: limitsOf(encoding).max, nullValue: '0' };
-    return { type, length, range, flags: named.name, doc: `${element.doc} Flags of ${named.name}.`.trim() };
+    const maskOf = (child: Element): string => `${2n ** BigInt(flagOf(child, length * 8).bit)}`;
+    const doc = `${element.doc} Flags of ${named.name}.`.trim();
+    return { type, length, range, flags: named.name, doc, newerValues: newerValues(children, maskOf) };
   }
 
   #composite(element: Element, named: Named): ResolvedType {
@@ -299,8 +309,21 @@ export class Types {
     }
     const { doc } = element;
     this.definitions.push({ kind: 'sbe-composite', schema: this.schema, ...named, doc, length, fields, constants });
-    return { type: { kind: 'composite', name: named.name }, length, doc };
+    const additions = members
+      .filter(([, resolved]) => resolved.length > 0)
+      .map(([child, resolved]) => Math.max(child.integer('sinceVersion', 0), resolved.extendedInVersion ?? 0));
+    return { type: { kind: 'composite', name: named.name }, length, doc, extendedInVersion: Math.max(0, ...additions) };
   }
+}
+
+function newerValues(children: readonly Element[], sourceOf: (child: Element) => string): NewerValue[] {
+  return children
+    .map((child) => ({
+      name: child.identifier,
+      value: sourceOf(child),
+      sinceVersion: child.integer('sinceVersion', 0),
+    }))
+    .filter(({ sinceVersion }) => sinceVersion > 0);
 }
 
 // Names of the generated types and files. All files are exported together, so each name must be unique.
@@ -308,7 +331,7 @@ export class Types {
 /** Identifiers that the generated code already uses, so the types of a schema can't have them. */
 const RESERVED =
   `Array AtomicBuffer BLOCK_LENGTH EMPTY_TAIL Generator Infinity LAYOUT NaN NO_BUFFER Number Object RangeError Readonly
-  Record SbeFlyweight SbeInput
+  MESSAGE_TYPE Record SbeEncodeOptions SbeFlyweight SbeInput SbeMessageType
   SbeJson SbeJsonReader SbeJsonValue SbeLayout SbeSchema SCHEMA_ID SCHEMA_VERSION String Symbol
   TEMPLATE_ID Uint8Array WeakMap WeakSet _`.split(/\s+/);
 

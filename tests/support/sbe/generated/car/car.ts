@@ -12,20 +12,25 @@ import {
   checkInteger,
   checkObject,
   checkText,
+  checkWritableVersion,
   dataEnd,
+  decodeMessage,
   describeMessage,
+  encodeMessage,
   getFixedText,
   getUint64Data,
   NO_BUFFER,
   putByteData,
   putFixedOctets,
   putInt64Data,
+  type SbeEncodeOptions,
   type SbeFlyweight,
   type SbeInput,
   type SbeJson,
   SbeJsonReader,
   type SbeJsonValue,
   type SbeLayout,
+  type SbeMessageType,
   tooShort,
   tooShortFor,
 } from '@aeron/codecs/sbe';
@@ -37,6 +42,22 @@ const TEMPLATE_ID = 1;
 const BLOCK_LENGTH = 45;
 const SCHEMA_ID = 1;
 const SCHEMA_VERSION = 0;
+const MESSAGE_TYPE: SbeMessageType = {
+  name: 'Car',
+  headerLength: 8,
+  blockLength: 45,
+  isLittleEndian: true,
+  ids: {
+    schemaId: [
+      { offset: 4, encoding: 'u16' },
+      1,
+    ],
+    templateId: [
+      { offset: 2, encoding: 'u16' },
+      1,
+    ],
+  },
+};
 
 /** The empty groups and data behind the fixed fields of a Car. */
 const EMPTY_TAIL = Uint8Array.of(6, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
@@ -542,6 +563,7 @@ export class CarPerformanceFigures {
         headerLength: 4,
         blockLength: { offset: 0, encoding: 'u16' },
         count: { offset: 2, encoding: 'u16' },
+        elementBytes: 6,
         elements: CarPerformanceFiguresAcceleration.LAYOUT,
       },
     ],
@@ -604,11 +626,15 @@ export class CarFlyweight implements SbeFlyweight {
   actingBlockLength = BLOCK_LENGTH;
   actingVersion = SCHEMA_VERSION;
 
-  wrapAndApplyHeader(buffer: AtomicBuffer, offset: number): this {
+  /** Starts a message. With an earlier `version`, it gets the bytes that the code of that version wrote. */
+  wrapAndApplyHeader(buffer: AtomicBuffer, offset: number, version = SCHEMA_VERSION): this {
+    if (version !== SCHEMA_VERSION) {
+      checkWritableVersion('Car', version, SCHEMA_VERSION);
+    }
     buffer.putUint16(offset, BLOCK_LENGTH);
     buffer.putUint16(offset + 2, TEMPLATE_ID);
     buffer.putUint16(offset + 4, SCHEMA_ID);
-    buffer.putUint16(offset + 6, SCHEMA_VERSION);
+    buffer.putUint16(offset + 6, version);
     buffer.putUint8Array(offset + 8 + BLOCK_LENGTH, EMPTY_TAIL);
     return this.wrap(buffer, offset);
   }
@@ -719,7 +745,7 @@ export class CarFlyweight implements SbeFlyweight {
 
   get engine(): EngineFlyweight {
     this.#engineWindow ??= new EngineFlyweight('Car.engine');
-    return this.#engineWindow.wrap(this.buffer, this.offset + 35);
+    return this.#engineWindow.wrap(this.buffer, this.offset + 35, this.actingVersion);
   }
 
   /** Trim level. */
@@ -888,6 +914,16 @@ export class CarFlyweight implements SbeFlyweight {
     return this;
   }
 
+  /** The message as new bytes. @throws RangeError for a field that is unknown, missing, invalid or too new. */
+  static encode(values: SbeInput<CarFields>, options?: SbeEncodeOptions): Uint8Array {
+    return encodeMessage(new CarFlyweight(), MESSAGE_TYPE, CarFlyweight.LAYOUT, values, options);
+  }
+
+  /** A copy of the fields. @throws AeronError INVALID_MESSAGE if the bytes are another message, or are incomplete. */
+  static decode(bytes: Uint8Array): CarFields {
+    return decodeMessage(new CarFlyweight(), MESSAGE_TYPE, bytes).toObject();
+  }
+
   /** The fields as data. */
   static readonly LAYOUT: SbeLayout = {
     fields: [
@@ -907,6 +943,7 @@ export class CarFlyweight implements SbeFlyweight {
         headerLength: 4,
         blockLength: { offset: 0, encoding: 'u16' },
         count: { offset: 2, encoding: 'u16' },
+        elementBytes: 6,
         elements: CarFuelFigures.LAYOUT,
       },
       {
@@ -914,6 +951,7 @@ export class CarFlyweight implements SbeFlyweight {
         headerLength: 4,
         blockLength: { offset: 0, encoding: 'u16' },
         count: { offset: 2, encoding: 'u16' },
+        elementBytes: 1,
         elements: CarPerformanceFigures.LAYOUT,
       },
     ],

@@ -30,6 +30,7 @@ export interface EngineFields {
 export class EngineFlyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   offset = 0;
+  actingVersion = 0;
   /** The name in errors. */
   readonly fieldPath: string;
 
@@ -37,9 +38,10 @@ export class EngineFlyweight {
     this.fieldPath = fieldPath;
   }
 
-  wrap(buffer: AtomicBuffer, offset: number): this {
+  wrap(buffer: AtomicBuffer, offset: number, actingVersion = 0): this {
     this.buffer = buffer;
     this.offset = offset;
+    this.actingVersion = actingVersion;
     return this;
   }
 
@@ -95,7 +97,7 @@ export class EngineFlyweight {
   /** Adds power for a short time. */
   get booster(): BoosterFlyweight {
     this.#boosterWindow ??= new BoosterFlyweight(`${this.fieldPath}.booster`);
-    return this.#boosterWindow.wrap(this.buffer, this.offset + 8);
+    return this.#boosterWindow.wrap(this.buffer, this.offset + 8, this.actingVersion);
   }
 
   get maxRpm(): 9000 {

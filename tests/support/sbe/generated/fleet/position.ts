@@ -23,6 +23,7 @@ export interface PositionFields {
 export class PositionFlyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   offset = 0;
+  actingVersion = 3;
   /** The name in errors. */
   readonly fieldPath: string;
 
@@ -30,9 +31,10 @@ export class PositionFlyweight {
     this.fieldPath = fieldPath;
   }
 
-  wrap(buffer: AtomicBuffer, offset: number): this {
+  wrap(buffer: AtomicBuffer, offset: number, actingVersion = 3): this {
     this.buffer = buffer;
     this.offset = offset;
+    this.actingVersion = actingVersion;
     return this;
   }
 

@@ -4,6 +4,7 @@
 import {
   arrayIndex,
   type AtomicBuffer,
+  checkAbsent,
   checkBytes,
   checkChar,
   checkElements,
@@ -13,21 +14,25 @@ import {
   checkInteger,
   checkObject,
   checkText,
-  checkVersion,
+  checkWritableVersion,
   dataEnd,
+  decodeMessage,
   describeMessage,
+  encodeMessage,
   getInt64Data,
   getUint64Data,
   NO_BUFFER,
   putByteData,
   putFixedOctets,
   putInt64Data,
+  type SbeEncodeOptions,
   type SbeFlyweight,
   type SbeInput,
   type SbeJson,
   SbeJsonReader,
   type SbeJsonValue,
   type SbeLayout,
+  type SbeMessageType,
   tooShort,
   tooShortFor,
 } from '@aeron/codecs/sbe';
@@ -39,12 +44,30 @@ const TEMPLATE_ID = 3;
 const BLOCK_LENGTH = 112;
 const SCHEMA_ID = 7001;
 const SCHEMA_VERSION = 3;
+const MESSAGE_TYPE: SbeMessageType = {
+  name: 'Ship',
+  headerLength: 8,
+  blockLength: 112,
+  isLittleEndian: false,
+  ids: {
+    schemaId: [
+      { offset: 4, encoding: 'u32' },
+      7001,
+    ],
+    templateId: [
+      { offset: 3, encoding: 'u8' },
+      3,
+    ],
+  },
+};
 
 /** The empty groups and data behind the fixed fields of a Ship. */
 const EMPTY_TAIL = Uint8Array.of(0, 4, 0, 0, 0, 0, 0);
+const EMPTY_TAIL_BEFORE_2 = Uint8Array.of(0, 4, 0, 0, 0);
 
 /** The empty groups and data behind the fixed fields of an element of ShipRoutesLegsStops. */
 const SHIP_ROUTES_LEGS_STOPS_EMPTY_TAIL = new Uint8Array(7);
+const SHIP_ROUTES_LEGS_STOPS_EMPTY_TAIL_BEFORE_2 = new Uint8Array(5);
 
 /** The fields of ShipRoutesLegsStops as a plain object. */
 export interface ShipRoutesLegsStopsFields {
@@ -100,7 +123,10 @@ export class ShipRoutesLegsStops {
     this.count++;
     this.buffer.putUint8(this.#start + 1, this.count);
     this.#advance();
-    this.buffer.putUint8Array(this.offset + this.actingBlockLength, SHIP_ROUTES_LEGS_STOPS_EMPTY_TAIL);
+    this.buffer.putUint8Array(
+      this.offset + this.actingBlockLength,
+      this.actingVersion < 2 ? SHIP_ROUTES_LEGS_STOPS_EMPTY_TAIL_BEFORE_2 : SHIP_ROUTES_LEGS_STOPS_EMPTY_TAIL,
+    );
     return this;
   }
 
@@ -168,7 +194,11 @@ export class ShipRoutesLegsStops {
       checkText('ShipRoutesLegsStops', 'reason', value, 254, 'utf8'),
       'u8',
     );
-    this.buffer.putUint8Array(end, SHIP_ROUTES_LEGS_STOPS_EMPTY_TAIL, 1);
+    this.buffer.putUint8Array(
+      end,
+      this.actingVersion < 2 ? SHIP_ROUTES_LEGS_STOPS_EMPTY_TAIL_BEFORE_2 : SHIP_ROUTES_LEGS_STOPS_EMPTY_TAIL,
+      1,
+    );
   }
 
   /** A copy, which stays valid when the buffer is used again. */
@@ -226,6 +256,7 @@ export class ShipRoutesLegsStops {
 
 /** The empty groups and data behind the fixed fields of an element of ShipRoutesLegs. */
 const SHIP_ROUTES_LEGS_EMPTY_TAIL = Uint8Array.of(1, 0, 0, 0, 0, 0, 0, 0);
+const SHIP_ROUTES_LEGS_EMPTY_TAIL_BEFORE_2 = Uint8Array.of(1, 0, 0, 0, 0, 0);
 
 /** The fields of ShipRoutesLegs as a plain object. */
 export interface ShipRoutesLegsFields {
@@ -282,7 +313,10 @@ export class ShipRoutesLegs {
     this.count++;
     this.buffer.putUint8(this.#start + 1, this.count);
     this.#advance();
-    this.buffer.putUint8Array(this.offset + this.actingBlockLength, SHIP_ROUTES_LEGS_EMPTY_TAIL);
+    this.buffer.putUint8Array(
+      this.offset + this.actingBlockLength,
+      this.actingVersion < 2 ? SHIP_ROUTES_LEGS_EMPTY_TAIL_BEFORE_2 : SHIP_ROUTES_LEGS_EMPTY_TAIL,
+    );
     return this;
   }
 
@@ -327,7 +361,7 @@ export class ShipRoutesLegs {
   /** Place on the earth. */
   get to(): PositionFlyweight {
     this.#toWindow ??= new PositionFlyweight('ShipRoutesLegs.to');
-    return this.#toWindow.wrap(this.buffer, this.offset);
+    return this.#toWindow.wrap(this.buffer, this.offset, this.actingVersion);
   }
 
   get #stopsStart(): number {
@@ -365,7 +399,11 @@ export class ShipRoutesLegs {
       checkText('ShipRoutesLegs', 'harbour', value, 254, 'utf8'),
       'u8',
     );
-    this.buffer.putUint8Array(end, SHIP_ROUTES_LEGS_EMPTY_TAIL, 3);
+    this.buffer.putUint8Array(
+      end,
+      this.actingVersion < 2 ? SHIP_ROUTES_LEGS_EMPTY_TAIL_BEFORE_2 : SHIP_ROUTES_LEGS_EMPTY_TAIL,
+      3,
+    );
   }
 
   /** A copy, which stays valid when the buffer is used again. */
@@ -379,7 +417,10 @@ export class ShipRoutesLegs {
 
   /** Sets all fields in the order of the schema. */
   set(values: SbeInput<ShipRoutesLegsFields>): this {
-    this.buffer.putUint8Array(this.offset + this.actingBlockLength, SHIP_ROUTES_LEGS_EMPTY_TAIL);
+    this.buffer.putUint8Array(
+      this.offset + this.actingBlockLength,
+      this.actingVersion < 2 ? SHIP_ROUTES_LEGS_EMPTY_TAIL_BEFORE_2 : SHIP_ROUTES_LEGS_EMPTY_TAIL,
+    );
     this.to.set(checkObject('ShipRoutesLegs', 'to', values.to));
     this.stops.addAll(checkElements('ShipRoutesLegs', 'stops', values.stops, 0, 254));
     this.harbour = values.harbour;
@@ -397,6 +438,7 @@ export class ShipRoutesLegs {
         headerLength: 2,
         blockLength: { offset: 0, encoding: 'u8' },
         count: { offset: 1, encoding: 'u8' },
+        elementBytes: 1,
         elements: ShipRoutesLegsStops.LAYOUT,
       },
     ],
@@ -438,6 +480,7 @@ export class ShipRoutesLegs {
 
 /** The empty groups and data behind the fixed fields of an element of ShipRoutes. */
 const SHIP_ROUTES_EMPTY_TAIL = Uint8Array.of(18, 0, 0, 0, 0, 0, 0);
+const SHIP_ROUTES_EMPTY_TAIL_BEFORE_2 = Uint8Array.of(18, 0, 0, 0, 0);
 
 /** The fields of ShipRoutes as a plain object. */
 export interface ShipRoutesFields {
@@ -494,7 +537,10 @@ export class ShipRoutes {
     this.count++;
     this.buffer.view.setUint16(this.#start + 2, this.count);
     this.#advance();
-    this.buffer.putUint8Array(this.offset + this.actingBlockLength, SHIP_ROUTES_EMPTY_TAIL);
+    this.buffer.putUint8Array(
+      this.offset + this.actingBlockLength,
+      this.actingVersion < 2 ? SHIP_ROUTES_EMPTY_TAIL_BEFORE_2 : SHIP_ROUTES_EMPTY_TAIL,
+    );
     return this;
   }
 
@@ -572,7 +618,11 @@ export class ShipRoutes {
 
   set chart(value: Uint8Array) {
     const end = putByteData(this.buffer, this.chartOffset, checkBytes('ShipRoutes', 'chart', value, 65534), 'u16be');
-    this.buffer.putUint8Array(end, SHIP_ROUTES_EMPTY_TAIL, 4);
+    this.buffer.putUint8Array(
+      end,
+      this.actingVersion < 2 ? SHIP_ROUTES_EMPTY_TAIL_BEFORE_2 : SHIP_ROUTES_EMPTY_TAIL,
+      4,
+    );
   }
 
   /** A copy, which stays valid when the buffer is used again. */
@@ -586,7 +636,10 @@ export class ShipRoutes {
 
   /** Sets all fields in the order of the schema. */
   set(values: SbeInput<ShipRoutesFields>): this {
-    this.buffer.putUint8Array(this.offset + this.actingBlockLength, SHIP_ROUTES_EMPTY_TAIL);
+    this.buffer.putUint8Array(
+      this.offset + this.actingBlockLength,
+      this.actingVersion < 2 ? SHIP_ROUTES_EMPTY_TAIL_BEFORE_2 : SHIP_ROUTES_EMPTY_TAIL,
+    );
     this.number = values.number;
     this.legs.addAll(checkElements('ShipRoutes', 'legs', values.legs, 0, 254));
     this.chart = values.chart;
@@ -604,6 +657,7 @@ export class ShipRoutes {
         headerLength: 2,
         blockLength: { offset: 0, encoding: 'u8' },
         count: { offset: 1, encoding: 'u8' },
+        elementBytes: 18,
         elements: ShipRoutesLegs.LAYOUT,
       },
     ],
@@ -676,12 +730,16 @@ export class ShipFlyweight implements SbeFlyweight {
   actingBlockLength = BLOCK_LENGTH;
   actingVersion = SCHEMA_VERSION;
 
-  wrapAndApplyHeader(buffer: AtomicBuffer, offset: number): this {
+  /** Starts a message. With an earlier `version`, it gets the bytes that the code of that version wrote. */
+  wrapAndApplyHeader(buffer: AtomicBuffer, offset: number, version = SCHEMA_VERSION): this {
+    if (version !== SCHEMA_VERSION) {
+      checkWritableVersion('Ship', version, SCHEMA_VERSION);
+    }
     buffer.view.setUint16(offset, BLOCK_LENGTH);
     buffer.putUint8(offset + 3, TEMPLATE_ID);
     buffer.view.setUint32(offset + 4, SCHEMA_ID);
-    buffer.putUint8(offset + 2, SCHEMA_VERSION);
-    buffer.putUint8Array(offset + 8 + BLOCK_LENGTH, EMPTY_TAIL);
+    buffer.putUint8(offset + 2, version);
+    buffer.putUint8Array(offset + 8 + BLOCK_LENGTH, version < 2 ? EMPTY_TAIL_BEFORE_2 : EMPTY_TAIL);
     return this.wrap(buffer, offset);
   }
 
@@ -864,7 +922,7 @@ export class ShipFlyweight implements SbeFlyweight {
   /** Place on the earth. */
   get home(): PositionFlyweight {
     this.#homeWindow ??= new PositionFlyweight('Ship.home');
-    return this.#homeWindow.wrap(this.buffer, this.offset + 72);
+    return this.#homeWindow.wrap(this.buffer, this.offset + 72, this.actingVersion);
   }
 
   /** @deprecated Since version 3. Since version 2; undefined from an older sender. */
@@ -877,7 +935,10 @@ export class ShipFlyweight implements SbeFlyweight {
   }
 
   set speed(value: number | undefined) {
-    checkVersion('Ship', 'speed', this.actingVersion, 2);
+    if (this.actingVersion < 2) {
+      checkAbsent('Ship', 'speed', value, this.actingVersion, 2);
+      return;
+    }
     this.buffer.putUint8(
       this.offset + 90,
       value === undefined || value === null ? 255 : checkInteger('Ship', 'speed', value, 0, 255, 255),
@@ -903,7 +964,10 @@ export class ShipFlyweight implements SbeFlyweight {
   }
 
   set cargo(value: number | bigint | undefined) {
-    checkVersion('Ship', 'cargo', this.actingVersion, 3);
+    if (this.actingVersion < 3) {
+      checkAbsent('Ship', 'cargo', value, this.actingVersion, 3);
+      return;
+    }
     putInt64Data(
       this.buffer,
       this.offset + 91,
@@ -944,7 +1008,7 @@ export class ShipFlyweight implements SbeFlyweight {
 
   set name(value: string | Uint8Array) {
     const end = putByteData(this.buffer, this.nameOffset, checkText('Ship', 'name', value, 254, 'utf8'), 'u8');
-    this.buffer.putUint8Array(end, EMPTY_TAIL, 5);
+    this.buffer.putUint8Array(end, this.actingVersion < 2 ? EMPTY_TAIL_BEFORE_2 : EMPTY_TAIL, 5);
   }
 
   /** Where the bytes of `photo` start in the buffer. */
@@ -969,7 +1033,10 @@ export class ShipFlyweight implements SbeFlyweight {
   }
 
   set photo(value: Uint8Array) {
-    checkVersion('Ship', 'photo', this.actingVersion, 2);
+    if (this.actingVersion < 2) {
+      checkAbsent('Ship', 'photo', value, this.actingVersion, 2);
+      return;
+    }
     putByteData(this.buffer, this.photoOffset, checkBytes('Ship', 'photo', value, 65534), 'u16be');
   }
 
@@ -1031,10 +1098,20 @@ export class ShipFlyweight implements SbeFlyweight {
 
   /** Sets all fields in the order of the schema. */
   set(values: SbeInput<ShipFields>): this {
-    checkVersion('Ship', 'cargo', this.actingVersion, 3);
-    this.buffer.setMemory(this.offset + 65, 7, 0);
-    this.buffer.setMemory(this.offset + 99, 13, 0);
-    this.buffer.putUint8Array(this.offset + this.actingBlockLength, EMPTY_TAIL);
+    if (this.actingVersion < 2) {
+      this.buffer.setMemory(this.offset + 65, 7, 0);
+      this.buffer.setMemory(this.offset + 90, 22, 0);
+    } else if (this.actingVersion < 3) {
+      this.buffer.setMemory(this.offset + 65, 7, 0);
+      this.buffer.setMemory(this.offset + 91, 21, 0);
+    } else {
+      this.buffer.setMemory(this.offset + 65, 7, 0);
+      this.buffer.setMemory(this.offset + 99, 13, 0);
+    }
+    this.buffer.putUint8Array(
+      this.offset + this.actingBlockLength,
+      this.actingVersion < 2 ? EMPTY_TAIL_BEFORE_2 : EMPTY_TAIL,
+    );
     this.id = values.id;
     this.number = values.number;
     this.flag = values.flag;
@@ -1053,6 +1130,16 @@ export class ShipFlyweight implements SbeFlyweight {
     this.name = values.name;
     this.photo = values.photo;
     return this;
+  }
+
+  /** The message as new bytes. @throws RangeError for a field that is unknown, missing, invalid or too new. */
+  static encode(values: SbeInput<ShipFields>, options?: SbeEncodeOptions): Uint8Array {
+    return encodeMessage(new ShipFlyweight(), MESSAGE_TYPE, ShipFlyweight.LAYOUT, values, options);
+  }
+
+  /** A copy of the fields. @throws AeronError INVALID_MESSAGE if the bytes are another message, or are incomplete. */
+  static decode(bytes: Uint8Array): ShipFields {
+    return decodeMessage(new ShipFlyweight(), MESSAGE_TYPE, bytes).toObject();
   }
 
   /** The fields as data. */
@@ -1086,6 +1173,7 @@ export class ShipFlyweight implements SbeFlyweight {
         headerLength: 4,
         blockLength: { offset: 0, encoding: 'u16' },
         count: { offset: 2, encoding: 'u16' },
+        elementBytes: 4,
         elements: ShipRoutes.LAYOUT,
       },
     ],

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Turns a plain object into the bytes of a message, and back. Generated code offers this as `encode` and `decode`. */
+import { AeronError, AtomicBuffer } from '@aeron/core/internal-portable';
+import { refuse } from './checks.ts';
+import type { SbeFlyweight } from './flyweight.ts';
+import { SbeJsonReader } from './json.ts';
+import type { SbeLayout, SbeNumberLayout } from './layout.ts';
+
+/** UTF-8 needs at most this many bytes for each UTF-16 code unit. */
+const MAX_BYTES_PER_CHARACTER = 3;
+const MAX_PREFIX_LENGTH = 8;
+const FIELD_NAMES = new WeakMap<SbeLayout, ReadonlySet<string>>();
+
+/** The options of a generated `encode`. */
+export interface SbeEncodeOptions {
+  /** The schema version to write. Default: the version from which the code was generated. */
+  readonly version?: number;
+}
+
+/** What `encodeMessage` and `decodeMessage` need to know about a type of message. */
+export interface SbeMessageType {
+  readonly name: string;
+  /** Bytes. */
+  readonly headerLength: number;
+  /** Bytes of the fixed fields. */
+  readonly blockLength: number;
+  readonly isLittleEndian: boolean;
+  /** The numbers in the header that identify the message, each with its place and its value. */
+  readonly ids: Readonly<Record<'schemaId' | 'templateId', readonly [SbeNumberLayout, number]>>;
+}
+
+/** A generated message that can be written from a plain object, in a chosen version. */
+export interface SbeWritable<Values> extends SbeFlyweight {
+  /** Starts a new message in this schema version. */
+  wrapAndApplyHeader(buffer: AtomicBuffer, offset: number, version?: number): this;
+  /** Sets all fields. */
+  set(values: Values): this;
+}
+
+/**
+ * Writes a message with its header into new bytes.
+ *
+ * @throws RangeError for a field or an option that is unknown, missing or invalid.
+ */
+export function encodeMessage<Values>(
+  message: SbeWritable<Values>,
+  { name, headerLength, blockLength }: SbeMessageType,
+  layout: SbeLayout,
+  values: Values,
+  options: SbeEncodeOptions = {},
+): Uint8Array {
+  for (const [option, value] of Object.entries(recordOf(name, 'encode options', options))) {
+    if (option !== 'version') {
+      refuse(name, `encode option ${option}`, value, 'only the option version');
+    }
+    // A version that a service has forgotten to load must not turn into the newest version.
+    if (value === undefined) {
+      refuse(name, 'encode option version', value, 'a version of the schema');
+    }
+  }
+  const bytes = new Uint8Array(headerLength + blockLength + measure(name, 'encode values', name, layout, values));
+  const { encodedLength } = message.wrapAndApplyHeader(new AtomicBuffer(bytes), 0, options.version).set(values);
+  return encodedLength === bytes.length ? bytes : bytes.slice(0, encodedLength);
+}
+
+function recordOf(owner: string, field: string, value: unknown): Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
+    ? (value as Record<string, unknown>)
+    : refuse(owner, field, value, 'an object');
+}
+
+/**
+ * Refuses the properties that the layout does not have, at all depths. `set` then checks the values.
+ *
+ * @returns an upper bound for the bytes of the groups and data.
+ */
+function measure(owner: string, field: string, path: string, layout: SbeLayout, given: unknown): number {
+  const values = recordOf(owner, field, given);
+  const names = fieldNamesOf(layout);
+  for (const name of Object.keys(values)) {
+    if (!names.has(name)) {
+      throw new RangeError(`unknown field ${path}.${name}: the fields are ${[...names].join(', ') || 'none'}`);
+    }
+  }
+  for (const { name, composite } of layout.fields ?? []) {
+    if (composite !== undefined && values[name] !== undefined && values[name] !== null) {
+      measure(path, name, `${path}.${name}`, composite, values[name]);
+    }
+  }
+  let length = 0;
+  for (const { name, headerLength, elementBytes, elements } of layout.groups ?? []) {
+    const list = values[name] ?? [];
+    length += headerLength;
+    for (const [index, element] of (Array.isArray(list) ? list : refuse(path, name, list, 'an array')).entries()) {
+      length += elementBytes + measure(path, `${name}[${index}]`, `${path}.${name}[${index}]`, elements, element);
+    }
+  }
+  for (const { name } of layout.data ?? []) {
+    const value = values[name];
+    length += MAX_PREFIX_LENGTH + (ArrayBuffer.isView(value) ? value.byteLength : 0);
+    length += typeof value === 'string' ? value.length * MAX_BYTES_PER_CHARACTER : 0;
+  }
+  return length;
+}
+
+function fieldNamesOf(layout: SbeLayout): ReadonlySet<string> {
+  let names = FIELD_NAMES.get(layout);
+  if (names === undefined) {
+    const { fields = [], groups = [], data = [] } = layout;
+    names = new Set([...fields, ...groups, ...data].map(({ name }) => name));
+    FIELD_NAMES.set(layout, names);
+  }
+  return names;
+}
+
+/**
+ * Points `message` at bytes from outside, after checking them.
+ *
+ * @throws AeronError INVALID_MESSAGE if they are another message, or are incomplete; RangeError if they are no bytes.
+ */
+export function decodeMessage<F extends SbeFlyweight>(message: F, type: SbeMessageType, bytes: Uint8Array): F {
+  const { name, headerLength, isLittleEndian, ids } = type;
+  const buffer = bufferOf(name, 'decode bytes', bytes);
+  const invalid = (problem: string) => new AeronError('INVALID_MESSAGE', `invalid ${name}: ${problem}`);
+  if (bytes.length < headerLength) {
+    throw invalid(`the message is shorter than its header: length=${bytes.length}`);
+  }
+  const header = new SbeJsonReader(buffer, 0, isLittleEndian);
+  for (const [id, [place, expected]] of Object.entries(ids)) {
+    if (header.peek(place) !== expected) {
+      throw invalid(`expected ${id}=${expected}, actual=${header.peek(place)}`);
+    }
+  }
+  const problem = message.wrap(buffer, 0).validate(bytes.length);
+  if (problem !== undefined) {
+    throw invalid(problem);
+  }
+  return message;
+}
+
+/** Wraps the bytes that a caller has passed. @throws RangeError if they are no Uint8Array. */
+export function bufferOf(owner: string, argument: string, bytes: Uint8Array): AtomicBuffer {
+  if (!ArrayBuffer.isView(bytes) || bytes.BYTES_PER_ELEMENT !== 1) {
+    refuse(owner, argument, bytes, 'a Uint8Array');
+  }
+  // `toObject` copies with `slice`, which would not copy a Buffer of Node.
+  return new AtomicBuffer(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));
+}

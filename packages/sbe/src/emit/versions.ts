@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Emits code that depends on the schema version in which a message is written. */
+import type { Block, BlockHistory, Message } from '../model/model.ts';
+
+/**
+ * The versions in which the layout of a message has changed, in rising order and beginning with 0. The messages of this
+ * repository's own tables are written only in their current version.
+ */
+export function layoutVersions(message: Message): number[] {
+  const changes = (block: Block): number[] => [
+    ...(block.history?.earlierLengths ?? []).map(({ beforeVersion }) => beforeVersion),
+    ...[...block.groups, ...block.data].map(({ sinceVersion }) => sinceVersion),
+    ...block.groups.flatMap(changes),
+  ];
+  const { isForUsers, version } = message.schema;
+  return isForUsers ? [...new Set([0, ...changes(message)])].sort((a, b) => a - b) : [version];
+}
+
+/** The length of the fixed fields in a version, in bytes. */
+export function blockLengthIn({ blockLength, history }: Block, version: number): number {
+  return history?.earlierLengths.find(({ beforeVersion }) => version < beforeVersion)?.blockLength ?? blockLength;
+}
+
+/** Source text that holds for all versions below `beforeVersion`, down to the previous variant. */
+interface Variant {
+  readonly beforeVersion: number;
+  readonly text: string;
+}
+
+/** The texts of the earlier versions that differ from the text of the next version, and the current text. */
+export function variantsOf(
+  versions: readonly number[],
+  textIn: (version: number) => string,
+): { earlier: Variant[]; current: string } {
+  const texts = versions.map(textIn);
+  const earlier = versions
+    .slice(1)
+    .map((beforeVersion, index) => ({ beforeVersion, text: texts[index] ?? '' }))
+    .filter(({ text }, index) => text !== texts[index + 1]);
+  return { earlier, current: texts.at(-1) ?? '' };
+}
+
+/** Emits an expression that chooses by the version in `variable`. It has no condition if all versions agree. */
+export function byVersion(
+  versions: readonly number[],
+  expressionIn: (version: number) => string,
+  variable = 'this.actingVersion',
+): string {
+  const { earlier, current } = variantsOf(versions, expressionIn);
+  return earlier.map(({ beforeVersion, text }) => `${variable} < ${beforeVersion} ? ${text} : `).join('') + current;
+}
+
+/** As {@link byVersion}, for statements. */
+export function statementsByVersion(
+  versions: readonly number[],
+  statementsIn: (version: number) => readonly string[],
+): string[] {
+  const { earlier, current } = variantsOf(versions, (version) => statementsIn(version).join('\n'));
+  const branches = [
+    ...earlier.map(({ beforeVersion, text }) => `if (this.actingVersion < ${beforeVersion}) {\n${text}\n}`),
+    ...(current === '' ? [] : [earlier.length === 0 ? current : `{\n${current}\n}`]),
+  ];
+  return branches.length === 0 ? [] : [branches.join(' else ')];
+}
+
+/** Emits the statement that refuses a `version` in which the message can't be written. */
+export function writableCheck(message: Message): string {
+  const { name, schema, sinceVersion } = message;
+  const inside = (block: Block): BlockHistory['obstacles'] => [
+    ...(block.history?.obstacles ?? []),
+    ...block.groups.flatMap((group) => inside(group).filter(({ beforeVersion }) => beforeVersion > group.sinceVersion)),
+  ];
+  const isFixed = schema.header.version.constant !== undefined;
+  const [obstacle] = [
+    { beforeVersion: sinceVersion, reason: 'the message did not exist' },
+    { beforeVersion: isFixed ? schema.version : 0, reason: 'the header has a constant version' },
+    ...inside(message),
+  ].sort((a, b) => b.beforeVersion - a.beforeVersion);
+  const oldest = obstacle?.beforeVersion ? `, ${obstacle.beforeVersion}, ${JSON.stringify(obstacle.reason)}` : '';
+  return `checkWritableVersion('${name}', version, SCHEMA_VERSION${oldest});`;
+}
