@@ -23,7 +23,10 @@ class AuctionService implements ClusteredService {
   async onStart(cluster: Cluster, snapshot: SnapshotMessages | undefined): Promise<void> {
     this.#cluster = cluster;
     for await (const message of snapshot ?? []) {
-      this.#highest = JSON.parse(message.text());
+      this.#highest = parseBid(message.text());
+      if (this.#highest === undefined) {
+        throw new Error(`the snapshot has an unknown message: ${message.text()}`);
+      }
     }
   }
 

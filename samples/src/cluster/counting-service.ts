@@ -30,6 +30,9 @@ class CountingService implements ClusteredService {
   async onStart(_cluster: Cluster, snapshot: SnapshotMessages | undefined): Promise<void> {
     for await (const message of snapshot ?? []) {
       const { attempts, duplicates } = JSON.parse(message.text());
+      if (!Array.isArray(attempts) || !Number.isInteger(duplicates)) {
+        throw new Error(`the snapshot has an unknown message: ${message.text()}`);
+      }
       this.#attempts = new Map(attempts);
       this.#duplicates = duplicates;
     }
