@@ -40,7 +40,11 @@ export {
 } from './client/following/follow-recording.ts';
 export type { RecordingMessagesOptions } from './client/following/recording-messages.ts';
 export type { PositionWaitOptions, ResumeOptions } from './client/recording/own-publications.ts';
-export type { ExtendOptions, RecordedPublication } from './client/recording/recorded-publication.ts';
+export type {
+  ExtendOptions,
+  RecordedPublication,
+  RecordedPublicationOptions,
+} from './client/recording/recorded-publication.ts';
 export type { ResumingPublication } from './client/recording/resuming-publication.ts';
 export type { RecordOptions, SourceLocationName, StartedRecording } from './client/recording/start-recording.ts';
 export type { Replay } from './client/replay/replay.ts';

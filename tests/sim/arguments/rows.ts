@@ -137,7 +137,7 @@ async function openScene(simulated: SimulatedCluster<ProbedService>) {
     ...each('label suffix reason name alias channelFragment key defaultValue text', 'text'),
     ...each('handler consumer delegate errorHandler program read open write act transform check', doNothing),
     ...each('print confirm askForMore script onRtt onWindow', doNothing),
-    ...each('isForced isDryRun measureRtt tcpMode isTagged objectMode resume', true),
+    ...each('isForced isDryRun measureRtt tcpMode isTagged objectMode resume extend', true),
     ...each('message first second buffer source metadata values', buffer),
     ...each('endpoint resolvedEndpoint address', 'node0:7777'),
     ...each('counters reader', aeron.countersReader),

@@ -113,7 +113,6 @@ const ARCHIVE_OPERATIONS: Record<string, unknown[]> = {
   replicate: [UNKNOWN_ID, 10, 'aeron:ipc'],
   request: ['ArchiveIdRequest', {}],
   startRecording: [IPC, 77],
-  addRecordedPublication: [IPC, 78],
   recordings: [],
 };
 
@@ -218,6 +217,15 @@ export const CALLS: Readonly<Record<string, Row>> = {
         ARCHIVE_POSITIONS[name],
       ),
     ]),
+  ),
+  'ArchiveClient.addRecordedPublication': call(
+    ({ archive, newStreamId }) =>
+      async () => {
+        const both = [false, true].map((extend) => archive.addRecordedPublication(IPC, newStreamId(), { extend }));
+        await Promise.allSettled(both); // so that one failure does not hide a call that never ends
+        return await Promise.all(both);
+      },
+    NEW_POSITION,
   ),
   'ResumingPublication.offerAsync': call(
     async ({ stage, archive }) => {

@@ -55,7 +55,9 @@ import {
   addRecordedPublication,
   awaitStopped,
   type ExtendOptions,
+  findRecordingOf,
   type RecordedPublication,
+  type RecordedPublicationOptions,
 } from './recording/recorded-publication.ts';
 import { RecordedWaits } from './recording/recorded-waits.ts';
 import { RecordingPos } from './recording/recording-pos.ts';
@@ -260,27 +262,35 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    *
    * @param channel the channel to publish to. If the archive uses another media driver, this is a UDP channel with an
    * endpoint on the archive's machine.
-   * @throws ArchiveError MAX_RECORDINGS or STORAGE_SPACE; otherwise as `request` and `Aeron.addPublication`.
+   * @param options with `extend`, the publication continues the stream's newest recording, if there is one.
+   * @throws ArchiveError MAX_RECORDINGS or STORAGE_SPACE, or ACTIVE_RECORDING if a recording to extend does not stop in
+   * time; otherwise as `request` and `Aeron.addPublication`.
    */
   addRecordedPublication(
     channel: string,
     streamId: number,
-    options?: ArchiveWaitOptions & { readonly resume?: false },
+    options?: RecordedPublicationOptions & { readonly resume?: false },
   ): Promise<RecordedPublication>;
   /** Adds a recorded publication that continues its recording after a restart of the archive, and loses nothing. */
   addRecordedPublication(
     channel: string,
     streamId: number,
-    options: ArchiveWaitOptions & ResumeOptions,
+    options: RecordedPublicationOptions & ResumeOptions,
   ): Promise<RecordedPublication<ResumingPublication>>;
   async addRecordedPublication(
     channel: string,
     streamId: number,
-    options: ArchiveWaitOptions = {},
+    options: RecordedPublicationOptions = {},
   ): Promise<RecordedPublication<unknown>> {
     checkStream(channel, streamId);
-    checkOptions('options', options, RESUME_OPTIONS);
-    const add = () => addRecordedPublication(this, channel, streamId, waitOptionsOf(options));
+    checkOptions('options', options, { ...RESUME_OPTIONS, extend: Expect.boolean });
+    const wait = waitOptionsOf(options);
+    const add = async () => {
+      const found = options.extend ? await findRecordingOf(this, channel, streamId, wait) : undefined;
+      return found === undefined
+        ? addRecordedPublication(this, channel, streamId, wait)
+        : addExtendingPublication(this, await awaitStopped(this, found, wait), { ...wait, channel });
+    };
     return await this.#publications.add(options as Partial<ResumeOptions>, add);
   }
 

@@ -12,6 +12,7 @@ import type { ArchiveSession } from '../control/archive-session.ts';
 import { checkNotControlStream } from '../control/control-channels.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { queryUntil } from './await-recorded.ts';
+import { listRecordings } from './list-recordings.ts';
 import { type RecordingEnd, type StartedRecording, startRecording } from './start-recording.ts';
 
 /** A publication of this client, and its recording. */
@@ -31,6 +32,15 @@ interface AddOptions extends ArchiveWaitOptions {
   readonly onAdded?: (publication: ExclusivePublication) => void;
 }
 
+/** The options of `addRecordedPublication`. */
+export interface RecordedPublicationOptions extends ArchiveWaitOptions {
+  /**
+   * Extends the newest recording of this stream, and begins a recording only if there is none. A recording belongs to
+   * the stream if it has the same stream id, and its channel has the same media, `endpoint`, `control` and `alias`.
+   */
+  readonly extend?: boolean | undefined;
+}
+
 export interface ExtendOptions extends ArchiveWaitOptions {
   /** The channel to publish on. By default it is the recording's previous channel. */
   readonly channel?: string | undefined;
@@ -38,6 +48,9 @@ export interface ExtendOptions extends ArchiveWaitOptions {
 
 /** Parameters of a channel that belong to one publication, not to the stream. */
 const OWN_PARAMETERS = ['session-id', 'init-term-id', 'term-id', 'term-offset'] as const;
+
+/** Parameters of a channel that tell one stream from another. The others only tune it. */
+const NAMING_PARAMETERS = ['endpoint', 'control', 'alias'] as const;
 
 /** The group tag by which a publication tells the archive from its other receivers. It is "arch" in ASCII. */
 const ARCHIVE_GROUP_TAG = 0x61726368;
@@ -116,6 +129,24 @@ function withArchiveAsSubscriber({ sharesDriver }: ArchiveSession, channel: stri
     uri.put('gtag', String(ARCHIVE_GROUP_TAG));
   }
   return uri.toString();
+}
+
+/** @returns the id of the newest recording of a stream, or undefined if it has none. */
+export async function findRecordingOf(
+  client: ArchiveAccess,
+  channel: string,
+  streamId: number,
+  options: ArchiveWaitOptions,
+): Promise<number | undefined> {
+  const wanted = ChannelUri.parse(channel);
+  let newestId: number | undefined;
+  for await (const { recordingId, originalChannel } of listRecordings(client, { ...options, streamId })) {
+    const uri = ChannelUri.parse(originalChannel);
+    if (uri.isIpc === wanted.isIpc && NAMING_PARAMETERS.every((name) => uri.get(name) === wanted.get(name))) {
+      newestId = recordingId;
+    }
+  }
+  return newestId;
 }
 
 /**

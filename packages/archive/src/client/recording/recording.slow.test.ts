@@ -62,6 +62,36 @@ describe('recording with an ArchiveClient', () => {
     }
   });
 
+  it('with extend, continues the newest recording of the same stream, or begins one', async () => {
+    const append = async (channel: string, streamId: number, text: string, extend = true): Promise<number> => {
+      const { publication, recording } = await stage.settle(
+        archive.addRecordedPublication(channel, streamId, { extend }),
+      );
+      await stage.settle(archive.awaitRecorded(recording.recordingId, await publish(publication, text)));
+      publication.close();
+      return recording.recordingId;
+    };
+    const udp = (port: number): string => `aeron:udp?endpoint=localhost:${port}|term-length=${TERM_LENGTH}`;
+    const streams = [
+      [CHANNEL, STREAM_ID],
+      [CHANNEL, STREAM_ID + 1],
+      [`${CHANNEL}|alias=other`, STREAM_ID],
+      [udp(20_001), STREAM_ID],
+      [udp(2000), STREAM_ID],
+    ] as const;
+    for (const text of ['first', 'second', 'third']) {
+      for (const [index, [channel, streamId]] of streams.entries()) {
+        expect(await append(text === 'third' ? `${channel}|sparse=true` : channel, streamId, text)).toBe(index);
+      }
+    }
+    expect(await stage.settle(readAll(3))).toEqual(['first', 'second', 'third']);
+    expect(await append(CHANNEL, STREAM_ID, 'apart', false)).toBe(streams.length);
+    expect(await append(CHANNEL, STREAM_ID, 'newest')).toBe(streams.length);
+    await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID, { extend: true, resume: true }));
+    const second = archive.addRecordedPublication(CHANNEL, STREAM_ID, { extend: true, timeoutMs: 100 });
+    await expect(stage.settle(second)).rejects.toMatchObject({ errorCode: 'ACTIVE_RECORDING' });
+  });
+
   it('refuses to go on with a recording that is active or unknown', async () => {
     const first = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
     const resuming = archive.extendRecording(first.recording.recordingId, { timeoutMs: 100 });
