@@ -29,6 +29,8 @@ const programs = programBuild({
   'indexed-recording': 'src/indexed-recording.ts',
   'ledger-journal': 'src/ledger-journal.ts',
   'ledger-member': 'src/ledger-member.ts',
+  outbox: 'src/outbox.ts',
+  'outbox-service': 'src/outbox/seat-service.ts',
   'persistent-subscriber': 'src/persistent-subscriber.ts',
   ping: 'src/ping.ts',
   pong: 'src/pong.ts',

@@ -23,7 +23,7 @@ const EXEMPT: readonly { readonly path: RegExp; readonly reason: string }[] = [
   },
   { path: /^packages\/codecs\/src\/testing\/log-worker\.ts$/, reason: 'loaded by the source text of a worker thread' },
   { path: /\/(archive-security\.ts|node-security\.mjs)$/, reason: 'loaded by an archive, by a setting' },
-  { path: /^samples\/src\/cluster\/[a-z]+-service\.ts$/, reason: 'loaded by aeron-cluster, by an argument' },
+  { path: /^samples\/src\/(cluster|outbox)\/[a-z]+-service\.ts$/, reason: 'loaded by aeron-cluster, by an argument' },
   {
     path: /^(tests|bench)\/[a-z/]+\/programs\/[a-z]+-service\.(mjs|ts)$/,
     reason: 'loaded by aeron-cluster, by an argument',

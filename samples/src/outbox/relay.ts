@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Carries the sales from the service's outbox to a recorded feed, each once and in order. See README.md. */
+import type { ArchiveClient } from '@aeron/archive/client';
+import type { ClusterClient } from '@aeron/cluster/client';
+import { BatchFlyweight, FetchFlyweight, SaleFlyweight } from './generated/index.ts';
+
+export const FEED_STREAM_ID = 1010;
+
+/**
+ * Relays until the caller leaves its loop. It yields the number of sales in each batch, so that the caller can pause
+ * while there are none.
+ *
+ * @param cluster a client that is used for nothing else.
+ */
+export async function* relay(cluster: ClusterClient, archive: ArchiveClient): AsyncGenerator<number, never> {
+  const options = { extend: true, resume: true } as const;
+  const { publication, recording } = await archive.addRecordedPublication('aeron:ipc', FEED_STREAM_ID, options);
+  const { recordingId } = recording;
+  try {
+    // The feed itself says how far an earlier relay came, so there is no checkpoint that could disagree with it.
+    let { position } = recording;
+    let durableSequence = 0;
+    for await (const { data } of archive.replay(recordingId, { end: position })) {
+      durableSequence = SaleFlyweight.decode(data).sequence;
+    }
+    for (let requestId = 1n; ; requestId++) {
+      await archive.awaitDurable(recordingId, position);
+      const answer = await cluster.request(
+        FetchFlyweight.encode({ requestId, durableSequence }),
+        ({ data }) => BatchFlyweight.decode(data).requestId === requestId,
+        { isRepeatable: true, timeoutMs: '60s' },
+      );
+      const { deletedSequence, sales } = BatchFlyweight.decode(answer.data);
+      if (deletedSequence !== durableSequence) {
+        throw new Error(`the feed does not continue the outbox: feed=${durableSequence} outbox=${deletedSequence}`);
+      }
+      for (const sale of sales) {
+        position = await publication.offerAsync(SaleFlyweight.encode(sale));
+        durableSequence = sale.sequence;
+      }
+      yield sales.length;
+    }
+  } finally {
+    publication.close();
+  }
+}

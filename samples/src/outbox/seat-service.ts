@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A service that sells seats, recognises repeated requests, and keeps each sale until a feed has it. See README.md. */
+import type { ClientSession, ClusteredService } from '@aeron/cluster';
+import { SbeRouter } from '@aeron/codecs/sbe';
+import {
+  type AnswerFields,
+  AnswerFlyweight,
+  BatchFlyweight,
+  type BuyFlyweight,
+  type FetchFlyweight,
+  Result,
+  type SaleFields,
+  SaleFlyweight,
+  SEATS_SCHEMA,
+  SoldSeatFlyweight,
+} from './generated/index.ts';
+
+/** How long an answer is remembered. A request's deadline may be at most this far ahead. */
+export const REMEMBER_MS = 120_000;
+const MAX_BATCH_COUNT = 100;
+
+interface Call {
+  readonly session: ClientSession | undefined;
+  readonly nowMs: number;
+}
+
+export function createService(): ClusteredService {
+  const sold = new Set<number>();
+  /** By request id, the oldest first. */
+  const answers = new Map<bigint, AnswerFields>();
+  let outbox: SaleFields[] = [];
+
+  function sell(seat: number): Result {
+    if (sold.has(seat)) {
+      return Result.TAKEN;
+    }
+    sold.add(seat);
+    outbox.push({ sequence: sold.size, seat });
+    return Result.SOLD;
+  }
+
+  function buy({ requestId, deadlineMs, seat }: BuyFlyweight, { session, nowMs }: Call): void {
+    for (const [id, { timeMs }] of answers) {
+      if (timeMs >= nowMs - REMEMBER_MS) {
+        break;
+      }
+      answers.delete(id);
+    }
+    const timeMs = BigInt(nowMs);
+    // When an answer is forgotten, the deadline of its request has passed. So a late copy can't be handled again.
+    if (!answers.has(requestId) && deadlineMs >= nowMs && deadlineMs <= nowMs + REMEMBER_MS) {
+      answers.set(requestId, { requestId, timeMs, result: sell(seat) });
+    }
+    session?.send(AnswerFlyweight.encode(answers.get(requestId) ?? { requestId, timeMs, result: Result.BAD_DEADLINE }));
+  }
+
+  function fetch({ requestId, durableSequence }: FetchFlyweight, { session }: Call): void {
+    // A feed that is ahead of this service has sales that the service does not know, and confirms nothing.
+    if (durableSequence <= sold.size) {
+      outbox = outbox.filter(({ sequence }) => sequence > durableSequence);
+    }
+    const deletedSequence = sold.size - outbox.length;
+    session?.send(BatchFlyweight.encode({ requestId, deletedSequence, sales: outbox.slice(0, MAX_BATCH_COUNT) }));
+  }
+
+  const requests = new SbeRouter(SEATS_SCHEMA, { Buy: buy, Fetch: fetch });
+  const saved = new SbeRouter(SEATS_SCHEMA, {
+    SoldSeat: ({ seat }) => void sold.add(seat),
+    Answer: (answer) => void answers.set(answer.requestId, answer.toObject()),
+    Sale: (sale) => void outbox.push(sale.toObject()),
+  });
+
+  return {
+    async onStart(_cluster, snapshot) {
+      for await (const { data } of snapshot ?? []) {
+        saved.routeStrictly(data);
+      }
+    },
+    onSessionMessage(session, nowMs, buffer, offset, length) {
+      requests.route(buffer, offset, length, { session, nowMs });
+    },
+    onTakeSnapshot: () => [
+      ...Array.from(sold, (seat) => SoldSeatFlyweight.encode({ seat })),
+      ...Array.from(answers.values(), (answer) => AnswerFlyweight.encode(answer)),
+      ...outbox.map((sale) => SaleFlyweight.encode(sale)),
+    ],
+  };
+}
