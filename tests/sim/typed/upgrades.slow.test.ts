@@ -195,6 +195,79 @@ describe('an upgrade', () => {
   it('keeps every promise to clients under random faults', () => runRandomBank(1, 6000));
 });
 
+describe('what a snapshot stores under a name', () => {
+  const NAMES = { table: 'holders', index: 'buyer', timer: 'expire', topic: 'sales', command: 'book' };
+  const shop = (names: typeof NAMES) =>
+    defineService({
+      version: 1,
+      topics: true,
+      publishes: { [names.topic]: v.string() },
+      state: {
+        [names.table]: table<string>(),
+        buyers: table<Record<string, string>>().index('only', [names.index], { unique: true }),
+      },
+    })
+      .timer(names.timer, v.void(), () => undefined)
+      .command(names.command, v.string(), ({ state }, seat) => state[names.table]?.set(seat as never, 'ann' as never))
+      .query('count', v.void(), ({ state }) => state[names.table]?.size);
+
+  it('stops a member whose code has renamed it, until the name is back', () =>
+    simulateService(
+      { service: shop(NAMES), nodes: 1, allowsNodeFailures: true },
+      async ({ cluster, connect, deploy }) => {
+        const node = await cluster.awaitLeader();
+        const client = (await connect()) as unknown as { book(seat: string): Promise<void>; count(): Promise<number> };
+        await client.book('A1');
+        await cluster.snapshot();
+        for (const kind of Object.keys(NAMES)) {
+          deploy(node, shop({ ...NAMES, [kind]: 'renamed' }));
+          expect(await refusalOf(cluster, node)).toMatch(
+            kind === 'table' ? /does not declare: tables=holders .*Restore these tables/ : /renamed.*Restore them/,
+          );
+        }
+        deploy(node, shop(NAMES));
+        expect(await client.count()).toBe(1);
+      },
+    ));
+
+  it.each([true, false])('lets a later release drop a table only if a migration has emptied it: %s', (isEmptied) => {
+    const first = defineService({ version: 1, state: { holders: table<string>() } }).command(
+      'book',
+      v.string(),
+      ({ state }, seat) => state.holders.set(seat, 'ann'),
+    );
+    const second = first.upgrade({
+      version: 2,
+      state: { bookings: table<string>() },
+      migrate({ state, previous }) {
+        for (const [seat, name] of previous.holders) {
+          state.bookings.set(seat, name);
+          if (isEmptied) {
+            state.holders.delete(seat);
+          }
+        }
+      },
+    });
+    const third = defineService({ version: 2, state: { bookings: table<string>() } }).command(
+      'book',
+      v.string(),
+      () => 0,
+    );
+    return simulateService(
+      { service: first, nodes: 1, allowsNodeFailures: true },
+      async ({ cluster, connect, deploy }) => {
+        const node = await cluster.awaitLeader();
+        await (await connect()).book('A1');
+        deploy(node, second);
+        await cluster.until(() => node.counter('SNAPSHOT_COUNT')?.get() === 1);
+        deploy(node, third);
+        await cluster.until(() => node.isReady || !node.isRunning);
+        expect(node.failure?.message).toEqual(isEmptied ? undefined : expect.stringContaining('tables=holders'));
+      },
+    );
+  });
+});
+
 describe('changed code under an unchanged version', () => {
   const base = defineService({ version: 1, state: { n: table<number>() } });
   const original = base.command('one', v.void(), () => 1);

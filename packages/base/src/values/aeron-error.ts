@@ -72,6 +72,10 @@ export const ERROR_CODES = /* @__PURE__ */ widenTexts({
     category: 'ERROR',
     doc: 'The services of the members have different state or output. Look for code that is not deterministic.',
   },
+  CLUSTER_VERSIONS_DISAGREE: {
+    category: 'ERROR',
+    doc: 'Members with different versions of the service have different state or output. They keep their data. Undo the last deployment: start each member with the version that it had before.',
+  },
   CLUSTER_APP_VERSION: {
     category: 'ERROR',
     doc: 'The leader or a snapshot has an incompatible version of the service. Run a compatible version.',

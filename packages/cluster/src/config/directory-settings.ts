@@ -6,6 +6,7 @@ import {
   fileAccessSetting,
   INT32_MAX,
   integer,
+  semanticVersion,
   settingsTable,
   size,
   text,
@@ -92,12 +93,10 @@ export const directorySettings = settingsTable(
       property: 'aeron.cluster.consensus.module.extension',
       doc: 'A module, as URL, path or package name, whose export `createExtension` returns a ConsensusModuleExtension. It takes the place of services.',
     }),
-    appVersion: integer({
+    appVersion: semanticVersion({
       property: 'aeron.cluster.app.version',
-      default: 1,
-      min: 1,
-      max: 0xffffff,
-      doc: 'Semantic version of the services, as major * 65536 + minor * 256 + patch. Raise the minor version when results change, and the major version when old snapshots can’t be read.',
+      default: '0.0.1',
+      doc: 'Version of the services, such as 1.0.1. The number of Java Aeron, major * 65536 + minor * 256 + patch, works too. Raise the patch version with each release, the minor version when results change, and the major version when old snapshots can’t be read.',
     }),
     isAppVersionStrict: boolean({
       property: 'aeron.cluster.app.version.strict',

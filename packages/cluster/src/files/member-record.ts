@@ -73,9 +73,12 @@ export interface MemberRecord extends StartRecord {
   readonly retiredRecordingIds: readonly number[];
   /**
    * The log position at which a majority last disagreed with this member's services, and how many times in a row that
-   * has happened. See docs/internals/recovery.md#divergence.
+   * has happened. `otherVersion` is an application version in that majority that differed from this member's. See
+   * docs/internals/recovery.md#divergence.
    */
-  readonly divergence?: { readonly logPosition: number; readonly count: number } | undefined;
+  readonly divergence?:
+    | { readonly logPosition: number; readonly count: number; readonly otherVersion?: number | undefined }
+    | undefined;
   readonly summary?: StoredSummary | undefined;
   /** How far cluster time was last found ahead of the wall clocks, and from which position it was right again. */
   readonly timeAhead?: { readonly aheadMs: number; readonly endPosition?: number | undefined } | undefined;
@@ -112,7 +115,7 @@ const FIELDS = storedForm<Omit<MemberRecord, 'recordingLog'>>({
   isRejoining: 'isRejoining',
   pendingCopies: ['pendingCopies', { minRecordingId: 'minRecordingId', sessionId: 'sessionId' }],
   retiredRecordingIds: 'retiredRecordingIds',
-  divergence: ['divergence', { logPosition: 'logPosition', count: 'count' }],
+  divergence: ['divergence', { logPosition: 'logPosition', count: 'count', otherVersion: 'otherVersion' }],
   summary: ['summary', SUMMARY_NAMES],
   timeAhead: ['timeAhead', { aheadMs: 'aheadMs', endPosition: 'endPosition' }],
   incarnationId: 'incarnationId',

@@ -27,6 +27,7 @@ export class SnapshotAndLogReader {
   readonly fileLists: FileLists;
   /** Oldest first. */
   readonly terms: Omit<NewTerm, 'recordingId'>[] = [];
+  /** The version with which services can load the snapshots and apply the log. */
   appVersion = 1;
   /** Whether the data that was read is that of a typed service. */
   isTyped = false;
@@ -71,7 +72,9 @@ export class SnapshotAndLogReader {
         this.#timeUnit = timeUnit;
         if (this.#msOf(timestamp) <= untilMs) {
           this.terms.push({ leadershipTermId, termBaseLogPosition, timestamp });
-          this.appVersion = appVersion;
+          // During a rolling restart, the leader can be older than the member that has written the snapshot.
+          const isOlderPatch = appVersion >> 8 === this.appVersion >> 8 && appVersion < this.appVersion;
+          this.appVersion = isOlderPatch ? this.appVersion : appVersion;
         }
         return this.#msOf(timestamp);
       },

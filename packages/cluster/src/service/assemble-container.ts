@@ -8,6 +8,7 @@
 import { losslessChannel } from '@aeron/archive/internal';
 import { resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import { Aeron, type Counter } from '@aeron/client';
+import { formatVersion } from '@aeron/codecs/internal';
 import { MARK_FILE_HEADER_MEMBER_ID_OFFSET } from '@aeron/codecs/internal-cluster';
 import { type Agent, AgentTerminationError } from '@aeron/core';
 import {
@@ -252,7 +253,7 @@ async function assemble(
   markFile.signalReady(CLUSTER_PROTOCOL_VERSION, platform.clock.epochMs());
   const logStop = plan.logger.logStart(
     `service ${serviceId}`,
-    `appVersion=${config.appVersion} directory=${config.clusterDirectoryName}`,
+    `appVersion=${formatVersion(config.appVersion)} directory=${config.clusterDirectoryName}`,
   );
   return {
     failures,

@@ -22,7 +22,10 @@ export interface LeadershipTerm {
 }
 
 /** The state of a service as messages, in the order in which they were written. They can be read once. */
-export type SnapshotMessages = AsyncIterable<Message>;
+export interface SnapshotMessages extends AsyncIterable<Message> {
+  /** The `aeron.cluster.app.version` of the member that has written the snapshot, such as `1.0.1`. */
+  readonly version: string;
+}
 
 /**
  * The result of `onTakeSnapshot`: one message, or many from an array or a generator. The container copies the messages.
@@ -85,6 +88,11 @@ export interface ClusteredService {
    * @internal
    */
   readonly hasTypedCalls?: boolean;
+  /**
+   * The newest version whose snapshots this code reads completely, such as `1.0.1`. By default, a member refuses to
+   * start from a snapshot of a newer version than its own `aeron.cluster.app.version`.
+   */
+  readonly readsSnapshotsUpTo?: string | undefined;
   /**
    * Called when the node starts. This is the only callback in which the service may wait.
    *

@@ -32,6 +32,7 @@ import {
   toError,
   until,
 } from '@aeron/core/internal';
+import { newestReadableVersion } from '../config/versions.ts';
 import { restartOnDamage, withArchive } from '../recordings/archive-calls.ts';
 import { CLUSTER_ROLES, type ClusterRole } from '../state/service-log-state.ts';
 import type { RecoveryInfo } from '../status/cluster-counter-details.ts';
@@ -67,6 +68,8 @@ export class ServiceLife {
   /** Recording of the log in the archive of this member; -1 until the service has read a live log. */
   #logRecordingId = -1;
   #commitWatch: CounterWatch | undefined;
+  /** The version of the snapshot that `onStart` was given, until that callback has succeeded. */
+  #unreadVersion: string | undefined;
   #isStandby = false;
   #hasTerminated = false;
 
@@ -109,13 +112,14 @@ export class ServiceLife {
     Object.assign(state, { logPosition, time: timestamp, leadershipTermId });
     let failure: Error | undefined;
     try {
+      const newestReadable = newestReadableVersion(config.appVersion, this.#dependencies.service);
       const recordingId = snapshotRecordingIds[config.serviceId];
       if (recordingId === undefined) {
         yield* this.#dependencies.files.load([]);
         yield* this.#start(undefined);
       } else {
         yield* withArchive(aeron, archiveConfig, (archive) =>
-          restartOnDamage(archive, this.#load(archive, recordingId)),
+          restartOnDamage(archive, this.#load(archive, recordingId, newestReadable)),
         );
       }
     } catch (error) {
@@ -140,13 +144,18 @@ export class ServiceLife {
     link.acknowledge(logPosition, timestamp, failure === undefined ? aeron.clientId : -1);
     if (failure !== undefined) {
       yield* until('FLUSH', () => link.isFlushed || undefined);
-      throw new AgentTerminationError(`the service can't start: ${failure.message}`, { cause: failure });
+      // A service that ends the node on purpose gives its own advice.
+      const advice =
+        this.#unreadVersion === undefined || isAeronError(failure.cause, 'TERMINATED')
+          ? ''
+          : `. The snapshot is of version ${this.#unreadVersion}. If the code has changed, undo the last deployment`;
+      throw new AgentTerminationError(`the service can't start: ${failure.message}${advice}`, { cause: failure });
     }
   }
 
-  *#load(archive: ArchiveSession, recordingId: number): Task<void> {
+  *#load(archive: ArchiveSession, recordingId: number, newestReadable: number): Task<void> {
     const { state, sessions, config } = this.#dependencies;
-    const snapshot = yield* loadSnapshot(archive, { ...config, recordingId });
+    const snapshot = yield* loadSnapshot(archive, { ...config, recordingId }, newestReadable);
     try {
       for (const session of snapshot.sessions) {
         sessions.add(session);
@@ -154,7 +163,9 @@ export class ServiceLife {
       state.timeUnit = snapshot.timeUnit;
       this.#dependencies.entries.versions.logVersion = snapshot.appVersion;
       yield* this.#dependencies.files.load(snapshot.files);
+      this.#unreadVersion = snapshot.messages.version;
       yield* this.#start(snapshot.messages);
+      this.#unreadVersion = undefined;
       snapshot.checkRead();
     } finally {
       snapshot.close();

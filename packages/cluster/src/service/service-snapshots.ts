@@ -23,7 +23,7 @@ import {
   toError,
   until,
 } from '@aeron/core/internal';
-import { type AppVersionRule, acceptsAppVersion } from '../config/versions.ts';
+import { type AppVersionRule, acceptsAppVersion, requireReadable } from '../config/versions.ts';
 import type { ListedFile } from '../files/service-file-list.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { withArchive } from '../recordings/archive-calls.ts';
@@ -404,16 +404,21 @@ export interface LoadedSnapshot {
 /**
  * Reads a snapshot up to the point where the service's own messages begin.
  *
+ * @param newestReadable the newest version whose snapshots the service reads.
  * @throws AeronError SNAPSHOT_UNUSABLE or CLUSTER_APP_VERSION if this service can't use the snapshot.
  */
-export function* loadSnapshot(archive: ArchiveSession, place: ReplayPlace & AppVersionRule): Task<LoadedSnapshot> {
+export function* loadSnapshot(
+  archive: ArchiveSession,
+  place: ReplayPlace & AppVersionRule,
+  newestReadable: number,
+): Task<LoadedSnapshot> {
   const sessions: ClientSessionInfo[] = [];
   const router = new SbeRouter(CLUSTER_SCHEMA, { ClientSession: (session) => sessions.push(session.toObject()) });
   const { label, files, range, replay } = yield* openSnapshot(
     archive,
     { ...place, owner: 'service' },
     {
-      onBegin: (found) => checkVersion(place, found),
+      onBegin: (found) => checkVersion(place, found, newestReadable),
       onEntry: (buffer, offset, length) => router.route(buffer, offset, length, undefined),
     },
   );
@@ -426,6 +431,7 @@ export function* loadSnapshot(archive: ArchiveSession, place: ReplayPlace & AppV
     timeUnit: timeUnitName(label.timeUnit) ?? 'MILLIS',
     appVersion: label.appVersion,
     messages: {
+      version: formatVersion(label.appVersion),
       [Symbol.asyncIterator]: () => {
         if (read.hasEnded) {
           // A second loop would find no message, and the service would take that for an empty state.
@@ -449,7 +455,7 @@ export function* loadSnapshot(archive: ArchiveSession, place: ReplayPlace & AppV
   };
 }
 
-function checkVersion(rule: AppVersionRule, { appVersion }: SnapshotLabel): void {
+function checkVersion(rule: AppVersionRule, { appVersion }: SnapshotLabel, newestReadable: number): void {
   if (!acceptsAppVersion(rule, appVersion)) {
     const versions = `appVersion=${formatVersion(rule.appVersion)} snapshot=${formatVersion(appVersion)}`;
     throw new AeronError(
@@ -457,6 +463,7 @@ function checkVersion(rule: AppVersionRule, { appVersion }: SnapshotLabel): void
       `the snapshot is of an incompatible version of the service: ${versions}`,
     );
   }
+  requireReadable(appVersion, rule.appVersion, newestReadable);
 }
 
 async function* messagesOf(

@@ -14,6 +14,11 @@ export class ReplicatedState {
   readonly timers: ClusterTimers;
   /** Indexed by service id. */
   readonly serviceMessages: readonly PendingServiceMessages[];
+  /**
+   * The application versions under which the log has grown since the service messages were last checked, the newest
+   * last. They only explain a difference, so snapshots omit them.
+   */
+  readonly logVersions: number[] = [];
 
   constructor(config: ConsensusModuleConfig) {
     const { maxConcurrentSessions, sessionTimeoutNs, serviceCount } = config;

@@ -1,7 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 import { isAeronError } from '@aeron/base/internal';
 import { resolveSettings } from './resolve-settings.ts';
-import { boolean, choice, decimal, duration, int64, integer, list, size, text } from './setting-kinds.ts';
+import {
+  boolean,
+  choice,
+  decimal,
+  duration,
+  int64,
+  integer,
+  list,
+  semanticVersion,
+  size,
+  text,
+} from './setting-kinds.ts';
 import { joinSettings, type SettingsConfig, type SettingsRule, settingsTable } from './settings.ts';
 
 const table = settingsTable({
@@ -178,5 +189,22 @@ describe('a settings table', () => {
     for (const text of ['x', '1.5', '-0.1', '0x1', '1,5', 'NaN', 'Infinity', '.']) {
       expect(() => rateOf(text)).toThrow(`aeron.rate=${text}: `);
     }
+  });
+});
+
+describe('a version', () => {
+  const versions = settingsTable({
+    version: semanticVersion({ property: 'aeron.version', default: '0.0.1', doc: '' }),
+  });
+
+  it.each(['1.2.3', '66051', '0x010203', 66051])('can be given as %s', (given) => {
+    expect(resolveSettings(versions, { properties: { 'aeron.version': String(given) } }).version).toBe(66051);
+    expect(resolveSettings(versions, { options: { version: given } }).version).toBe(66051);
+    expect(versions.rows.version.format(66051)).toBe('1.2.3');
+  });
+
+  it.each(['1.0', '1.256.0', '256.0.0', '0.0.0', 'v1.0.0', '1.0.0-rc1', '16777216'])('is not %s', (given) => {
+    const properties = { 'aeron.version': given };
+    expect(() => resolveSettings(versions, { properties })).toThrow(`aeron.version=${given}`);
   });
 });

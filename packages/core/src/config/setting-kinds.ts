@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The kinds of settings: duration, size, integer, decimal, int64, boolean, text, choice and list. Each function creates
- * a `Setting` from its properties. It throws if the default is invalid, so a mistake shows as soon as the module is
- * loaded.
+ * The kinds of settings: duration, size, integer, version, decimal, int64, boolean, text, choice and list. Each
+ * function creates a `Setting` from its properties. It throws if the default is invalid, so a mistake shows as soon as
+ * the module is loaded.
  */
 import {
   DURATION_FORMS,
@@ -108,6 +108,29 @@ export function integer<const S extends IntegerInfo>(info: S): Setting<Unless<S,
 function parseInteger(text: string): number | undefined {
   const value = WHOLE_NUMBER.test(text) ? Number(text) : Number.NaN;
   return Number.isSafeInteger(value) ? value : undefined;
+}
+
+/**
+ * A version such as `1.0.1`. Its value is major * 65536 + minor * 256 + patch. That number is accepted too, because
+ * Java Aeron knows no other form.
+ */
+export function semanticVersion<const S extends Info<string>>(info: S): Setting<Unless<S, number>, number | string> {
+  return quantity(info, parseVersion, {
+    kind: 'version',
+    expected: 'a version such as 1.0.1, with three parts from 0 to 255',
+    format: (value) => [value >> 16, (value >> 8) & 0xff, value & 0xff].join('.'),
+    min: 1,
+    max: 0xff_ff_ff,
+    bounds: '≥ 0.0.1 ≤ 255.255.255',
+  });
+}
+
+function parseVersion(text: string): number | undefined {
+  if (!/^\d{1,3}\.\d{1,3}\.\d{1,3}$/.test(text)) {
+    return parseInteger(text);
+  }
+  const parts = text.split('.').map(Number);
+  return parts.every((part) => part <= 0xff) ? parts.reduce((value, part) => (value << 8) | part) : undefined;
 }
 
 /** A number with an optional fraction. */

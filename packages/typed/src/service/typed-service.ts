@@ -28,7 +28,7 @@ import { AuditLog } from './audit-log.ts';
 import { Observer } from './observer.ts';
 import { Requests } from './requests.ts';
 import { ResultRecord } from './result-record.ts';
-import { NO_VERSION, nextVersion, requireRules } from './versions.ts';
+import { loadState, NO_VERSION, nextVersion } from './versions.ts';
 
 const SNAPSHOT_REQUEST_INTERVAL_NS = 100_000_000;
 /** The longest message that a term length of 1 MiB allows. */
@@ -137,13 +137,15 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
 
   const service: ClusteredService = {
     hasTypedCalls: true,
+    // A snapshot states its own format, feature level and version, and loading it checks each of them.
+    readsSnapshotsUpTo: '255.255.255',
     async onStart(given, snapshot) {
       cluster = given;
       rules = options.rules(cluster);
       state = new ServiceState(cluster.files, options.supportedLevels?.(cluster));
       isSnapshotDue = false;
       if (snapshot !== undefined) {
-        await state.load(snapshot, ({ version, schemaHash }) => requireRules(rules, version, schemaHash, cluster));
+        await loadState(state, snapshot, rules, cluster);
       }
       run();
     },

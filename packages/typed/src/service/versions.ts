@@ -5,13 +5,16 @@
  */
 import type { Cluster } from '@aeron/cluster';
 import { AgentTerminationError } from '@aeron/core';
+import { printable } from '@aeron/core/internal';
 import {
   type Announcement,
+  NO_RULES,
   type Rules,
   schemaHashDifferences,
   schemaHashOf,
   versionsOf,
 } from '@aeron/thin-client/internal';
+import type { Chunks } from '../machine/sections.ts';
 import type { ServiceState } from '../state/service-state.ts';
 
 /** The version and the feature level that a member announces. Each is 0 if the member's code has no newer one. */
@@ -73,13 +76,40 @@ export function isAgreed(latest: Announcement, all: readonly Announcement[]): bo
   );
 }
 
+/**
+ * Loads a snapshot, and checks that the code declares all that is stored in it. The schema hash covers the names of
+ * commands, timers, unique indexes and topics. Tables are compared by name, so that an empty one can be dropped.
+ *
+ * @throws AgentTerminationError that says what to do.
+ */
+export async function loadState(state: ServiceState, snapshot: Chunks, newest: Rules, cluster: Cluster): Promise<void> {
+  let rules = NO_RULES;
+  await state.load(snapshot, ({ version, schemaHash }) => {
+    rules = requireRules(newest, version, schemaHash, cluster);
+    return rules;
+  });
+  const undeclared = state.tables.namesWithRows().filter((name) => !rules.tables.has(name));
+  if (undeclared.length > 0) {
+    const details = `tables=${printable(undeclared.join())} version=${rules.version} declaredTables=${[...rules.tables.keys()].join() || 'none'}`;
+    refuseChange(
+      cluster,
+      `the snapshot has rows in tables that this code does not declare: ${details}`,
+      'Restore these tables in the definition. To rename or drop a table, move or delete its rows in a new version with upgrade()',
+    );
+  }
+}
+
+/** @throws AgentTerminationError unless the member accepts changed code, as it does during development. */
+function refuseChange({ context }: Cluster, change: string, advice: string): void {
+  if (!context.config.acceptsChangedCode) {
+    throw new AgentTerminationError(`${change}. ${advice}`);
+  }
+  context.logger.log('CODE_CHANGED', `${change}. It runs only because aeron.cluster.accept.changed.code is set`);
+}
+
 /** Finds the rules that the log or a snapshot asks for. @throws AgentTerminationError that says what to do. */
-export function requireRules(
-  newest: Rules,
-  version: number,
-  schemaHash: string,
-  { logPosition, context }: Cluster,
-): Rules {
+export function requireRules(newest: Rules, version: number, schemaHash: string, cluster: Cluster): Rules {
+  const { logPosition } = cluster;
   const known = versionsOf(newest);
   const rules = known.find((each) => each.version === version);
   const details = `version=${version} knownVersions=${known.map((each) => each.version).join()} logPosition=${logPosition}`;
@@ -92,10 +122,7 @@ export function requireRules(
   }
   if (schemaHash !== schemaHashOf(rules)) {
     const change = `this code has other ${schemaHashDifferences(rules, schemaHash).join(' and ')} than the version had when it began: ${details}`;
-    if (!context.config.acceptsChangedCode) {
-      throw new AgentTerminationError(`${change}. Restore them, and make the change in a new version with upgrade()`);
-    }
-    context.logger.log('CODE_CHANGED', `${change}. It runs only because aeron.cluster.accept.changed.code is set`);
+    refuseChange(cluster, change, 'Restore them, and make the change in a new version with upgrade()');
   }
   return rules;
 }

@@ -49,12 +49,13 @@ export class TableStore {
     this.work = work;
   }
 
-  /**
-   * Returns the tables with these names, in the form in which handlers get them. A table that no version names any more
-   * keeps its rows.
-   */
+  /** Returns the tables with these names, in the form in which handlers get them. */
   view(names: Iterable<string>): Readonly<Record<string, ManagedTable>> {
     return Object.freeze(Object.fromEntries(Array.from(names, (name) => [name, this.#table(name)])));
+  }
+
+  namesWithRows(): string[] {
+    return [...this.#tables].filter(([, { size }]) => size > 0).map(([name]) => name);
   }
 
   /** Returns an independent copy. Later changes to either store do not affect the other. */

@@ -32,7 +32,7 @@ import type { Execution } from '../machine/budgets.ts';
 import type { Call, RequestListener } from '../service/request-listener.ts';
 import { Requests } from '../service/requests.ts';
 import { decodeMessage } from '../service/typed-service.ts';
-import { requireRules } from '../service/versions.ts';
+import { loadState } from '../service/versions.ts';
 import { ServiceState } from '../state/service-state.ts';
 
 const timeUnitName = enumNames(ClusterTimeUnit);
@@ -184,9 +184,7 @@ export class ReplayedService {
       cluster.timeUnit = timeUnitName(label.timeUnit);
       entries.forEach((entry) => void this.#router.route(entry.buffer, entry.offset, entry.length, entry));
       this.files.begin(filesDirectory, this.#listedFiles, readFile);
-      await state.load(body, ({ version, schemaHash }) =>
-        requireRules(newest, version, schemaHash, cluster as unknown as Cluster),
-      );
+      await loadState(state, body, newest, cluster as unknown as Cluster);
     }
     const nothing = (): void => undefined;
     const run = (call: Call, execute: () => Execution): Execution => {

@@ -19,8 +19,18 @@ import type { ClusterRole, SessionCloseReason } from '../../state/service-log-st
  * @source aeron-cluster/ConsensusModuleExtension
  */
 export interface ConsensusModuleExtension {
-  /** The member starts. @param snapshot the messages of `onTakeSnapshot`; undefined without a snapshot. */
-  onStart?(control: ConsensusModuleControl, snapshot: readonly Buffer[] | undefined): void;
+  /** As `ClusteredService.readsSnapshotsUpTo`. */
+  readonly readsSnapshotsUpTo?: string | undefined;
+  /**
+   * The member starts.
+   *
+   * @param snapshot the messages of `onTakeSnapshot`, and the version that has written them, such as `1.0.1`; undefined
+   * without a snapshot.
+   */
+  onStart?(
+    control: ConsensusModuleControl,
+    snapshot: (readonly Buffer[] & { readonly version: string }) | undefined,
+  ): void;
   /**
    * The leader has received a message. The authenticator does not guard this call, so anybody who reaches the ingress
    * channel can send such a message. Check the message, and do not change the replicated state here.

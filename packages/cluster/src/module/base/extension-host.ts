@@ -11,6 +11,7 @@ import { AeronArchive, type ArchiveSession } from '@aeron/archive/low-level';
 import type { Aeron, FragmentHandler, Header, Image, Subscription } from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
 import { ControlledAction, ImageFragmentAssembler } from '@aeron/client/low-level';
+import { formatVersion } from '@aeron/codecs/internal';
 import { CLUSTER_SCHEMA, CloseReason, ClusterAction } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import {
@@ -27,6 +28,7 @@ import {
   workCountOf,
 } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
+import { newestReadableVersion, requireReadable } from '../../config/versions.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Effect } from '../../consensus/effects.ts';
 import type { Input } from '../../consensus/inputs.ts';
@@ -50,7 +52,8 @@ export class ExtensionHost {
   /** Takes each fragment of the committed log once. */
   readonly onLogFragment: FragmentHandler;
   /** The snapshot that the member has loaded for `start`. */
-  loadedSnapshot: readonly Buffer[] | undefined;
+  #snapshot: (readonly Buffer[] & { readonly version: string }) | undefined;
+  readonly #newestReadable: number;
   readonly #extension: ConsensusModuleExtension;
   readonly #dependencies: ExtensionHostDependencies;
   #subscription: PendingResource<Subscription> | undefined;
@@ -65,6 +68,7 @@ export class ExtensionHost {
   constructor(extension: ConsensusModuleExtension, dependencies: ExtensionHostDependencies) {
     this.#extension = extension;
     this.#dependencies = dependencies;
+    this.#newestReadable = newestReadableVersion(dependencies.config.appVersion, extension);
     const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, number>(CLUSTER_SCHEMA, {
       SessionOpenEvent: ({ clusterSessionId }) =>
         synchronous('onSessionOpened', extension.onSessionOpened?.(clusterSessionId)),
@@ -119,10 +123,16 @@ export class ExtensionHost {
     this.#archive = yield* settledPromise('CONNECT_EXTENSION', connecting);
   }
 
+  /** @throws AeronError CLUSTER_APP_VERSION if the snapshot is too new for the extension. */
+  onSnapshotLoaded(messages: readonly Buffer[], snapshotVersion: number): void {
+    requireReadable(snapshotVersion, this.#dependencies.config.appVersion, this.#newestReadable);
+    this.#snapshot = Object.assign([...messages], { version: formatVersion(snapshotVersion) });
+  }
+
   start(control: Omit<ConsensusModuleControl, 'archive'>): void {
     assert(this.#archive !== undefined, 'the extension has no archive client');
-    synchronous('onStart', this.#extension.onStart?.({ ...control, archive: this.#archive }, this.loadedSnapshot));
-    this.loadedSnapshot = undefined;
+    synchronous('onStart', this.#extension.onStart?.({ ...control, archive: this.#archive }, this.#snapshot));
+    this.#snapshot = undefined;
   }
 
   *join({ role, channel, streamId, sessionId, position }: ServiceLog): Task<void> {

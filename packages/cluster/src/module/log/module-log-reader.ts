@@ -163,6 +163,7 @@ export function logEntryHandlers(targets: LogEntryTargets): LogEntryHandlers {
       const isInElection = targets.view.electionState !== 'CLOSED';
       logEvent(targets, 'REPLAY_NEW_LEADERSHIP_TERM', { ...event.toObject(), isInElection });
       checkCompatible(targets.config, event);
+      state.logVersions.push(event.appVersion);
       clusterClock.advanceTo(event.timestamp);
       targets.memberFiles.summary.onTerm(event);
     },

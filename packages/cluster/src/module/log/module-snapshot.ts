@@ -63,14 +63,14 @@ export function moduleEntries(state: ReplicatedState, leadershipTermId: number, 
 /**
  * Loads the snapshot into a new state.
  *
- * @returns the messages that an extension has written to the snapshot.
+ * @returns the messages that an extension has written to the snapshot, and the snapshot's application version.
  * @throws AeronError if the snapshot is incomplete, or is another kind of snapshot.
  */
 export function* loadModuleSnapshot(
   archive: ArchiveSession,
   place: ReplayPlace & EntryFormat,
   target: { readonly state: ReplicatedState; readonly nowMs: number; readonly logPosition: number },
-): Task<readonly Buffer[]> {
+): Task<{ readonly body: readonly Buffer[]; readonly appVersion: number }> {
   const { state, nowMs, logPosition } = target;
   const sessions: SessionRecord[] = [];
   const services: ServiceMessages[] = [];
@@ -93,7 +93,7 @@ export function* loadModuleSnapshot(
       services.at(-1)?.messages.push({ clusterSessionId: header.clusterSessionIdExact, payload });
     },
   });
-  const { range, replay } = yield* openSnapshot(
+  const { label, range, replay } = yield* openSnapshot(
     archive,
     { ...place, owner: 'module' },
     {
@@ -114,7 +114,7 @@ export function* loadModuleSnapshot(
   for (const service of services) {
     state.serviceMessages[service.serviceId]?.load(service);
   }
-  return body;
+  return { body, appVersion: label.appVersion };
 }
 
 // The code below tells a slow snapshot from a stuck snapshot. It watches the positions of the streams that record the

@@ -5,11 +5,11 @@
  */
 
 import { AtomicBuffer } from '@aeron/core';
-import { AeronError } from '@aeron/core/internal';
 import { type ClusterMember, formatClusterMembers } from '../../config/cluster-members.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
 import type { DigestExchange } from '../../divergence/digest-exchange.ts';
+import { divergenceError } from '../../divergence/divergence-error.ts';
 import type { PendingServiceMessage } from '../../state/pending-service-messages.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
 import { logEvent } from '../base/member-events.ts';
@@ -155,8 +155,10 @@ export class LeaderWork {
  */
 export function repairServiceMessages(
   { config, counters, logger, onError }: ModuleDependencies,
-  { serviceMessages }: ReplicatedState,
+  { logVersions, serviceMessages }: ReplicatedState,
 ): void {
+  const otherVersion = logVersions.findLast((version) => version !== config.appVersion) ?? config.appVersion;
+  logVersions.splice(0, logVersions.length - 1);
   for (const messages of serviceMessages.filter(({ missingCount }) => missingCount > 0)) {
     const { serviceId, missingCount, loggedCount } = messages;
     const details = `serviceId=${serviceId} missingCount=${missingCount} sentCount=${loggedCount - missingCount} loggedCount=${loggedCount}`;
@@ -167,8 +169,7 @@ export function repairServiceMessages(
       logger.log('CODE_CHANGED', `the service has sent fewer messages in the replay than the log has: ${details}`);
       continue;
     }
-    onError(
-      new AeronError('CLUSTER_DIVERGED', `a service has sent fewer messages than on the leader: ${details}; ${advice}`),
-    );
+    const finding = `a service has sent fewer messages than on the leader: ${details}; ${advice}`;
+    onError(divergenceError(finding, config.appVersion, otherVersion));
   }
 }

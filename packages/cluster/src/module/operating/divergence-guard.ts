@@ -3,10 +3,13 @@
  * Acts on the comparison of this member's services with those of the others. See docs/internals/recovery.md#divergence.
  *
  *     outvoted ─▶ restart from the last good snapshot ─▶ outvoted again ─▶ copy the state of the others
+ *
+ * The comparison can't tell a changed rule from a damaged member. So the last step is left out if the versions differ.
  */
-import { AeronError, type Task, toError, until } from '@aeron/core/internal';
+import { type Task, toError, until } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Comparison, DigestExchange, DigestMessage, MemberDigest } from '../../divergence/digest-exchange.ts';
+import { divergenceError } from '../../divergence/divergence-error.ts';
 import { DIFFERENCES, type Difference, disputeOf, findMajorityAgainst } from '../../divergence/service-digest.ts';
 import { restartRequest } from '../../protocol/restart-request.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
@@ -45,14 +48,13 @@ interface GuardedMember {
  * Pauses a member that has diverged, as the first step of its start. The pause grows each time that the member is
  * outvoted again.
  */
-export function* pauseAfterDivergence({ memberFiles, platform, readiness }: ModuleDependencies): Task<void> {
-  const count = memberFiles.record.divergence?.count ?? 0;
+export function* pauseAfterDivergence({ config, memberFiles, platform, readiness }: ModuleDependencies): Task<void> {
+  const { count = 0, otherVersion = config.appVersion } = memberFiles.record.divergence ?? {};
   if (count > 0) {
-    readiness.report(
-      SUBJECT,
-      'CLUSTER_DIVERGED',
-      'its state has diverged, and no majority has confirmed the rebuilt one',
-    );
+    const finding = 'its state has diverged, and no majority has confirmed the rebuilt one';
+    const { code, message } = divergenceError(finding, config.appVersion, otherVersion);
+    // With equal versions the advice is left out, because this start may be the one that undoes the deployment.
+    readiness.report(SUBJECT, code, otherVersion === config.appVersion ? finding : message);
     const endNs = platform.clock.nanoTime() + Math.min(2 ** count - 2, LONGEST_PAUSE_S) * 1e9;
     yield* until('PAUSE', () => platform.clock.nanoTime() >= endNs || undefined);
   }
@@ -97,7 +99,10 @@ export class DivergenceGuard {
     this.#releaseAnswers(comparison);
     for (const other of others) {
       const against = findMajorityAgainst(other, all, digests.quorum);
-      this.#wantsSnapshot ||= against !== undefined && other.isRebuilding;
+      // The snapshot is only for a member that will copy it. Needless ones would make retention delete the log, which
+      // the earlier version needs for the way back.
+      this.#wantsSnapshot ||=
+        against !== undefined && other.isRebuilding && otherVersionIn(against.majority, other) === undefined;
       this.#report(own, other, against?.difference ?? disputeOf(own, other));
     }
   }
@@ -206,7 +211,8 @@ export class DivergenceGuard {
       this.#reported.set(key, own.startPosition);
       const who = `service ${own.serviceId} has diverged between members ${own.memberId} and ${other.memberId}`;
       const details = `fromPosition=${own.startPosition} toPosition=${own.logPosition}`;
-      this.#dependencies.onError(new AeronError('CLUSTER_DIVERGED', `${who}: ${DIFFERENCES[difference]}: ${details}`));
+      const finding = `${who}: ${DIFFERENCES[difference]}: ${details}`;
+      this.#dependencies.onError(divergenceError(finding, own.appVersion, other.appVersion));
     }
   }
 
@@ -215,20 +221,29 @@ export class DivergenceGuard {
     const { digests } = this.#member;
     const who = `service ${own.serviceId} has diverged from members ${majority.map(({ memberId }) => memberId).sort()}`;
     const details = `fromPosition=${digests.agreedBefore(own)} toPosition=${own.logPosition}`;
-    const reason = `${who}: ${DIFFERENCES[difference]}: ${details}`;
-    readiness.report(SUBJECT, 'CLUSTER_DIVERGED', reason);
+    const finding = `${who}: ${DIFFERENCES[difference]}: ${details}`;
+    const otherVersion = otherVersionIn(majority, own);
+    const { code, message: reason } = divergenceError(finding, own.appVersion, otherVersion ?? own.appVersion);
+    readiness.report(SUBJECT, code, reason);
     try {
-      const divergence = { logPosition: own.logPosition, count: (memberFiles.record.divergence?.count ?? 0) + 1 };
+      const previous = memberFiles.record.divergence;
+      const divergence = { logPosition: own.logPosition, count: (previous?.count ?? 0) + 1, otherVersion };
       memberFiles.change({ divergence }, () => recordingLog.removeSnapshotsAfter(own.startPosition));
       // A member that is outvoted again discards its log and copies the state of the others. It does so only if none of
       // the members that outvoted it is rebuilding too. A majority of the members must never discard their logs
-      // together.
-      if (digests.isRebuilding && !majority.some(({ isRebuilding }) => isRebuilding)) {
-        return requestInstall(this.#dependencies, { kind: 'DAMAGED', reason });
+      // together. Only votes among members of one version count for this.
+      const isDamaged = digests.isRebuilding && otherVersion === undefined && previous?.otherVersion === undefined;
+      if (isDamaged && !majority.some(({ isRebuilding }) => isRebuilding)) {
+        return requestInstall(this.#dependencies, { kind: 'DAMAGED', reason: finding });
       }
     } catch (error) {
       onError(toError(error));
     }
     return restartRequest(reason);
   }
+}
+
+/** @returns an application version in the majority that differs from that of the outvoted member, if there is one. */
+function otherVersionIn(majority: readonly MemberDigest[], outvoted: MemberDigest): number | undefined {
+  return majority.find(({ appVersion }) => appVersion !== outvoted.appVersion)?.appVersion;
 }

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The one form in which all differences between members are reported. */
+import { formatVersion } from '@aeron/codecs/internal';
+import { AeronError } from '@aeron/core/internal';
+
+/**
+ * Makes the report of a difference between two members. If their application versions differ, the report says that
+ * first, because the release is then the likely cause. The text is short, since it must fit into a counter's label.
+ */
+export function divergenceError(finding: string, ownVersion: number, otherVersion: number): AeronError {
+  if (ownVersion === otherVersion) {
+    return new AeronError('CLUSTER_DIVERGED', `${finding}. If the code has changed, undo the last deployment`);
+  }
+  const text = `${versionsDisagree(ownVersion, otherVersion)}: ${finding}. Undo the last deployment`;
+  return new AeronError('CLUSTER_VERSIONS_DISAGREE', text);
+}
+
+export function versionsDisagree(version: number, otherVersion: number): string {
+  return `versions ${formatVersion(version)} and ${formatVersion(otherVersion)} of the service disagree`;
+}
