@@ -14,4 +14,4 @@ export {
 } from './testing/kit/simulate.ts';
 export type { SimulatedCluster, SimulationOptions } from './testing/kit/simulated-cluster.ts';
 export type { CrashKind, FileCopy, NodeDisk, SimulatedNode } from './testing/kit/simulated-node.ts';
-export type { ModuleFactory, ServiceFactory } from './testing/kit/simulation-options.ts';
+export type { ModuleFactory, Release, ServiceFactory } from './testing/kit/simulation-options.ts';

@@ -242,7 +242,14 @@ async function openScene(simulated: SimulatedCluster<ProbedService>) {
     // The simulation assembles its module without this class. A call that is not refused fails for lack of its fields.
     ConsensusModule: { instance: Object.create(ConsensusModule.prototype) },
     ClusterTool: { instance: new ClusterTool('/data/cluster', { platform }), values: { command: 'pid', args: 'text' } },
-    SimulatedCluster: { instance: simulated, values: { ...each('from to victim node group', node), fault: 'pause' } },
+    SimulatedCluster: {
+      instance: simulated,
+      values: {
+        ...each('from to victim node group', node),
+        fault: 'pause',
+        release: { service: () => new ProbedService() },
+      },
+    },
     SimulatedNode: { instance: node, values: { when: 1 } },
     NodeDisk: { instance: node.disk, values: each('bytes data', new Uint8Array(32)) },
   };

@@ -2,6 +2,7 @@
 /** The check that members run in production. The simulation's own comparison is off where it would fail first. */
 import type { Cluster, ClusterClient, ClusteredService } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { isAeronError } from '@aeron/core';
 import { variants } from '../../support/variants.ts';
 import { createTally } from './tally-service.ts';
 
@@ -104,20 +105,70 @@ it('a bad snapshot is not stored, even while the deciding member is down', () =>
     await agreement(cluster, 1);
   }));
 
-it('a rolling upgrade to other rules keeps a confirmed result, because the first member copies the state', () => {
-  let deployedStep = 1;
-  const service = (step = deployedStep): Sum => ({ ...createSum(), step: () => step });
-  return simulate({ ...options, service }, async (cluster) => {
-    await add(await cluster.connect());
-    deployedStep = 100;
-    for (const node of cluster.nodes) {
-      await node.stop();
-      node.properties['aeron.cluster.app.version'] = '2';
-      await cluster.recover();
-      await cluster.until(() => node.isReady, 20_000);
-    }
-    expect(cluster.nodes.map((node) => sumOf(node).total)).toEqual([1, 1, 1]);
-    expect(cluster.nodes[0]?.errors.join()).toContain('applies entries of another version');
+describe('members with different versions that disagree', () => {
+  const release = (appVersion: string, step: number) => ({
+    appVersion,
+    service: (): Sum => ({ ...createSum(), step: () => step }),
+  });
+  const [earlier, later] = [release('1.0.0', 1), release('1.0.1', 100)];
+  const disagreements = ({ errors }: SimulatedNode): string[] =>
+    errors.filter((error) => isAeronError(error, 'CLUSTER_VERSIONS_DISAGREE')).map(({ message }) => message);
+
+  it('say that first, keep their data, and agree again when the deployment is undone', async () => {
+    const { trace } = await simulate({ ...options, ...earlier, stepMs: 4 }, async (cluster) => {
+      await add(await cluster.connect());
+      const upgraded = await nodeWith(cluster, 'FOLLOWER');
+      cluster.deploy(upgraded, later);
+      const restartCount = () => upgraded.errors.filter((error) => isAeronError(error, 'TERMINATED')).length;
+      await cluster.until(() => upgraded.isReady || restartCount() >= 3);
+      expect(upgraded.isReady).toBe(false);
+      expect(disagreements(upgraded)[0]).toMatch(/^versions 1.0.1 and 1.0.0 .* Undo the last dep/);
+      expect(disagreements(await cluster.awaitLeader())[0]).toMatch(
+        /^versions 1.0.0 and 1.0.1 of the service disagree/,
+      );
+      expect(cluster.leader?.counter('SNAPSHOT_COUNT')?.get()).toBe(0);
+      cluster.deploy(upgraded, earlier);
+      await agreement(cluster, 1);
+    });
+    expect(trace.filter((line) => line.includes('REPAIR_NEEDED'))).toEqual([]);
+    expect(trace.join()).toContain('not ready, because versions 1.0.1 and 1.0.0 of the service disagree');
+    expect(trace.join()).toMatch(/service 0 has started: .*appVersion=1\.0\.1 /);
+  });
+
+  it('keep the data of the last member with the earlier version, too', async () => {
+    const { trace } = await simulate({ ...options, ...earlier, stepMs: 4 }, async (cluster) => {
+      const last = await nodeWith(cluster, 'LEADER');
+      const others = cluster.nodes.filter((node) => node !== last);
+      for (const node of others) {
+        cluster.deploy(node, later);
+        await cluster.settle();
+      }
+      expect(await add(await cluster.connect())).toBe('1');
+      await cluster.until(() => last.errors.filter((error) => isAeronError(error, 'TERMINATED')).length >= 3);
+      expect(disagreements(last)[0]).toContain('versions 1.0.0 and 1.0.1');
+      for (const node of others) {
+        cluster.deploy(node, earlier);
+      }
+      await agreement(cluster, 1);
+    });
+    expect(trace.filter((line) => line.includes('REPAIR_NEEDED'))).toEqual([]);
+  });
+
+  it('say that first if one of them has sent fewer messages to the log', () => {
+    const offering = (): Sum => ({
+      ...createSum(),
+      onSessionMessage(session) {
+        session?.send(String(this.cluster?.offer('echo')));
+      },
+    });
+    return simulate({ ...options, ...earlier, service: offering, nodes: 1 }, async (cluster) => {
+      const node = await cluster.awaitLeader();
+      await add(await cluster.connect());
+      await cluster.advance(100);
+      cluster.deploy(node, later);
+      await cluster.until(() => disagreements(node).length > 0);
+      expect(disagreements(node)[0]).toMatch(/^versions 1.0.1 and 1.0.0 .* has sent fewer messages/);
+    });
   });
 });
 

@@ -1,20 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A clustered service with new rules never applies old entries. */
+/** A clustered service with new rules never applies old entries, and old code never loads a newer snapshot unasked. */
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
-import { count, createCounter, hasReported, TOGGLE } from './counter-service.ts';
+import { count, createCounter, hasReported } from './counter-service.ts';
 
 const VERSION = 'aeron.cluster.app.version';
-const [OLD, NEW] = [String(0x1_00_00), String(0x1_01_00)];
+// Java Aeron's number for 1.0.0 must work as well as the usual form.
+const [OLD, NEW] = ['65536', '1.1.0'];
 const options = { service: createCounter, properties: { [VERSION]: OLD }, allowsNodeFailures: true };
 
 function startAs(version: string, node: SimulatedNode): void {
   node.properties[VERSION] = version;
   node.start();
-}
-
-async function shutDown(cluster: SimulatedCluster): Promise<void> {
-  (await cluster.awaitLeader()).counter('CONTROL_TOGGLE')?.set(TOGGLE.SHUTDOWN);
-  await cluster.until(() => cluster.nodes.every(({ isRunning }) => !isRunning));
 }
 
 it('a member refuses the log of another minor version, unless that is switched off', () =>
@@ -46,7 +42,7 @@ it('a rolling upgrade to another minor version stops at the first member, and on
     startAs(OLD, first);
     await cluster.settle();
 
-    await shutDown(cluster);
+    await cluster.shutdown();
     for (const node of cluster.nodes) {
       startAs(NEW, node);
     }
@@ -57,3 +53,146 @@ it('a rolling upgrade to another minor version stops at the first member, and on
     await cluster.recover();
     expect([first.isRunning, first.service.count]).toEqual([true, 3]);
   }));
+
+it('a minor upgrade needs no shutdown if the clients are gone before a snapshot, as under Kubernetes', () =>
+  simulate({ ...options, stepMs: 4 }, async (cluster) => {
+    const client = await cluster.connect();
+    await count(client);
+    await client.close();
+    await cluster.until(() => [...(cluster.leader?.service.cluster?.sessions ?? [0])].length === 0);
+    await cluster.snapshot();
+    await cluster.leader?.stop();
+    await cluster.awaitLeader(); // a term of the old version follows the snapshot
+    for (const node of cluster.nodes) {
+      cluster.deploy(node, { service: createCounter, appVersion: NEW });
+    }
+    await cluster.settle();
+    expect(await count(await cluster.connect())).toBe(2);
+  }));
+
+describe('a snapshot of a newer version', () => {
+  const newer = { service: createCounter, appVersion: '1.0.1', allowsNodeFailures: true, stepMs: 4 };
+  const older = { service: createCounter, appVersion: '1.0.0' };
+  const REFUSAL = /is of a newer version.* snapshotVersion=1.0.1 appVersion=1.0.0.* readsSnapshotsUpTo: '1.0.1'/;
+  const follower = ({ nodes }: Counters) => nodes.find(({ role }) => role === 'FOLLOWER') as Counters['nodes'][0];
+  type Counters = SimulatedCluster<ReturnType<typeof createCounter>>;
+
+  /** The ways in which a member comes by a snapshot. */
+  const WAYS: Record<string, (cluster: Counters) => Counters['nodes'][0]> = {
+    'from its own disk': follower,
+    'as a copy after the loss of its disk': (cluster) => {
+      const node = follower(cluster);
+      node.wipeDisk();
+      return node;
+    },
+    'as a new member': (cluster) => cluster.addNode(),
+    'as a standby': (cluster) => cluster.addNode({ standby: true }),
+  };
+
+  it.each(Object.entries(WAYS))('is refused by a member that gets it %s, unless its service reads it', (_, way) => {
+    const properties = { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' };
+    return simulate({ ...newer, properties }, async (cluster) => {
+      await count(await cluster.connect());
+      await cluster.snapshot();
+      const node = way(cluster);
+      cluster.deploy(node, older);
+      await cluster.until(() => !node.isRunning);
+      expect(node.failure?.message).toMatch(REFUSAL);
+      expect(node.service.cluster).toBeUndefined();
+
+      const versions: (string | undefined)[] = [];
+      const service = (): ReturnType<typeof createCounter> => ({
+        ...createCounter(),
+        readsSnapshotsUpTo: '1.0.1',
+        onStart(own, snapshot) {
+          versions.push(snapshot?.version);
+          return createCounter().onStart?.call(this, own, snapshot);
+        },
+      });
+      cluster.deploy(node, { ...older, service });
+      await cluster.until(() => node.service.count === 1);
+      expect(versions).toEqual(['1.0.1']);
+    });
+  });
+
+  it('is refused whatever a validator says, and also just above what the service reads', () => {
+    const module = () => ({ appVersionValidator: () => true });
+    return simulate({ ...newer, appVersion: '1.0.2', module, nodes: 1 }, async (cluster) => {
+      const node = await cluster.awaitLeader();
+      await cluster.snapshot();
+      for (const [readsSnapshotsUpTo, refusal] of [
+        ['1.0.1', 'snapshotVersion=1.0.2'],
+        ['1.0', 'invalid version: readsSnapshotsUpTo=1.0'],
+      ] as const) {
+        cluster.deploy(node, { ...older, service: () => ({ ...createCounter(), readsSnapshotsUpTo }) });
+        await cluster.until(() => !node.isRunning);
+        expect(node.failure?.message).toContain(refusal);
+      }
+    });
+  });
+
+  it('is refused by an extension, unless that reads it', () => {
+    let readsSnapshotsUpTo: string | undefined;
+    let version: string | undefined;
+    const module = () => ({
+      extension: {
+        readsSnapshotsUpTo,
+        onStart: (_: unknown, snapshot?: { readonly version: string }) => {
+          version = snapshot?.version;
+        },
+        onIngressMessage: () => true,
+        onLogMessage: () => undefined,
+        onTakeSnapshot: () => [Buffer.from('state')],
+      },
+    });
+    return simulate({ ...newer, service: [], module, nodes: 1 }, async (cluster) => {
+      const node = await cluster.awaitLeader();
+      await cluster.snapshot();
+      cluster.deploy(node, { ...older, service: [] });
+      await cluster.until(() => !node.isRunning);
+      expect(node.failure?.message).toMatch(REFUSAL);
+      readsSnapshotsUpTo = '1.0.1';
+      await cluster.recover();
+      expect(version).toBe('1.0.1');
+    });
+  });
+});
+
+describe('upgradeFrom', () => {
+  const run = { upgradeFrom: { service: createCounter, appVersion: '1.0.0' }, message: () => 'one more' };
+  const quick = { durationMs: 1, faults: [], stepMs: 4 };
+  const inTwos = (): ReturnType<typeof createCounter> => ({
+    ...createCounter(),
+    onSessionMessage(session) {
+      this.count += 2;
+      session?.send(String(this.count));
+    },
+  });
+
+  it('passes another snapshot format under a new patch version', async () => {
+    const service = () => ({
+      ...createCounter(),
+      onTakeSnapshot() {
+        return [`${this.count}.0`];
+      },
+    });
+    const { trace } = await simulate({ ...run, ...quick, service, appVersion: '1.0.1' });
+    expect(trace.filter((line) => line.endsWith('gets version 1.0.1'))).toHaveLength(3);
+  });
+
+  it('finds a changed rule under a new patch version', () =>
+    expect(simulate({ ...run, ...quick, service: inTwos, appVersion: '1.0.1' })).rejects.toThrow(
+      /^versions 1.0.0 and 1.0.1 of the service disagree: service 0 acts differently in onSessionMessage/,
+    ));
+
+  it('passes a changed rule under a new minor version, after a shutdown', async () => {
+    const { trace } = await simulate({ ...run, ...quick, service: inTwos, appVersion: '1.1.0' });
+    expect(trace.join()).toMatch(/a shutdown is requested.*node2 gets version 1.1.0/s);
+  });
+
+  it('names an invalid release', async () => {
+    const options = { service: createCounter, upgradeFrom: { service: createCounter, appVersion: '1.256.0' } };
+    await expect(simulate(options)).rejects.toThrow('upgradeFrom.appVersion=1.256.0');
+    await expect(simulate({ ...options, upgradeFrom: { service: [] } })).rejects.toThrow('same number of services');
+  });
+});

@@ -26,7 +26,7 @@ const DEFAULT_DURATION_MS = 15_000;
 
 /** The options of {@link simulateService}. */
 export interface ServiceSimulationOptions<S extends Shape>
-  extends Omit<SimulationOptions, 'service'>,
+  extends Omit<SimulationOptions, 'service' | 'upgradeFrom'>,
     Omit<FaultOptions, 'message'>,
     MemberCredentials {
   /** The service. Clients use this definition. */

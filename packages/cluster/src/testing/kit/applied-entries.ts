@@ -3,6 +3,7 @@
  * Records what one service does with each log entry. The first member that applies an entry creates its record. All
  * other members, and all replays after a restart, must match that record.
  */
+import { versionsDisagree } from '../../divergence/divergence-error.ts';
 import type { ObservedEntry, OutputKind, ServiceObserver } from '../../service/service-observer.ts';
 
 const SHOWN_LENGTH = 160;
@@ -11,6 +12,7 @@ const CONTEXT_LENGTH = 60;
 /** A member's actions, as one text for each call or snapshot message. */
 interface Account {
   readonly author: string;
+  readonly appVersion: number;
   readonly lines: readonly string[];
 }
 
@@ -36,10 +38,19 @@ export class AppliedEntries {
   readonly #checksDeterminism: boolean;
   readonly #fail: (error: Error) => void;
   /** The newest record. At first it stands for the empty log. */
-  #last: EntryRecord = { author: '', lines: [], logPosition: 0, entry: '', count: 0, previous: undefined, next: [] };
+  #last: EntryRecord = {
+    author: '',
+    appVersion: 0,
+    lines: [],
+    logPosition: 0,
+    entry: '',
+    count: 0,
+    previous: undefined,
+    next: [],
+  };
   readonly #termEntries = new Set<string>();
-  /** Keyed by log position. */
-  readonly #snapshots = new Map<number, Account & { readonly after: EntryRecord }>();
+  /** Keyed by log position. It has the first snapshot of each version, because versions may differ in their formats. */
+  readonly #snapshots = new Map<number, { readonly after: EntryRecord; readonly accounts: Account[] }>();
   /** The last entry that each member's state covers, by member id. */
   readonly #applied = new Map<number, EntryRecord>();
 
@@ -58,7 +69,7 @@ export class AppliedEntries {
   }
 
   /** Creates the observer for one run of the service on a member. */
-  observer(memberId: number): ServiceObserver {
+  observer(memberId: number, appVersion: number): ServiceObserver {
     let author = `member ${memberId}`;
     let logPosition = 0;
     let entry = '';
@@ -77,13 +88,13 @@ export class AppliedEntries {
         lines = [];
       },
       onOutput: (kind, id, payload) => lines.push(describeOutput(kind, id, payload)),
-      onEntryEnd: () => this.#onEntry(memberId, { author, logPosition, entry, lines }),
+      onEntryEnd: () => this.#onEntry(memberId, { author, appVersion, logPosition, entry, lines }),
       onSnapshotBegin: () => {
         snapshotLines = [];
         after = this.#appliedBy(memberId);
       },
       onSnapshotMessage: (payload) => snapshotLines.push(describeBytes(payload)),
-      onSnapshotEnd: (position) => this.#onSnapshot(position, after, { author, lines: snapshotLines }),
+      onSnapshotEnd: (position) => this.#onSnapshot(position, after, { author, appVersion, lines: snapshotLines }),
     };
   }
 
@@ -106,7 +117,7 @@ export class AppliedEntries {
     if (isRepeated || (replaced !== undefined && !(this.permitsLoss && isTerm))) {
       const finding =
         this.permitsLoss || isRepeated ? 'members have diverged' : 'the cluster has lost a part of its log';
-      const other = { author: replaced?.author ?? 'others', lines: replaced ? [replaced.entry] : [] };
+      const other = { ...record, author: replaced?.author ?? 'others', lines: replaced ? [replaced.entry] : [] };
       this.#compare(`service ${this.#serviceId} gets different entries, so ${finding}`, other, {
         ...record,
         lines: [record.entry],
@@ -115,8 +126,8 @@ export class AppliedEntries {
     if (isTerm) {
       this.#termEntries.add(record.entry);
     }
-    const { author, lines, logPosition, entry } = record;
-    this.#last = { author, lines, logPosition, entry, count: previous.count + 1, previous, next: [] };
+    const { author, appVersion, lines, logPosition, entry } = record;
+    this.#last = { author, appVersion, lines, logPosition, entry, count: previous.count + 1, previous, next: [] };
     previous.next.push(this.#last);
   }
 
@@ -126,19 +137,26 @@ export class AppliedEntries {
     if (known === undefined) {
       this.#add(previous, record);
     } else if (this.#checksDeterminism) {
-      this.#compare(`service ${this.#serviceId} is not deterministic in ${excerpt(known.entry, 0)}`, known, record);
+      const finding =
+        known.appVersion === record.appVersion
+          ? `service ${this.#serviceId} is not deterministic`
+          : `${versionsDisagree(known.appVersion, record.appVersion)}: service ${this.#serviceId} acts differently`;
+      this.#compare(`${finding} in ${excerpt(known.entry, 0)}`, known, record);
     }
     this.#applied.set(memberId, known ?? this.#last);
   }
 
   #onSnapshot(logPosition: number, after: EntryRecord, account: Account): void {
     const known = this.#snapshots.get(logPosition);
+    const sameVersion = known?.accounts.find(({ appVersion }) => appVersion === account.appVersion);
     if (known === undefined || (this.permitsLoss && known.after !== after)) {
-      this.#snapshots.set(logPosition, { ...account, after });
+      this.#snapshots.set(logPosition, { after, accounts: [account] });
+    } else if (sameVersion === undefined) {
+      known.accounts.push(account);
     } else if (this.#checksDeterminism) {
       this.#compare(
         `service ${this.#serviceId} is not deterministic: its snapshots differ: logPosition=${logPosition}`,
-        known,
+        sameVersion,
         account,
       );
     }

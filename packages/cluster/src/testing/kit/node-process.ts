@@ -159,7 +159,12 @@ export class NodeProcess {
     const controlChannel = `aeron:udp?endpoint=${member.archiveEndpoint}`;
     this.#add(this.#invoked('archive', await Archive.launch({ ...common, controlChannel, threadingMode: 'INVOKER' })));
     let startCount = 0;
-    this.#add(await startRestartable(() => this.#memberStarts(common, startCount++ === 0 ? firstCode : createCode())));
+    const planStart = (): (() => Promise<Part>)[] => {
+      // A process that was killed during a restart must not replace the services of its successor.
+      platform.process.assertAlive();
+      return this.#memberStarts(common, startCount++ === 0 ? firstCode : createCode());
+    };
+    this.#add(await startRestartable(planStart));
   }
 
   #memberStarts(common: CommonOptions, { module, services }: MemberCode): (() => Promise<Part>)[] {

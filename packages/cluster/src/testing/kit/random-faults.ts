@@ -79,25 +79,34 @@ export const FAULT_OPTIONS: OptionKinds<FaultOptions> = {
   faults: Expect.listOf(FAULT_NAME),
 };
 
+export const DEFAULT_DURATION_MS = 15_000;
 const MAX_FAULT_MS = 3500;
 const MAX_CALM_MS = 2500;
 const MAX_SEND_PAUSE_MS = 100;
 const LAST_LOAD_MS = 500;
 
-export async function runFaults(cluster: FaultedCluster, options: FaultOptions): Promise<void> {
+/** @param alongside runs during the faults, once the clients are connected. The last checks wait for it. */
+export async function runFaults(
+  cluster: FaultedCluster,
+  options: FaultOptions,
+  alongside?: () => Promise<void>,
+): Promise<void> {
   checkOptions('options', options, FAULT_OPTIONS);
   const {
     message,
     clients: clientCount = 2,
-    durationMs = 15_000,
+    durationMs = DEFAULT_DURATION_MS,
     faults = Object.keys(FAULTS) as FaultName[],
   } = options;
   const clients = await Promise.all(Array.from({ length: clientCount }, () => cluster.connect()));
   let isOver = false;
-  const disturb = async (): Promise<void> => {
+  const runRounds = async (): Promise<void> => {
     for (const endMs = cluster.nowMs + millisecondsOf('durationMs', durationMs); cluster.nowMs < endMs; ) {
       await runRound(cluster, faults);
     }
+  };
+  const disturb = async (): Promise<void> => {
+    await (alongside === undefined ? runRounds() : Promise.all([runRounds(), alongside()]));
     await cluster.recover();
     await restartFromSnapshot(cluster);
     await cluster.until(() => clients.every((client) => client.isConnected));

@@ -5,7 +5,9 @@ import { checkArgument, checkOptions, Expect, millisecondsOf, type OptionKinds, 
 import type { ClusteredService } from '../../service/clustered-service.ts';
 import type { FaultOptions } from './random-faults.ts';
 import { FAULT_OPTIONS } from './random-faults.ts';
+import { runUpgrade } from './random-upgrade.ts';
 import { SimulatedCluster, type SimulationOptions } from './simulated-cluster.ts';
+import { RELEASE_OPTIONS } from './simulation-options.ts';
 import { Timeline } from './timeline.ts';
 
 const MAX_NODES = 9;
@@ -62,7 +64,7 @@ export function simulate<Service extends ClusteredService>(
 ): Promise<SimulationReport>;
 export async function simulate(
   options: SimulationOptions & FaultOptions,
-  script = (cluster: SimulatedCluster): Promise<unknown> => cluster.runFaults(faultOptionsOf(options)),
+  script = (cluster: SimulatedCluster): Promise<unknown> => runAtRandom(cluster, options),
 ): Promise<SimulationReport> {
   validate(options);
   checkArgument('script', script, Expect.function);
@@ -96,10 +98,8 @@ export async function simulate(
 
 const OPTIONS: OptionKinds<SimulationOptions & FaultOptions> = {
   ...FAULT_OPTIONS,
-  service: Expect.required({
-    ...Expect.either(Expect.function, Expect.listOf(Expect.function)),
-    expected: 'a function that creates the service, because each node needs its own',
-  }),
+  ...RELEASE_OPTIONS,
+  upgradeFrom: Expect.record,
   module: Expect.function,
   nodes: Expect.integer(1, MAX_NODES),
   seed: Expect.safeInteger,
@@ -121,6 +121,13 @@ function validate(options: SimulationOptions & FaultOptions): void {
   if ([options.service].flat().length === 0 && options.module === undefined) {
     throw new ConfigurationError('a simulation needs a service, or a module with an extension');
   }
+}
+
+function runAtRandom(cluster: SimulatedCluster, options: SimulationOptions & FaultOptions): Promise<void> {
+  const { service, appVersion, upgradeFrom } = options;
+  return upgradeFrom === undefined
+    ? cluster.runFaults(faultOptionsOf(options))
+    : runUpgrade(cluster, { service, appVersion }, faultOptionsOf(options));
 }
 
 function faultOptionsOf(options: FaultOptions): FaultOptions {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The interface of a simulation for its script: nodes, network, clients and time. */
+
+import { formatVersion } from '@aeron/codecs/internal';
 import {
   AeronError,
   checkArgument,
@@ -22,6 +24,7 @@ import { MediaDriver } from '@aeron/driver';
 import { ClusterClient } from '../../client/cluster-client.ts';
 import type { ClusterConnectOptions } from '../../client/cluster-client-options.ts';
 import { type ClusterMember, formatClusterMembers, formatIngressEndpoints } from '../../config/cluster-members.ts';
+import { versionOf } from '../../config/versions.ts';
 import { planMembers } from '../../launcher/port-plan.ts';
 import { ControlToggle } from '../../module/base/control-toggle.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
@@ -29,13 +32,23 @@ import { AppliedEntries } from './applied-entries.ts';
 import { PolledAgent } from './polled-agent.ts';
 import { FAULT_NAME, FAULTS, type FaultName, type FaultOptions, runFaults } from './random-faults.ts';
 import { type NodeSetup, SimulatedNode } from './simulated-node.ts';
-import { type ModuleFactory, type ServiceFactory, SIMULATION_PROPERTIES } from './simulation-options.ts';
+import {
+  APP_VERSION,
+  appVersionIn,
+  type ModuleFactory,
+  RELEASE_OPTIONS,
+  type Release,
+  SIMULATION_PROPERTIES,
+} from './simulation-options.ts';
 import { reportText, type Timeline } from './timeline.ts';
 
 /** The options of `simulate`. */
-export interface SimulationOptions<Service extends ClusteredService = ClusteredService> {
-  /** The service, or up to 10 of them in the order of their ids. */
-  readonly service: ServiceFactory<Service> | readonly ServiceFactory<Service>[];
+export interface SimulationOptions<Service extends ClusteredService = ClusteredService> extends Release<Service> {
+  /**
+   * An earlier release, with which the members start. Without a script, they get `service` during the faults: one by
+   * one if at most the patch version differs, or else after a shutdown. A script calls `deploy` for that.
+   */
+  readonly upgradeFrom?: Release<Service> | undefined;
   /**
    * Creates the user's code that runs inside a consensus module. It is called for each start of each node. If it
    * returns an extension, `service` must be an empty list. Its `appVersionValidator` also applies to the services.
@@ -96,8 +109,10 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   /** @internal */
   readonly world: SimulatedWorld;
   readonly #timeline: Timeline;
-  readonly #setup: NodeSetup<Service>;
+  readonly #setup: NodeSetup;
   readonly #nodes: SimulatedNode<Service>[];
+  /** The release that was deployed last. A node that is added gets it. */
+  #release: Release<Service>;
   #clientDriver: Promise<unknown> | undefined;
 
   /** @internal */
@@ -111,8 +126,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     } = options;
     const hostNames = Array.from({ length: nodes }, (_, id) => `node${id}`);
     const members = planMembers(hostNames);
-    const services = (typeof service === 'function' ? [service] : service).map((create, serviceId) => ({
-      create,
+    const services = [service].flat().map((_, serviceId) => ({
       appliedEntries: new AppliedEntries(serviceId, checksDeterminism, (error) => timeline.fail(error)),
     }));
     const given = Object.entries({ ...SIMULATION_PROPERTIES, ...options.properties });
@@ -126,6 +140,15 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     this.#timeline = timeline;
     this.#setup = { timeline, properties, services, module: options.module, allowsNodeFailures, allowsServiceErrors };
     this.#nodes = hostNames.map((hostName, id) => new SimulatedNode(id, hostName, this.#setup));
+    this.#release = { service, appVersion: options.appVersion };
+    this.#check('options', this.#release);
+    if (options.upgradeFrom !== undefined) {
+      this.#check('upgradeFrom', options.upgradeFrom);
+      this.#release = options.upgradeFrom;
+    }
+    for (const node of this.#nodes) {
+      this.#install(node, this.#release);
+    }
   }
 
   /** The initial members by their ids, and then the nodes that were added. */
@@ -142,8 +165,9 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     const { standby = false } = options;
     const id = this.#nodes.length;
     const join = this.#members.map(({ ingressEndpoint }) => ingressEndpoint).join();
-    const node = new SimulatedNode(id, `node${id}`, this.#setup);
+    const node = new SimulatedNode<Service>(id, `node${id}`, this.#setup);
     this.#nodes.push(node);
+    this.#install(node, this.#release);
     Object.assign(node.properties, {
       'aeron.cluster.members': formatClusterMembers(this.#members.slice(id)),
       'aeron.cluster.join': join,
@@ -295,8 +319,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
    * @returns false if there is no leader, or if it is busy with another request.
    */
   requestSnapshot(): boolean {
-    const toggle = this.leader?.counter('CONTROL_TOGGLE');
-    const isRequested = toggle !== undefined && new ControlToggle(toggle).tryRequest('SNAPSHOT');
+    const isRequested = this.#request('SNAPSHOT');
     if (isRequested) {
       this.note('a snapshot is requested');
     }
@@ -319,6 +342,40 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     await this.#wait('the snapshot', () =>
       this.nodes.every((node) => !node.isRunning || countOf(node) !== before[node.id]),
     );
+  }
+
+  /**
+   * Kills a member if it runs, and starts it with this release.
+   *
+   * @throws AeronError INVALID_ARGUMENT, for example if the release has another number of services.
+   */
+  deploy(node: SimulatedNode<Service>, release: Release<Service>): void {
+    checkArgument('node', node, NODE);
+    this.#check('release', release);
+    if (node.isRunning) {
+      node.kill();
+    }
+    this.#release = release;
+    this.#install(node, release);
+    this.note(`${node.host.name} gets version ${formatVersion(node.appVersion)}`);
+    node.start();
+  }
+
+  /**
+   * Takes a snapshot and ends all members, as `cluster-tool shutdown` does.
+   *
+   * @throws AeronError TIMEOUT after a minute of virtual time.
+   */
+  async shutdown(): Promise<void> {
+    await this.settle();
+    await this.#wait('a leader that shuts down', () => this.#request('SHUTDOWN'));
+    this.note('a shutdown is requested');
+    await this.#wait('the end of all members', () => this.nodes.every(({ isRunning }) => !isRunning));
+  }
+
+  /** @internal */
+  appVersionOf({ appVersion }: Release): number {
+    return appVersion === undefined ? appVersionIn(this.#setup.properties) : versionOf('appVersion', appVersion);
   }
 
   /** Drops all datagrams in one direction, until `heal`. */
@@ -453,6 +510,33 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   note(text: string): void {
     checkArgument('text', text, Expect.text);
     this.#timeline.note(text);
+  }
+
+  #request(action: 'SNAPSHOT' | 'SHUTDOWN'): boolean {
+    const toggle = this.leader?.counter('CONTROL_TOGGLE');
+    return toggle !== undefined && new ControlToggle(toggle).tryRequest(action);
+  }
+
+  #check(name: string, release: Release<Service>): void {
+    checkOptions(name, release, RELEASE_OPTIONS);
+    const [count, expectedCount] = [[release.service].flat().length, this.#setup.services.length];
+    if (count !== expectedCount) {
+      const text = `all releases need the same number of services: ${name} has ${count}, expectedCount=${expectedCount}`;
+      throw new AeronError('INVALID_ARGUMENT', text);
+    }
+    if (release.appVersion !== undefined) {
+      versionOf(`${name}.appVersion`, release.appVersion);
+    }
+  }
+
+  #install(node: SimulatedNode<Service>, { service, appVersion }: Release<Service>): void {
+    node.serviceFactories = typeof service === 'function' ? [service] : service;
+    const version = appVersion ?? this.#setup.properties[APP_VERSION];
+    if (version === undefined) {
+      delete node.properties[APP_VERSION];
+    } else {
+      node.properties[APP_VERSION] = String(version);
+    }
   }
 
   #hostOf(end: SimulatedNode | 'clients'): SimulatedHost {

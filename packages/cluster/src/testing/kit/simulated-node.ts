@@ -18,7 +18,7 @@ import { enumNames } from '../../protocol/enum-names.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
 import type { AppliedEntries } from './applied-entries.ts';
 import { type MemberCode, NodeProcess } from './node-process.ts';
-import type { ModuleFactory, ServiceFactory } from './simulation-options.ts';
+import { appVersionIn, type ModuleFactory, type ServiceFactory } from './simulation-options.ts';
 import { reportText, type Timeline } from './timeline.ts';
 
 /** Whether only the process ends, or the machine loses power. */
@@ -28,10 +28,10 @@ const CRASH_KIND = Expect.oneOf('kill', 'power');
 const electionStateName = enumNames(ELECTION_STATES);
 
 /** The setup that all nodes of a cluster share. */
-export interface NodeSetup<Service extends ClusteredService> {
+export interface NodeSetup {
   readonly timeline: Timeline;
   readonly properties: Readonly<Record<string, string>>;
-  readonly services: readonly { readonly create: ServiceFactory<Service>; readonly appliedEntries: AppliedEntries }[];
+  readonly services: readonly { readonly appliedEntries: AppliedEntries }[];
   readonly module: ModuleFactory | undefined;
   readonly allowsNodeFailures: boolean;
   readonly allowsServiceErrors: boolean;
@@ -49,7 +49,9 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
   readonly disk: NodeDisk;
   /** @internal */
   readonly host: SimulatedHost;
-  readonly #setup: NodeSetup<Service>;
+  /** @internal The installed code, by service id. A change applies from the next start on. */
+  serviceFactories: readonly ServiceFactory<Service>[] = [];
+  readonly #setup: NodeSetup;
   readonly #diskCapacity: number;
   #process: NodeProcess | undefined;
   #services: readonly Service[] = [];
@@ -59,7 +61,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
   #electionCrash: object | undefined;
 
   /** @internal */
-  constructor(id: number, hostName: string, setup: NodeSetup<Service>) {
+  constructor(id: number, hostName: string, setup: NodeSetup) {
     this.id = id;
     this.host = setup.timeline.world.host(hostName);
     this.properties = { ...setup.properties, 'aeron.cluster.member.id': String(id) };
@@ -72,6 +74,11 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
   get address(): string {
     const members = parseClusterMembers(this.properties['aeron.cluster.members'] ?? '');
     return addressOf(members.find(({ id }) => id === this.id) as ClusterMember);
+  }
+
+  /** @internal The application version of the next start. */
+  get appVersion(): number {
+    return appVersionIn(this.properties);
   }
 
   /** Whether the process of the node exists. */
@@ -139,10 +146,11 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     }
     this.#note('starts');
     this.#failure = undefined;
+    const { serviceFactories, appVersion } = this;
     this.#process = new NodeProcess(this.#setup.timeline, {
       hostName: this.host.name,
       properties: { ...this.properties },
-      createCode: () => this.#createCode(),
+      createCode: () => this.#createCode(serviceFactories, appVersion),
       cpuShare: () => this.#cpuShare,
       onError: (error) => {
         this.errors.push(error);
@@ -300,10 +308,10 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     }
   }
 
-  #createCode(): MemberCode {
-    const services = this.#setup.services.map(({ create, appliedEntries }) => ({
-      service: create(),
-      observer: appliedEntries.observer(this.id),
+  #createCode(factories: readonly ServiceFactory<Service>[], appVersion: number): MemberCode {
+    const services = this.#setup.services.map(({ appliedEntries }, serviceId) => ({
+      service: (factories[serviceId] as ServiceFactory<Service>)(),
+      observer: appliedEntries.observer(this.id, appVersion),
     }));
     this.#services = services.map(({ service }) => service);
     return { services, module: this.#setup.module?.(this.id) };

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The components and settings of a simulated cluster. */
 
+import { Expect, type OptionKinds } from '@aeron/core/internal';
+import { directorySettings } from '../../config/directory-settings.ts';
 import type { ConsensusModuleDependencies } from '../../module/base/consensus-module-options.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
 
@@ -14,6 +16,30 @@ export type ModuleFactory = (
 
 /** Creates a service with its initial state. It is called for each start of each node. */
 export type ServiceFactory<Service extends ClusteredService = ClusteredService> = () => Service;
+
+/** One release of the user's code. */
+export interface Release<Service extends ClusteredService = ClusteredService> {
+  /** The service, or all of them in the order of their ids. */
+  readonly service: ServiceFactory<Service> | readonly ServiceFactory<Service>[];
+  /** Its `aeron.cluster.app.version`, such as `1.0.1`. Default: the one in `properties`, or 0.0.1. */
+  readonly appVersion?: string | number | undefined;
+}
+
+export const APP_VERSION = 'aeron.cluster.app.version';
+
+/** An invalid version counts as the default here. The node reports it when it starts. */
+export function appVersionIn(properties: Readonly<Record<string, string>>): number {
+  const { appVersion } = directorySettings.rows;
+  return appVersion.parse(properties[APP_VERSION] ?? '').value ?? appVersion.defaultValue;
+}
+
+export const RELEASE_OPTIONS: OptionKinds<Release> = {
+  service: Expect.required({
+    ...Expect.either(Expect.function, Expect.listOf(Expect.function)),
+    expected: 'a function that creates the service, because each node needs its own',
+  }),
+  appVersion: Expect.either(Expect.text, Expect.safeInteger),
+};
 
 /**
  * The settings of a simulated node. Only paths and lengths differ from a real node. Short terms and segments make a run

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The default script of a simulation with `upgradeFrom`: the members get a new release amid random faults. */
+import { millisecondsOf } from '@aeron/core/internal';
+import { DEFAULT_DURATION_MS, type FaultOptions, runFaults } from './random-faults.ts';
+import type { SimulatedCluster } from './simulated-cluster.ts';
+import type { Release } from './simulation-options.ts';
+
+/** Long enough that the earlier release handles some messages, which the new one must then repeat. */
+const ROLLOUT_PAUSE_MS = 500;
+
+/** Deploys the release as the guide says: member by member if only the patch version differs, or after a shutdown. */
+export async function runUpgrade(cluster: SimulatedCluster, release: Release, options: FaultOptions): Promise<void> {
+  const { nodes, random } = cluster;
+  const durationMs = millisecondsOf('durationMs', options.durationMs ?? DEFAULT_DURATION_MS);
+  const half = { ...options, durationMs: Math.ceil(durationMs / 2) };
+  // The first half leaves a snapshot of the earlier release, for the new one to load.
+  await cluster.runFaults(half);
+  if (nodes.some(({ appVersion }) => appVersion >> 8 !== cluster.appVersionOf(release) >> 8)) {
+    await cluster.shutdown();
+    for (const node of nodes) {
+      cluster.deploy(node, release);
+    }
+    await cluster.settle();
+    return cluster.runFaults(half);
+  }
+  await runFaults(cluster, half, async () => {
+    for (const node of random.shuffle([...nodes])) {
+      await cluster.advance(ROLLOUT_PAUSE_MS + random.nextInt(Math.ceil(half.durationMs / nodes.length) + 1));
+      cluster.deploy(node, release);
+    }
+  });
+}
