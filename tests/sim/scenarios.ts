@@ -9,6 +9,7 @@ import { ChangesSimulation } from './archive/changes-simulation.ts';
 import { FeedSimulation } from './archive/feed/feed-simulation.ts';
 import { StorageSimulation } from './archive/storage-simulation.ts';
 import { OperatorRun } from './cluster-nodes/operator/operator-run.ts';
+import { ReleaseRun } from './cluster-nodes/releases/release-run.ts';
 import { StorageRun } from './cluster-nodes/storage/storage-run.ts';
 import { SwarmRun } from './cluster-nodes/swarm/swarm-run.ts';
 import { chooseTopicsPlan, TopicsRun } from './cluster-nodes/topics/topics-run.ts';
@@ -41,6 +42,7 @@ export const SCENARIOS: Readonly<Record<string, (seed: number) => SimulatedRun>>
   gateways: (seed) => new TopicsRun(seed, { ...chooseTopicsPlan(seed), hasGateways: true, network: undefined }),
   storage: (seed) => new StorageRun(seed),
   rights: (seed) => new RightsRun(seed),
+  'service-releases': (seed) => new ReleaseRun(seed),
   settings: (seed) => new SettingsRun(seed),
   ipc: (seed) => new Simulation(seed, ipcPlan),
   memory: (seed) => new MemoryRun(seed),

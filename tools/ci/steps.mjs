@@ -18,6 +18,7 @@ const LONG_SCENARIOS = [
   'gateways',
   'memory',
   'rights',
+  'service-releases',
   'settings',
   'storage',
   'topics',

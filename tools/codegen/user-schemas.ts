@@ -10,6 +10,8 @@ import type { GeneratedFile } from './generate.ts';
 const SCHEMAS = {
   'tests/support/sbe/generated/car': 'tests/support/sbe/car.xml',
   'tests/support/sbe/generated/fleet': 'tests/support/sbe/fleet.xml',
+  'tests/support/sbe/generated/seats-1': 'tests/support/sbe/seats-1.xml',
+  'tests/support/sbe/generated/seats-2': 'tests/support/sbe/seats-2.xml',
   'samples/src/outbox/generated': 'samples/src/outbox/seats.xml',
 };
 

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A few seeds of the scenario `service-releases`, and the plans that have once lost data. */
+import { TableStore } from '../../../../packages/typed/src/state/tables.ts';
+import type { ReleasePlan } from './release-plan.ts';
+import { ReleaseRun } from './release-run.ts';
+
+const RIGHT: ReleasePlan = {
+  kind: 'sbe',
+  change: 'field',
+  version: 'right',
+  method: 'rolling',
+  rollbackAfter: undefined,
+  rollbackMethod: 'rolling',
+  skipsUnknown: true,
+};
+const RENAMED: ReleasePlan = { ...RIGHT, kind: 'typed', change: 'table', version: 'forgotten', method: 'shutdown' };
+
+afterEach(() => jest.restoreAllMocks());
+
+it.each([4, 7])('seed %i keeps all confirmed sales', async (seed) => {
+  expect((await new ReleaseRun(seed).run()).messages).toBeGreaterThan(0);
+});
+
+it.each<[string, ReleasePlan, string[]]>([
+  ['a new SBE field behind a switch needs no remedy', RIGHT, ['ends with new']],
+  [
+    'old code that skips messages refuses a new snapshot format',
+    { ...RIGHT, change: 'snapshot', rollbackAfter: 5 },
+    ['rollback', 'remedy: newer snapshot', 'ends with new'],
+  ],
+  [
+    'a new SBE field without a switch is undone @weekly',
+    { ...RIGHT, version: 'patch' },
+    ['remedy: undo', 'ends with old'],
+  ],
+  ['a renamed table is refused @weekly', RENAMED, ['remedy: restore', 'ends with old']],
+])('%s', async (_, plan, expected) => {
+  const { actions } = await new ReleaseRun(1, plan).run();
+  expect([...actions.keys()].slice(1)).toEqual(expected);
+});
+
+it('notices if a renamed table is not refused @weekly', async () => {
+  jest.spyOn(TableStore.prototype, 'namesWithRows').mockReturnValue([]);
+  await expect(new ReleaseRun(1, RENAMED).run()).rejects.toThrow('a confirmed sale is lost');
+});
