@@ -42,6 +42,8 @@ const WEEKLY_PAGES = [
   'docs/reference/',
   'samples/',
 ];
+/** A page that continues another one begins with the files of that one. */
+const EARLIER_PAGES: Readonly<Record<string, string>> = { 'docs/guides/second-release.md': 'docs/guides/tutorial.md' };
 const IN_A_FRESH_CLONE = /^npm (start|test)\b/m;
 export const LIMIT_MS = 60_000;
 
@@ -75,7 +77,8 @@ function blocksOf(page: string): readonly Block[] {
  */
 const TOPICS = {
   archive: /archive|backup|event-logging/,
-  cluster: /cluster|tutorial|coming-from-java|containers|members|recovering|guides\/typed|topics|samples/i,
+  cluster:
+    /cluster|tutorial|second-release|coming-from-java|containers|members|recovering|guides\/typed|topics|samples/i,
   tools: /TOOLS|operating\/driver|troubleshooting|monitoring|view/,
   transport: /./,
 };
@@ -101,8 +104,8 @@ export function describePages(topic: keyof typeof TOPICS): void {
 
 function describePage(page: string): void {
   const place = join(folder, page.replaceAll(/\W+/g, '-'));
-  // One block of the tutorial runs a whole test file, which takes over 30 s on a busy machine.
-  const limitMs = page.endsWith('/tutorial.md') ? 3 * LIMIT_MS : LIMIT_MS;
+  // Some blocks run a whole test file, which takes over 30 s on a busy machine.
+  const limitMs = /tutorial|second-release/.test(page) ? 3 * LIMIT_MS : LIMIT_MS;
   const runner = new PageRunner(place, {
     // Embedded drivers have their own directories. All others use this one.
     shellVariables: {
@@ -114,6 +117,13 @@ function describePage(page: string): void {
   writeFileSync(join(place, 'package.json'), JSON.stringify({ name: 'reader', private: true, type: 'module' }));
 
   afterAll(() => runner.close());
+
+  const earlierPage = EARLIER_PAGES[page];
+  beforeAll(async () => {
+    for (const block of earlierPage === undefined ? [] : blocksOf(earlierPage)) {
+      await (block.fileName === undefined ? undefined : runner.run(block));
+    }
+  });
 
   for (const block of blocksOf(page)) {
     // The type check needs the files that a page writes.

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+/** After `shutdown`, the members must stay down under the supervisors that we ship, until the new code is installed. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ClusterTool } from '@aeron/cluster';
+import { ClusterNodes } from '../support/cluster-nodes.ts';
+import { LONG_LEADER_TIMEOUTS, useTimeouts } from '../support/timeouts.ts';
+import { LedgerClient } from './support/ledger-client.ts';
+
+useTimeouts(LONG_LEADER_TIMEOUTS);
+
+const VERSION = 'aeron.cluster.app.version';
+
+it.each(['docs/guides/operating/production.md', 'container/compose.cluster.yaml', 'container/compose.topics.yaml'])(
+  '%s restarts a member only after a failure',
+  (path) => {
+    const text = readFileSync(join(__dirname, '../..', path), 'utf8');
+    expect(Array.from(text.matchAll(/^ *(?:Restart=|restart: )(.*)$/gm), ([, policy]) => policy)).toEqual([
+      'on-failure',
+    ]);
+  },
+);
+
+it('all members end with the status 0 under load, and a new minor version goes on', async () => {
+  await using nodes = await ClusterNodes.start({ properties: { [VERSION]: '1.0.0' } });
+  const ledger = await LedgerClient.start(nodes);
+  await ledger.untilAnswered(100);
+  const tool = new ClusterTool(nodes.directory(await nodes.untilLeader(), 'cluster'), { timeoutNs: '60s', print() {} });
+  const ids = [0, 1, 2];
+  const ends = ids.map((id) => nodes.expectEnd(id));
+  expect(await tool.run('shutdown')).toBe(0);
+  expect((await Promise.all(ends)).map(({ code }) => code)).toEqual([0, 0, 0]);
+  await Promise.all(ids.map((id) => nodes.runProgram(id, { [VERSION]: '1.1.0' })));
+  await ledger.untilAnswered(100);
+  await ledger.checkMembers();
+}, 180_000);
