@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The log of a server program, and outputs that take no more. */
 import { execFileSync } from 'node:child_process';
-import { closeSync, mkdtempSync, openSync, rmSync } from 'node:fs';
+import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Child } from '../support/child.ts';
@@ -9,6 +9,7 @@ import { itUnless, NOT_LINUX } from '../support/skips.ts';
 import { until } from '../support/until.ts';
 
 const FLOOD = join(__dirname, 'programs', 'log-flood.mjs');
+const STALLED = join(__dirname, 'programs', 'stalled-pool.mjs');
 const FAILING = join(__dirname, 'programs', 'failing-server.mjs');
 const AERONMD = join(__dirname, '../../packages/driver/dist/bin/aeronmd.js');
 const LIMIT_MS = 60_000;
@@ -46,6 +47,16 @@ onLinux.each([
   if (descriptor !== undefined) {
     closeSync(descriptor);
   }
+});
+
+onLinux("a log file gets its records while a stalled disk holds all threads of Node's pool", async () => {
+  const [path, stalled] = [join(folder, 'server.log'), join(folder, 'stalled')];
+  execFileSync('mkfifo', [stalled]);
+  const descriptor = openSync(path, 'a');
+  child = new Child(STALLED, [stalled], { stdout: descriptor });
+  closeSync(descriptor);
+  await until(() => readFileSync(path, 'utf8').includes('the last record'), 'the last record', LIMIT_MS);
+  expect(readFileSync(path, 'utf8').match(/the \w+ record/g)).toEqual(['the first record', 'the last record']);
 });
 
 onLinux('a reader that comes back gets whole lines, and the number of those that were dropped', async () => {

@@ -17,6 +17,7 @@ export {
 } from './values/aeron-error.ts';
 export { INFO_CODES } from './values/info-codes.ts';
 export type { LogCode, LogDetails, Logger } from './values/log-record.ts';
+export type { LogFields, MessageText, TextWithFields } from './values/message-text.ts';
 export {
   bytesOf,
   DURATION_FORMS,

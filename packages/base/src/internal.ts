@@ -9,6 +9,7 @@ export * from './values/callback-results.ts';
 export * from './values/info-codes.ts';
 export * from './values/log-record.ts';
 export * from './values/loopback.ts';
+export * from './values/message-text.ts';
 export * from './values/names.ts';
 export * from './values/nearest-name.ts';
 export * from './values/node-module.ts';

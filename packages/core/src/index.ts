@@ -17,13 +17,16 @@ export {
   isAeronError,
   type LogCode,
   type LogDetails,
+  type LogFields,
   type Logger,
+  type MessageText,
   millisecondsOf,
   parseDurationMs,
   parseDurationNs,
   parseSize,
   SIZE_FORMS,
   type Size,
+  type TextWithFields,
   WARNING_CODES,
 } from '@aeron/base';
 export * from './agent/agent.ts';

@@ -228,7 +228,7 @@ export class MemberProcess {
         stage.note(memberId, `has a quorum only up to ${effect.quorumPosition}`);
         break;
       case 'truncationRefused':
-        stage.checks.onRefusal(memberId, effect.reason);
+        stage.checks.onRefusal(memberId, String(effect.reason));
         break;
       case 'electionStarted':
         break;

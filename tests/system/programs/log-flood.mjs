@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A server that logs 20 MB at once, and then a record every 20 ms. It reports on standard error.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { withFields } from '@aeron/core/internal';
 import { runProgram } from '@aeron/core/internal-program';
 
 void runProgram({
@@ -10,14 +11,14 @@ void runProgram({
   async run({ programLogger, signal }) {
     let index = 0;
     while (index < 5000) {
-      programLogger.log('SETTINGS', `index=${index++} ${'x'.repeat(4000)}`);
+      programLogger.log('SETTINGS', withFields`index=${index++} ${'x'.repeat(4000)}`);
     }
     if (process.env.PRINTS) {
       console.log('x'.repeat(1e6)); // as a service might
     }
     console.error('flooded');
     while (!signal.aborted) {
-      programLogger.log('SETTINGS', `index=${index++}`);
+      programLogger.log('SETTINGS', withFields`index=${index++}`);
       await sleep(20);
     }
   },

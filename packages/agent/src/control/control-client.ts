@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sends a request to the process that logs events of an Aeron directory, and waits for the reply. */
-import { AeronError, isAeronError, type Platform } from '@aeron/core/internal';
+import { AeronError, isAeronError, type Platform, withFields } from '@aeron/core/internal';
 import { ControlFile } from './control-file.ts';
 import { type ControlAnswer, type ControlRequest, parseAnswer } from './control-messages.ts';
 
@@ -41,7 +41,7 @@ function openFile({ platform, aeronDirectory }: ControlCall): ControlFile {
     if (!platform.host.isProcessAlive(file.pid)) {
       const { pid } = file;
       file.close();
-      throw new AeronError('AERON', `process has ended: pid=${pid} aeron.dir=${aeronDirectory}`);
+      throw new AeronError('AERON', withFields`process has ended: pid=${pid} aeron.dir=${aeronDirectory}`);
     }
     return file;
   } catch (error) {
@@ -49,9 +49,13 @@ function openFile({ platform, aeronDirectory }: ControlCall): ControlFile {
       const advice =
         "start the driver with --import @aeron/agent/register if it runs in Node. This program can't switch " +
         'the events of a Java or C driver: give that driver aeron.event.log or AERON_EVENT_LOG at its start';
-      throw new AeronError('AERON', `no process with event logging found: aeron.dir=${aeronDirectory}; ${advice}`, {
-        cause: error,
-      });
+      throw new AeronError(
+        'AERON',
+        withFields`no process with event logging found: aeron.dir=${aeronDirectory}; ${advice}`,
+        {
+          cause: error,
+        },
+      );
     }
     throw error;
   }
@@ -98,7 +102,7 @@ async function answerTo(call: ControlCall, file: ControlFile, generation: number
 
 async function pause({ platform, aeronDirectory, timeoutMs }: ControlCall, deadlineMs: number): Promise<void> {
   if (platform.clock.epochMs() >= deadlineMs) {
-    throw new AeronError('TIMEOUT', `no reply in time: aeron.dir=${aeronDirectory} timeoutMs=${timeoutMs}`);
+    throw new AeronError('TIMEOUT', withFields`no reply in time: aeron.dir=${aeronDirectory} timeoutMs=${timeoutMs}`);
   }
   await new Promise<void>((resolve) => {
     platform.scheduler.after(POLL_INTERVAL_MS, resolve, true);

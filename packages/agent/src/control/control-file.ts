@@ -10,7 +10,15 @@
  *     client  claims (even → odd) ─▶ writes request ─▶ releases (odd → even) ─▶ waits for the answer
  *     reader  sees an even generation without an answer ─▶ executes ─▶ writes answer ─▶ stores the generation
  */
-import { AeronError, AtomicBuffer, FORMATS, type MappedFile, newerVersion, type Platform } from '@aeron/core/internal';
+import {
+  AeronError,
+  AtomicBuffer,
+  FORMATS,
+  type MappedFile,
+  newerVersion,
+  type Platform,
+  withFields,
+} from '@aeron/core/internal';
 
 const CONTROL_FILE_NAME = 'events.dat';
 const CONTROL_FILE_LENGTH = 64 * 1024;
@@ -78,7 +86,10 @@ export class ControlFile {
     }
     if (file.length !== CONTROL_FILE_LENGTH) {
       file.unmap();
-      throw new AeronError('CONFIGURATION', `invalid event control file: path=${file.path} length=${file.length}`);
+      throw new AeronError(
+        'CONFIGURATION',
+        withFields`invalid event control file: path=${file.path} length=${file.length}`,
+      );
     }
     const control = new ControlFile(file);
     const magic = control.#buffer.getInt32Volatile(MAGIC_OFFSET);
@@ -87,7 +98,7 @@ export class ControlFile {
       control.close();
       throw new AeronError(
         'CONFIGURATION',
-        `invalid event control file, or another version: path=${file.path} magic=${magic} version=${version} expected=${VERSION}`,
+        withFields`invalid event control file, or another version: path=${file.path} magic=${magic} version=${version} expected=${VERSION}`,
       );
     }
     return control;
@@ -154,7 +165,7 @@ export class ControlFile {
     if (bytes.length > maxLength) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        `too long for the control file: length=${bytes.length} max=${maxLength}`,
+        withFields`too long for the control file: length=${bytes.length} max=${maxLength}`,
       );
     }
     this.#buffer.putUint8Array(offset, bytes);
@@ -166,7 +177,7 @@ export class ControlFile {
     if (!(length >= 0 && length <= maxLength)) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        `invalid text length: length=${length} max=${maxLength} path=${this.path}`,
+        withFields`invalid text length: length=${length} max=${maxLength} path=${this.path}`,
       );
     }
     return this.#buffer.getUtf8(offset, length);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Control requests to a process that logs events, and its replies. They are JSON in the control file. */
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, withFields } from '@aeron/core/internal';
 
 /** `on` adds events, `set` replaces the selection, `off` removes events. */
 export const CONTROL_ACTIONS = ['status', 'on', 'set', 'off'] as const;
@@ -39,7 +39,7 @@ export function parseRequest(text: string): ControlRequest {
   const found = parseObject(text);
   const action = CONTROL_ACTIONS.find((each) => each === found['action']);
   if (action === undefined) {
-    throw new AeronError('INVALID_ARGUMENT', `unknown action: action=${String(found['action'])}`);
+    throw new AeronError('INVALID_ARGUMENT', withFields`unknown action: action=${String(found['action'])}`);
   }
   return { action, component: textOf(found, 'component'), events: textOf(found, 'events') };
 }
@@ -75,7 +75,9 @@ function parseObject(text: string): Fields {
   try {
     return asObject(JSON.parse(text));
   } catch (cause) {
-    throw new AeronError('INVALID_ARGUMENT', `invalid message in the control file: length=${text.length}`, { cause });
+    throw new AeronError('INVALID_ARGUMENT', withFields`invalid message in the control file: length=${text.length}`, {
+      cause,
+    });
   }
 }
 

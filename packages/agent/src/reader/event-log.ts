@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The event log of this process, as a program uses it: select events, and read what was collected. */
 import { type EventMemory, type EventRows, EventSource, type EventTable } from '@aeron/codecs/internal';
-import { AeronError, type Platform, type ThreadHandle } from '@aeron/core/internal';
+import { AeronError, type Platform, type ThreadHandle, withFields } from '@aeron/core/internal';
 import { selectEvents } from '../config/event-selection.ts';
 import type { ReaderAnswer, ReaderRequest } from './reader-config.ts';
 
@@ -63,7 +63,10 @@ export class EventLog {
     const unknown: string[] = [];
     const mask = selectEvents(table, events, (token) => unknown.push(token));
     if (unknown.length > 0) {
-      throw new AeronError('INVALID_ARGUMENT', `unknown event code: ${unknown.join(', ')} context=${table.context}`);
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        withFields`unknown event code: ${unknown.join(', ')} context=${table.context}`,
+      );
     }
     this.memory.setEnabled(table.typeCode, mask);
   }
@@ -140,7 +143,7 @@ export class EventLog {
         ANSWER_TIMEOUT_MS,
         () => {
           this.#waiting.delete(id);
-          reject(new AeronError('TIMEOUT', `event reader did not reply: timeoutMs=${ANSWER_TIMEOUT_MS}`));
+          reject(new AeronError('TIMEOUT', withFields`event reader did not reply: timeoutMs=${ANSWER_TIMEOUT_MS}`));
         },
         true,
       );

@@ -4,7 +4,7 @@
  * needs.
  */
 import type { EventTable } from '@aeron/codecs/internal';
-import { ConfigurationError } from '@aeron/core/internal';
+import { ConfigurationError, withFields } from '@aeron/core/internal';
 
 /**
  * Loads a module synchronously. The specifier is a path relative to the working directory, or a package of the program.
@@ -16,7 +16,9 @@ export function loadEventTables(specifiers: readonly string[], load: LoadModule)
   return specifiers.flatMap((specifier) => {
     const tables = exportOf(load, 'aeron.event.log.extensions', specifier, 'eventTables');
     if (!Array.isArray(tables)) {
-      throw new ConfigurationError(`module exports no array eventTables: aeron.event.log.extensions=${specifier}`);
+      throw new ConfigurationError(
+        withFields`module exports no array eventTables: aeron.event.log.extensions=${specifier}`,
+      );
     }
     return tables as readonly EventTable[];
   });

@@ -6,7 +6,7 @@
  *
  * @source aeron-archive/ArchivingMediaDriver, aeron-archive/Archive
  */
-import { ConfigurationError, joinSettings, preferArenas, resolveSettings } from '@aeron/core/internal';
+import { ConfigurationError, joinSettings, preferArenas, resolveSettings, withFields } from '@aeron/core/internal';
 import { type ProgramCall, runProgram } from '@aeron/core/internal-program';
 import { driverSettings } from '@aeron/driver/internal';
 import { answerDriverProbes, HEALTH_OPTION, healthSettings } from '@aeron/driver/internal-health';
@@ -56,10 +56,10 @@ void runProgram({
       await launched.close();
       throw error;
     });
-    const channel = controlChannelEnabled ? ` controlChannel=${controlChannel}` : '';
+    const channel = controlChannelEnabled ? withFields` controlChannel=${controlChannel}` : '';
     call.programLogger.log(
       'STARTED',
-      `Archive is ready: directory=${archiveDirectoryName} aeronDirectory=${aeronDirectoryName}${channel}`,
+      withFields`Archive is ready: directory=${archiveDirectoryName} aeronDirectory=${aeronDirectoryName}${channel}`,
     );
     await Promise.race([launched.closed, aborted(call.signal)]);
     await health?.close();

@@ -15,6 +15,7 @@ import {
   settingsTable,
   size,
   text,
+  withFields,
 } from '@aeron/core/internal';
 import { runProgram } from '@aeron/core/internal-program';
 import { COMMANDS } from '../tools/archive-tool.ts';
@@ -71,7 +72,7 @@ void runProgram(
       const path = platform.files.canonical(directory);
       const command = findCommand(COMMANDS, name, args);
       if (platform.files.kind(path) !== 'directory') {
-        throw new AeronError('FILE_ACCESS', `there is no such archive directory: path=${path}`);
+        throw new AeronError('FILE_ACCESS', withFields`there is no such archive directory: path=${path}`);
       }
       // With --json, questions go to standard error, so that standard output holds only the results.
       const ask = (question: string) =>

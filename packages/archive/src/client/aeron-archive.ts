@@ -18,6 +18,7 @@ import {
   type Task,
   WAIT_OPTIONS,
   waitOptionsOf,
+  withFields,
   within,
 } from '@aeron/core/internal';
 import { ArchiveError } from '../common/archive-error.ts';
@@ -241,7 +242,10 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     const publication = await this.aeron.addPublication(channel, streamId);
     if (!publication.isOriginal) {
       publication.close();
-      throw new ArchiveError('GENERIC', `publication already added for channel=${channel} streamId=${streamId}`);
+      throw new ArchiveError(
+        'GENERIC',
+        withFields`publication already added for channel=${channel} streamId=${streamId}`,
+      );
     }
     return this.#recorded(publication, options);
   }
@@ -373,7 +377,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     const { platform, settings } = this.#session.config;
     const timeoutNs =
       timeoutMs === undefined ? settings.messageTimeoutNs : millisecondsOf('timeoutMs', timeoutMs) * NS_PER_MS;
-    const problem = `the replay did not start in time: replayChannel=${target.replayChannel}`;
+    const problem = withFields`the replay did not start in time: replayChannel=${target.replayChannel}`;
     return this.#run(within(platform.clock, timeoutNs, problem, startResponseReplay(this.#session, target)), signal);
   }
 

@@ -17,6 +17,7 @@ import {
   NULL_COUNTER_ID,
   rejecting,
   waitOptionsOf,
+  withFields,
 } from '@aeron/core/internal';
 import type { ArchiveError } from '../common/archive-error.ts';
 import type { StorageSpace } from '../common/storage-space.ts';
@@ -468,8 +469,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     publication.close(); // Nothing would wait for a later message.
     const end = publication.closedPosition;
     if (!(await (isRemote ? this.#isConfirmed(recordingId, end) : this.#isCounted(recordingId, end, isSettled)))) {
-      const text = `the archive client closes before the last messages were recorded: recordingId=${recordingId} position=${end}`;
-      this.config.errorHandler(new AeronError('NOT_DELIVERED', `${text}. Call awaitRecorded before closing`));
+      const text = withFields`the archive client closes before the last messages were recorded: recordingId=${recordingId} position=${end}`;
+      this.config.errorHandler(new AeronError('NOT_DELIVERED', withFields`${text}. Call awaitRecorded before closing`));
     }
   }
 
@@ -530,7 +531,9 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     if (this.#lostAtNs !== undefined) {
       const outageMs = Math.round((this.config.platform.clock.nanoTime() - this.#lostAtNs) / 1e6);
       this.#lostAtNs = undefined;
-      this.config.errorHandler(new AeronError('ARCHIVE_REACHABLE', `the archive is back: outageMs=${outageMs}`));
+      this.config.errorHandler(
+        new AeronError('ARCHIVE_REACHABLE', withFields`the archive is back: outageMs=${outageMs}`),
+      );
     }
   }
 
@@ -539,8 +542,10 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     if (this.config.aeron?.isClosed !== true) {
       this.#lostAtNs = this.config.platform.clock.nanoTime();
       const text = 'lost the connection to the archive. The client connects again, and repeats its pending queries';
-      const details = `controlRequestChannel=${this.config.settings.controlRequestChannel}`;
-      this.config.errorHandler(new AeronError('ARCHIVE_DISCONNECTED', `${text}: ${details}`, { category: 'WARN' }));
+      const details = withFields`controlRequestChannel=${this.config.settings.controlRequestChannel}`;
+      this.config.errorHandler(
+        new AeronError('ARCHIVE_DISCONNECTED', withFields`${text}: ${details}`, { category: 'WARN' }),
+      );
     }
   }
 

@@ -2,7 +2,7 @@
 /**
  * The reasons why an archive refuses or fails a request. The server throws these errors, and its clients get them back.
  */
-import { AeronError, type AeronErrorOptions, widenTexts } from '@aeron/core/internal';
+import { AeronError, type AeronErrorOptions, type MessageText, widenTexts } from '@aeron/core/internal';
 
 interface ArchiveErrorRow {
   /** The number in the responses of the archive. */
@@ -134,7 +134,7 @@ export class ArchiveError extends AeronError {
   /** Correlation id of the failed request. -1 if unknown. */
   readonly correlationId: number | bigint;
 
-  constructor(errorCode: ArchiveErrorCode, message: string, options: ArchiveErrorOptions = {}) {
+  constructor(errorCode: ArchiveErrorCode, message: MessageText, options: ArchiveErrorOptions = {}) {
     super('ARCHIVE', message, options);
     this.errorCode = errorCode;
     this.errorCodeValue = ARCHIVE_ERROR_CODES[errorCode].value;

@@ -10,11 +10,13 @@ import {
   type Files,
   type Host,
   joinSettings,
+  type MessageText,
   resolveSettings,
   type SettingsConfig,
   type SettingsOptions,
   type SettingsRule,
   type SettingsSources,
+  withFields,
 } from '@aeron/core/internal';
 import { controlSettings } from './control-settings.ts';
 import { grantsProblem } from './grants.ts';
@@ -107,14 +109,14 @@ function anyPortOf({ controlChannelEnabled, controlChannel }: Settings): string 
     : `aeron:udp?endpoint=${anyPort}`;
 }
 
-function mediaProblem(channel: string, media: 'udp' | 'ipc'): string | undefined {
+function mediaProblem(channel: string, media: 'udp' | 'ipc'): MessageText | undefined {
   const uri = parsed(channel);
   if (typeof uri === 'string') {
     return uri;
   }
   return uri.media === media && !uri.isSpy
     ? undefined
-    : `expected a channel that begins with aeron:${media}: channel=${channel}`;
+    : withFields`expected a channel that begins with aeron:${media}: channel=${channel}`;
 }
 
 function recordingEventsProblem({ recordingEventsEnabled, recordingEventsChannel }: Settings): string | undefined {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Parses the setting `aeron.archive.grants`. Pure functions. */
+import { type MessageText, withFields } from '@aeron/core/internal';
 
 /** The name that stands for all clients without a security key. No key can have this name. */
 export const KEYLESS = '(keyless)';
@@ -26,8 +27,8 @@ export function parseGrant(text: string): Grant | undefined {
   return isValid ? { keyName, mayChange: right === 'change', owner, streamId } : undefined;
 }
 
-export function grantsProblem(texts: readonly string[]): string | undefined {
+export function grantsProblem(texts: readonly string[]): MessageText | undefined {
   const invalid = texts.find((text) => parseGrant(text) === undefined);
   const form = 'KEY:read:SCOPE or KEY:change:SCOPE, where SCOPE is stream=ID, owner=KEY or all';
-  return invalid === undefined ? undefined : `a grant must be ${form}: grant=${invalid}`;
+  return invalid === undefined ? undefined : withFields`a grant must be ${form}: grant=${invalid}`;
 }

@@ -5,7 +5,7 @@
  * until it gets `recordingStopped`.
  */
 
-import type { CounterReference } from '@aeron/core/internal';
+import { type CounterReference, type MessageText, withFields } from '@aeron/core/internal';
 import type { ArchiveErrorCode } from '../common/archive-error.ts';
 import type { RecordingGeometry } from '../common/segment-files.ts';
 import type { Confirmation } from '../storage/commit-file.ts';
@@ -118,14 +118,14 @@ export interface RecordingWarningReply {
 }
 
 /** The text of a warning in logs. */
-export function warningText(warning: RecordingWarning): string {
+export function warningText(warning: RecordingWarning): MessageText {
   if (warning.kind === 'segmentRestored') {
     const { recordingId, segmentFile } = warning;
-    return `segment file was deleted while it was written, and is restored: recordingId=${recordingId} file=${segmentFile}`;
+    return withFields`segment file was deleted while it was written, and is restored: recordingId=${recordingId} file=${segmentFile}`;
   }
   const { isLow, usableBytes, thresholdBytes } = warning;
   const problem = isLow ? 'disk of the archive is almost full' : 'disk of the archive has space again';
-  return `${problem}: usableBytes=${usableBytes} thresholdBytes=${thresholdBytes}`;
+  return withFields`${problem}: usableBytes=${usableBytes} thresholdBytes=${thresholdBytes}`;
 }
 
 export type RecorderReply = RecordingStoppedReply | RecordingDurableReply | SyncFailedReply | RecordingWarningReply;

@@ -35,6 +35,7 @@ import {
   type WaitQueue,
   type WakeFile,
   type Watch,
+  withFields,
 } from '@aeron/core/internal';
 import { type Checksum, isBuiltIn } from '../checksum/checksum.ts';
 import { putFrameChecksums } from '../checksum/frame-checksums.ts';
@@ -231,7 +232,7 @@ function checkSegmentLength(segmentFileLength: number, termBufferLength: number)
   if (!(segmentFileLength >= termBufferLength && segmentFileLength % termBufferLength === 0)) {
     throw new AeronError(
       'INVALID_ARGUMENT',
-      `segment must hold whole terms: segmentFileLength=${segmentFileLength} termBufferLength=${termBufferLength}`,
+      withFields`segment must hold whole terms: segmentFileLength=${segmentFileLength} termBufferLength=${termBufferLength}`,
     );
   }
 }
@@ -384,14 +385,17 @@ class SegmentWriter implements OpenSegment {
     const isNew = this.position === this.#recording.startPosition;
     if (files.kind(path) === 'none') {
       if (!isNew && offset > 0) {
-        throw new AeronError('FILE_ACCESS', `segment file to extend is missing: path=${path}`);
+        throw new AeronError('FILE_ACCESS', withFields`segment file to extend is missing: path=${path}`);
       }
       return this.#create(this.basePosition);
     }
     const file = files.open(path, 'read-write');
     if (isNew && hasFrame(file, offset)) {
       file.close();
-      throw new AeronError('FILE_ACCESS', `segment file exists already and has data: path=${path} offset=${offset}`);
+      throw new AeronError(
+        'FILE_ACCESS',
+        withFields`segment file exists already and has data: path=${path} offset=${offset}`,
+      );
     }
     clearTail(file, offset, this.#recording.segmentFileLength);
     return file;

@@ -24,7 +24,9 @@ import {
   type Files,
   GuardedCounter,
   type Job,
+  joinMessages,
   type OpenFile,
+  withFields,
 } from '@aeron/core/internal';
 import { NO_EPOCH } from '../checksum/frame-checksums.ts';
 import { FrameVerifier } from '../checksum/frame-verifier.ts';
@@ -378,8 +380,10 @@ function openPublication(command: StartReplayCommand, dependencies: ReplayDepend
     publication.close();
     throw new AeronError(
       'INVALID_ARGUMENT',
-      `publication does not fit the recording: termLength=${termLength} (expected=${termBufferLength}) ` +
-        `position=${position} (expected=${replayPosition})`,
+      joinMessages([
+        withFields`publication does not fit the recording: termLength=${termLength} (expected=${termBufferLength})`,
+        withFields`position=${position} (expected=${replayPosition})`,
+      ]),
     );
   }
   return publication;

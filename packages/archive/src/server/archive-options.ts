@@ -19,6 +19,7 @@ import {
   SERVER_DEPENDENCIES,
   splitOptions,
   type ThreadUse,
+  withFields,
 } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
 import {
@@ -150,7 +151,9 @@ function refuseUnusable({ threadingMode }: ArchiveConfig, dependencies: ArchiveD
     throw new ConfigurationError(`checksum can't be passed to the threads of recorder and replayer: ${advice}`);
   }
   if (dependencies.driverAgentInvoker !== undefined && threadingMode !== 'INVOKER') {
-    throw new ConfigurationError(`driverAgentInvoker needs threadingMode=INVOKER: threadingMode=${threadingMode}`);
+    throw new ConfigurationError(
+      withFields`driverAgentInvoker needs threadingMode=INVOKER: threadingMode=${threadingMode}`,
+    );
   }
 }
 

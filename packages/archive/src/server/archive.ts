@@ -9,7 +9,7 @@
  * @source aeron-archive/Archive
  */
 import { ConfigurationError } from '@aeron/core';
-import { type AgentInvoker, describeSettings } from '@aeron/core/internal';
+import { type AgentInvoker, describeSettings, withFields } from '@aeron/core/internal';
 import { type ArchiveConfig, archiveSettings } from '../config/archive-config.ts';
 import { loadChecksums } from '../config/checksums.ts';
 import { type ArchiveOptions, planArchive } from './archive-options.ts';
@@ -68,8 +68,8 @@ export class Archive implements AsyncDisposable {
       await archive.close();
       throw signal.reason;
     }
-    const channel = config.controlChannelEnabled ? ` controlChannel=${config.controlChannel}` : '';
-    const details = `archiveId=${archive.archiveId} directory=${config.archiveDirectoryName}${channel}`;
+    const channel = config.controlChannelEnabled ? withFields` controlChannel=${config.controlChannel}` : '';
+    const details = withFields`archiveId=${archive.archiveId} directory=${config.archiveDirectoryName}${channel}`;
     const logStop = hooks.logger.logStart('the archive', details);
     archive.closed.then(logStop, logStop);
     if (config.printConfiguration) {
@@ -92,7 +92,9 @@ export class Archive implements AsyncDisposable {
     const { invoker } = this.#running;
     if (invoker === undefined) {
       const { threadingMode } = this.config;
-      throw new ConfigurationError(`only threadingMode=INVOKER has an invoker: threadingMode=${threadingMode}`);
+      throw new ConfigurationError(
+        withFields`only threadingMode=INVOKER has an invoker: threadingMode=${threadingMode}`,
+      );
     }
     return invoker;
   }

@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Opens the archive directory. If the last archive was killed, finishes its changes and repairs its recordings. */
-import { type ComponentLogger, type Files, type Platform, replaceIfUnreadable } from '@aeron/core/internal';
+import {
+  type ComponentLogger,
+  type Files,
+  type MessageText,
+  type Platform,
+  replaceIfUnreadable,
+  withFields,
+} from '@aeron/core/internal';
 import { type Checksum, isBuiltIn } from '../checksum/checksum.ts';
 import type { ArchiveEvents } from '../common/archive-events.ts';
 import type { ArchiveConfig } from '../config/archive-config.ts';
@@ -63,7 +70,7 @@ export function openStorage(
     for (const { recordingId, offset, reason } of catalog.problems) {
       logger.log(
         'FILE_DAMAGED',
-        `damaged entry in the catalog: recordingId=${recordingId ?? 'unknown'} offset=${offset}: ${reason}`,
+        withFields`damaged entry in the catalog: recordingId=${recordingId ?? 'unknown'} offset=${offset}: ${reason}`,
       );
     }
     const repairs = recoverRecordings(catalog, {
@@ -120,7 +127,7 @@ function reportRecovery(catalog: Catalog, repairs: readonly RecordingRepair[], l
     if (catalog.find(recordingId) === undefined) {
       logger.log(
         'ARCHIVE',
-        `a recording can't be repaired, and is hidden until the next start: recordingId=${recordingId}: ${loss}`,
+        withFields`a recording can't be repaired, and is hidden until the next start: recordingId=${recordingId}: ${loss}`,
       );
     } else if (catalog.commitRecords.get(recordingId)?.damage === undefined) {
       logger.log(loss === undefined ? 'RECOVERED' : 'FILE_DAMAGED', repairText(repair));
@@ -168,8 +175,8 @@ function deleteRecordings(files: Files, archiveDirectory: string): void {
   }
 }
 
-function repairText({ recordingId, oldStopPosition, stopPosition, loss }: RecordingRepair): string {
+function repairText({ recordingId, oldStopPosition, stopPosition, loss }: RecordingRepair): MessageText {
   const outcome = loss === undefined ? 'it ends with its last whole frame' : `what followed was removed: ${loss}`;
-  const before = oldStopPosition === NULL_POSITION ? 'wasActive=true' : `oldStopPosition=${oldStopPosition}`;
-  return `repaired a recording: recordingId=${recordingId} stopPosition=${stopPosition} ${before}: ${outcome}`;
+  const before = oldStopPosition === NULL_POSITION ? 'wasActive=true' : withFields`oldStopPosition=${oldStopPosition}`;
+  return withFields`repaired a recording: recordingId=${recordingId} stopPosition=${stopPosition} ${before}: ${outcome}`;
 }

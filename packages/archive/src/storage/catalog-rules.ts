@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The consequences of a change to a catalog entry. Pure functions. */
+import { withFields } from '@aeron/core/internal';
 import { joinSpans, spanOf } from '../checksum/frame-checksums.ts';
 import { ArchiveError } from '../common/archive-error.ts';
 import type { CatalogSync } from './catalog-file.ts';
@@ -23,7 +24,7 @@ export function syncOf(before: RecordingDescriptor, after: RecordingDescriptor):
 export function checkDescriptor(descriptor: RecordingDescriptor): void {
   const problem = descriptorProblem(descriptor);
   if (problem !== undefined) {
-    throw new ArchiveError('GENERIC', `invalid recording: recordingId=${descriptor.recordingId} ${problem}`);
+    throw new ArchiveError('GENERIC', withFields`invalid recording: recordingId=${descriptor.recordingId} ${problem}`);
   }
 }
 

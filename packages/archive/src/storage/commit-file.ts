@@ -15,9 +15,11 @@ import {
   type Files,
   FORMATS,
   formatHeadersOf,
+  type MessageText,
   refuseNewerFormats,
   type StoredForm,
   storedForm,
+  withFields,
 } from '@aeron/core/internal';
 import { crc32c } from '../checksum/checksum.ts';
 import type { EpochSpan } from '../checksum/frame-checksums.ts';
@@ -112,8 +114,8 @@ const RECORD = storedForm<CommitRecord>({
   damage: ['damage', { position: 'position', end: 'end', reason: 'reason' }],
 });
 
-export function damageText(recordingId: number, { position, end, reason }: Damage): string {
-  return `recording is damaged: recordingId=${recordingId} position=${position} end=${end}: ${reason}`;
+export function damageText(recordingId: number, { position, end, reason }: Damage): MessageText {
+  return withFields`recording is damaged: recordingId=${recordingId} position=${position} end=${end}: ${reason}`;
 }
 
 export function commitFilePath(directory: string, recordingId: number): string {

@@ -14,7 +14,7 @@
  *
  * @source aeron-archive/Catalog
  */
-import { type Clock, type Files, toError } from '@aeron/core/internal';
+import { type Clock, type Files, toError, withFields } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
 import { ArchiveError } from '../common/archive-error.ts';
 import {
@@ -209,9 +209,9 @@ class Recovery {
    */
   #checkCut({ recordingId, stopPosition }: RecordingDescriptor, { position, damage }: IntactEnd): void {
     if (this.#dependencies.isStrict && (damage !== undefined || position < stopPosition)) {
-      const details = `recordingId=${recordingId} position=${position}: ${damage ?? 'its end is missing'}`;
+      const details = withFields`recordingId=${recordingId} position=${position}: ${damage ?? 'its end is missing'}`;
       const advice = 'Copy its files if you need them, then start once without aeron.archive.recovery.strict.';
-      throw new ArchiveError('GENERIC', `recording is damaged: ${details}. ${advice}`);
+      throw new ArchiveError('GENERIC', withFields`recording is damaged: ${details}. ${advice}`);
     }
   }
 

@@ -5,7 +5,7 @@
  */
 
 import { RecordingState } from '@aeron/codecs/internal-archive';
-import type { ComponentLogger } from '@aeron/core/internal';
+import { type ComponentLogger, withFields } from '@aeron/core/internal';
 import { type EpochSpan, joinSpans, NO_EPOCH, spanOf } from '../checksum/frame-checksums.ts';
 import { segmentBasePosition } from '../common/segment-files.ts';
 import type { Catalog } from './catalog.ts';
@@ -56,7 +56,7 @@ export function restoreCatalog(
     found.set(recordingId, { ...content, overruled });
     const outcome = restoreEntry(catalog, store, recordingId, confirmedRecord(content));
     if (outcome !== undefined) {
-      logger.log('FILE_DAMAGED', `${outcome}: recordingId=${recordingId}`);
+      logger.log('FILE_DAMAGED', withFields`${outcome}: recordingId=${recordingId}`);
     }
   }
   return found;

@@ -8,7 +8,7 @@ import {
   DATA_HEADER_SESSION_ID_OFFSET,
   DATA_HEADER_TERM_OFFSET_OFFSET,
 } from '@aeron/codecs/internal';
-import { AeronError, AtomicBuffer, type Files } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, type Files, withFields } from '@aeron/core/internal';
 import { spanAt } from '../checksum/frame-checksums.ts';
 import { FrameVerifier } from '../checksum/frame-verifier.ts';
 import { rethrowUnlessBadSector } from './bad-sectors.ts';
@@ -105,8 +105,8 @@ function* framesOf(
           return;
         }
         const problem = isRead ? 'its checksum is wrong' : (frame.problem ?? 'it is missing, or was deleted meanwhile');
-        const details = `directory=${directory} recordingId=${recordingId} position=${frame.position}`;
-        throw new AeronError('FILE_ACCESS', `a frame can't be read, because ${problem}: ${details}`);
+        const details = withFields`directory=${directory} recordingId=${recordingId} position=${frame.position}`;
+        throw new AeronError('FILE_ACCESS', withFields`a frame can't be read, because ${problem}: ${details}`);
       }
       if (position <= to) {
         yield frame;

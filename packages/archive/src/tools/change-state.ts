@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `mark-invalid` and `mark-valid`: hides a recording from clients, and shows it again. */
 import { RecordingState } from '@aeron/codecs/internal-archive';
-import { checkArgument, Expect } from '@aeron/core/internal';
+import { checkArgument, Expect, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../common/archive-error.ts';
 import { changeCatalog } from './catalog-view.ts';
 import { stateName } from './describe.ts';
@@ -27,7 +27,7 @@ export async function changeState(
       }
       if (state === RecordingState.DELETED) {
         const transition = `state transition ${stateName(state)} -> ${target} is not allowed`;
-        throw new ArchiveError('GENERIC', `(recordingId=${recordingId}) ${transition}`);
+        throw new ArchiveError('GENERIC', withFields`(recordingId=${recordingId}) ${transition}`);
       }
       if (state !== RecordingState[target]) {
         catalog.update(recordingId, { state: RecordingState[target] });

@@ -17,6 +17,7 @@ import {
   encodeVersionedJson,
   FORMATS,
   replaceFile,
+  withFields,
 } from '@aeron/core/internal';
 import { parseSegmentFileName } from '../common/segment-files.ts';
 import { existingLayout } from '../server/base/archive-mark-file.ts';
@@ -150,7 +151,9 @@ function readJournal({ platform }: ArchiveToolCall, journal: string): readonly R
     return renames;
   } catch (cause) {
     const advice = 'restore the directory from a copy';
-    throw new AeronError('FILE_ACCESS', `another tool has begun this migration: path=${journal}: ${advice}`, { cause });
+    throw new AeronError('FILE_ACCESS', withFields`another tool has begun this migration: path=${journal}: ${advice}`, {
+      cause,
+    });
   }
 }
 

@@ -22,6 +22,7 @@ import {
   type Platform,
   Progress,
   refuseNewerFiles,
+  withFields,
 } from '@aeron/core/internal';
 import { existingLayout, MARK_FILE_NAME, MARK_LINK_NAME } from '../server/base/archive-mark-file.ts';
 import { ARCHIVE_FILES_VERSION } from '../storage/catalog-layout.ts';
@@ -131,7 +132,7 @@ export function readOwner(call: ArchiveToolCall): ArchiveOwner {
   const message = wrapMarkHeader(new MarkFileHeaderFlyweight(), ARCHIVE_MARK_SCHEMA.id, buffer);
   const problem = markHeaderProblem(message, ARCHIVE_FILES_VERSION);
   if (problem !== undefined) {
-    throw new AeronError('FILE_ACCESS', `mark file can't be read: path=${markFile} ${problem}`);
+    throw new AeronError('FILE_ACCESS', withFields`mark file can't be read: path=${markFile} ${problem}`);
   }
   const header = message.toObject();
   const errorLogLength = Math.min(header.errorBufferLength, buffer.capacity - header.headerLength);
@@ -158,7 +159,7 @@ export async function whileStopped<T>(call: ArchiveToolCall, act: () => T | Prom
     const path = markFilePath(call);
     throw new AeronError(
       'ACTIVE_MARK_FILE',
-      `an archive is running in this directory: path=${path}: stop it first, or use --force at your own risk`,
+      withFields`an archive is running in this directory: path=${path}: stop it first, or use --force at your own risk`,
     );
   }
   try {

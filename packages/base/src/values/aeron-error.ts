@@ -4,6 +4,7 @@
  * installed twice.
  */
 
+import { fieldsOf, type LogFields, type MessageText, plainText } from './message-text.ts';
 import type { WARNING_CODES } from './warning-codes.ts';
 import { widenTexts } from './widen-texts.ts';
 
@@ -165,11 +166,15 @@ export class AeronError extends Error {
   override readonly name: string = 'AeronError';
   readonly code: AeronErrorCode;
   readonly category: ErrorCategory;
+  /** The values that the message names, such as `path` or `sessionId`, and those of an AeronError in `cause`. */
+  readonly fields: LogFields;
 
   /** @param options if it has no `category`, the default category of `code` is used. */
-  constructor(code: AeronErrorCode, message: string, options: AeronErrorOptions = {}) {
-    super(message, options.cause === undefined ? undefined : { cause: options.cause });
+  constructor(code: AeronErrorCode, message: MessageText, options: AeronErrorOptions = {}) {
+    const { cause } = options;
+    super(plainText(message), cause === undefined ? undefined : { cause });
     this.code = code;
+    this.fields = { ...(isAeronError(cause) && cause.fields), ...fieldsOf(message) };
     this.category = options.category ?? ERROR_CODES[code as keyof typeof ERROR_CODES]?.category ?? 'WARN';
   }
 
@@ -192,12 +197,31 @@ export function isAeronError(error: unknown, code?: AeronErrorCode): error is Ae
     : error.code === code;
 }
 
+/** The most causes that are followed, because a chain of causes can be circular. */
+export const CAUSE_DEPTH_LIMIT = 8;
+
+/** Finds the error of the operating system, such as `EACCES`, in an error or among its causes. */
+export function systemErrorOf(error: unknown): (Error & { readonly code: string; readonly path?: string }) | undefined {
+  let each = error;
+  for (let depth = 0; depth <= CAUSE_DEPTH_LIMIT && each instanceof Error; depth++, each = each.cause) {
+    if ('code' in each && /^E(AI_)?[A-Z0-9]+$/.test(String(each.code))) {
+      return each as Error & { readonly code: string };
+    }
+  }
+  return undefined;
+}
+
+/** Whether the operating system has denied access. Windows uses EPERM for that. */
+export function isPermissionError(error: unknown): boolean {
+  return ['EACCES', 'EPERM'].includes(systemErrorOf(error)?.code ?? '');
+}
+
 /** An invalid setting, or an invalid combination of settings. */
 export class ConfigurationError extends AeronError {
   override readonly name = 'ConfigurationError';
 
   /** @param message the text of the error. It should name the settings as the user wrote them, and their values. */
-  constructor(message: string, options: AeronErrorOptions = {}) {
+  constructor(message: MessageText, options: AeronErrorOptions = {}) {
     super('CONFIGURATION', message, options);
   }
 }
@@ -214,7 +238,7 @@ export class AgentTerminationError extends AeronError {
   readonly isExpected: boolean;
 
   /** @param message the reason. */
-  constructor(message: string, options: AgentTerminationOptions = {}) {
+  constructor(message: MessageText, options: AgentTerminationOptions = {}) {
     super('TERMINATED', message, options);
     this.isExpected = options.isExpected ?? false;
   }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The records of the log that operators read. They are plain data, so that they can pass between threads. */
 
-import { type AeronErrorCode, isAeronError } from './aeron-error.ts';
+import { type AeronErrorCode, CAUSE_DEPTH_LIMIT, isAeronError } from './aeron-error.ts';
 import type { INFO_CODES } from './info-codes.ts';
+import type { LogFields } from './message-text.ts';
 import { printableLines, shortened, type TextLimits } from './printable.ts';
 
 /** `error` needs a person now, `warn` needs one if it lasts, and `info` is a change of state. */
@@ -20,11 +21,11 @@ export interface LogDetails {
   readonly component: string;
   /** The member of a cluster that has written the record, once it knows its id. */
   readonly memberId?: number | undefined;
-  /** The `name=value` pairs of the message. */
-  readonly fields: Readonly<Record<string, string | number | boolean>>;
+  /** The values that the message names. */
+  readonly fields: LogFields;
   /** The name of the error, if the record reports one that an `errorHandler` would get. */
   readonly errorName?: string | undefined;
-  /** The stack of the root cause, if an error is unexpected or comes from a service. */
+  /** The stack of the root cause, if an error is unexpected or comes from a service. A warning has none. */
   readonly stack?: string | undefined;
 }
 
@@ -43,11 +44,11 @@ export interface LogRecord extends LogDetails {
   readonly message: string;
 }
 
-/** The most causes that are followed, because a chain of causes can be circular. */
-const CAUSE_DEPTH_LIMIT = 8;
 /** The list of all settings is long, and no peer has written it. */
 const SETTINGS_LIMITS: TextLimits = { maxLength: 65_536, maxLineCount: 1024 };
 const MAX_NAME_LENGTH = 100;
+const MAX_FIELD_COUNT = 32;
+const FIELD_LIMITS: TextLimits = { maxLength: 1024, maxLineCount: 8 };
 /** These causes are decisions, so their stack says nothing. */
 const DELIBERATE_CODES = ['CONFIGURATION', 'FORMAT_TOO_NEW', 'TERMINATED', 'CLUSTER_RESTART'] as const;
 
@@ -66,21 +67,18 @@ export function passRecord(logger: Logger, { level, message, ...details }: LogRe
   const { code, errorName, stack } = details;
   const bounded = {
     ...details,
+    fields: boundedFields(details.fields),
     ...(errorName !== undefined && { errorName: String(errorName).slice(0, MAX_NAME_LENGTH) }),
     ...(stack !== undefined && { stack: shortened(String(stack)) }),
   };
   return logger[level](bounded, code === 'SETTINGS' ? shortened(message, SETTINGS_LIMITS) : shortened(message));
 }
 
-/** Reads the `name=value` pairs of a message. The first of a name counts, because a peer's text may follow ours. */
-export function fieldsOf(message: string): LogDetails['fields'] {
-  const fields: Record<string, string | number | boolean> = {};
-  for (const [, name = '', text = ''] of shortened(message).matchAll(/(?:^|[\s(])([a-z][\w.-]*)=(\S*)/g)) {
-    const value = text.replace(/[.,:;)]{1,2}$/, '');
-    fields[name] ??=
-      /^(true|false|0|-?[1-9]\d{0,14})$/.test(value) && !name.endsWith('Ids') ? JSON.parse(value) : value;
-  }
-  return fields;
+function boundedFields(fields: LogFields): LogFields {
+  const entries = Object.entries(fields).slice(0, MAX_FIELD_COUNT);
+  return Object.fromEntries(
+    entries.map(([name, value]) => [name, typeof value === 'string' ? shortened(value, FIELD_LIMITS) : value]),
+  );
 }
 
 export function errorRecord(error: Error, component: string, timeMs: number): LogRecord {
@@ -88,8 +86,9 @@ export function errorRecord(error: Error, component: string, timeMs: number): Lo
   // The end of an outage is an error object only so that it reaches the handler that was told of the beginning.
   const level = code.endsWith('_REACHABLE') ? 'info' : category === 'WARN' ? 'warn' : 'error';
   const message = String(error.message);
-  const fields = fieldsOf(message);
-  return { timeMs, level, code, component, message, fields, errorName: error.name, stack: stackOf(error) };
+  const fields = isAeronError(error) ? { ...error.fields } : {};
+  const stack = level === 'error' ? stackOf(error) : undefined;
+  return { timeMs, level, code, component, message, fields, errorName: error.name, stack };
 }
 
 function stackOf(error: Error): string | undefined {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Recognises objects from a second copy of one of our packages, for which `instanceof` fails. */
+
 import { AeronError } from './aeron-error.ts';
+import { joinMessages, withFields } from './message-text.ts';
 
 /**
  * Throws if `value` is an instance of another copy of one of `classes`. A hot path calls it only when it is about to
@@ -15,8 +17,10 @@ export function refuseSecondCopy(value: unknown, ...classes: readonly { readonly
   if (own !== undefined && !Object.prototype.isPrototypeOf.call(own.prototype, Object(value))) {
     throw new AeronError(
       'INVALID_ARGUMENT',
-      `the object comes from a second copy of an @aeron package: class=${name}. ` +
+      joinMessages([
+        withFields`the object comes from a second copy of an @aeron package: class=${name}.`,
         'Install each package only once (npm dedupe), and do not bundle only some of them',
+      ]),
     );
   }
 }

@@ -8,6 +8,7 @@
 import { AeronError, toError } from '../values/aeron-error.ts';
 import type { Bytes } from '../values/bytes.ts';
 import { synchronous } from '../values/callback-results.ts';
+import { type MessageText, withFields } from '../values/message-text.ts';
 import { AnswerProgress } from './answer-progress.ts';
 import { type PendingCall, PendingCalls } from './pending-calls.ts';
 import { realTime } from './real-time.ts';
@@ -37,7 +38,7 @@ export interface RequestLimits {
   readonly signal: AbortSignal | undefined;
   readonly timeoutMs: number;
   /** If `timeoutMs` is the rest of a timeout that the user gave, that option as `name=value`, for the error. */
-  readonly givenTimeout?: string | undefined;
+  readonly givenTimeout?: MessageText | undefined;
   /** Whether the timeout begins anew whenever an earlier request of this client is answered. */
   readonly isPatient: boolean;
   readonly isRepeatable: boolean;
@@ -63,10 +64,10 @@ export interface RequestLimits {
 
 export function incarnationChangedError(incarnationId: string | undefined, lastIncarnationId: string): AeronError {
   const problem = 'the cluster has another incarnation, because it was restored or bootstrapped again';
-  const details = `incarnationId=${incarnationId} lastIncarnationId=${lastIncarnationId}`;
+  const details = withFields`incarnationId=${incarnationId} lastIncarnationId=${lastIncarnationId}`;
   return new AeronError(
     'CLUSTER_INCARNATION_CHANGED',
-    `${problem}: ${details}. It may lack what it has confirmed before`,
+    withFields`${problem}: ${details}. It may lack what it has confirmed before`,
   );
 }
 
@@ -79,7 +80,7 @@ interface PendingRequestsDependencies<Outgoing, Incoming> {
   /** The last time at which the stream to the leader was connected. */
   leaderSeenNs(): number;
   /** Describes why answers don't arrive, as the end of an error text. Empty if the cause is unknown. */
-  obstacle(): string;
+  obstacle(): MessageText;
   /** The longest message that the cluster takes, if that is known. */
   maxLength(): number | undefined;
   /** Called when the last request that is matched by key has ended. */
@@ -114,10 +115,10 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
     this.#dependencies = dependencies;
     this.#calls = new PendingCalls({
       clock: dependencies.clock,
-      timeoutError: ({ timeoutMs, givenTimeout = `timeoutMs=${Math.ceil(timeoutMs)}` }) =>
+      timeoutError: ({ timeoutMs, givenTimeout = withFields`timeoutMs=${Math.ceil(timeoutMs)}` }) =>
         new AeronError(
           'TIMEOUT',
-          `timed out waiting for the answer of the cluster: ${givenTimeout}${dependencies.obstacle()}`,
+          withFields`timed out waiting for the answer of the cluster: ${givenTimeout}${dependencies.obstacle()}`,
         ),
       extend: (request) => {
         if (request.isPatient) {
@@ -168,7 +169,7 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
       const match = comparable(given);
       signal?.throwIfAborted();
       if (!(timeoutMs >= 0)) {
-        throw new AeronError('INVALID_ARGUMENT', `expected a timeout of 0 or more: timeoutMs=${timeoutMs}`);
+        throw new AeronError('INVALID_ARGUMENT', withFields`expected a timeout of 0 or more: timeoutMs=${timeoutMs}`);
       }
       if (typeof match !== 'function') {
         this.#checkKey(match);
@@ -224,7 +225,7 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
         const problem = 'the leader has ended without answering this query, so it is not sent to the next one';
         this.#calls.fail(
           request,
-          new AeronError('TIMEOUT', `${problem}: waitedMs=${Math.round(waitedNs / NS_PER_MS)}`),
+          new AeronError('TIMEOUT', withFields`${problem}: waitedMs=${Math.round(waitedNs / NS_PER_MS)}`),
         );
       } else if (request.isRepeatable || request.list === this.#unsent) {
         this.#unsent.push(request);
@@ -262,13 +263,19 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
 
   #checkKey(key: RequestKey): void {
     if (typeof key !== 'number' && typeof key !== 'string' && typeof key !== 'bigint') {
-      throw new AeronError('INVALID_ARGUMENT', `expected a key, or a function that finds the answer: match=${key}`);
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        withFields`expected a key, or a function that finds the answer: match=${key}`,
+      );
     }
     if (this.#dependencies.keyOf === undefined && this.envelope === undefined) {
-      throw new AeronError('INVALID_ARGUMENT', `a request by key needs the option keyOf of connect: key=${key}`);
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        withFields`a request by key needs the option keyOf of connect: key=${key}`,
+      );
     }
     if (this.#calls.get(key) !== undefined) {
-      throw new AeronError('INVALID_ARGUMENT', `another request with this key is pending: key=${key}`);
+      throw new AeronError('INVALID_ARGUMENT', withFields`another request with this key is pending: key=${key}`);
     }
   }
 
@@ -307,9 +314,9 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
   #checkLength(length: number): void {
     const maxLength = this.#dependencies.maxLength();
     if (maxLength !== undefined && length > maxLength) {
-      const problem = `the message is too long for this cluster: length=${length} maxLength=${maxLength}`;
+      const problem = withFields`the message is too long for this cluster: length=${length} maxLength=${maxLength}`;
       const reason = 'The limit is an eighth of the term length, which is shorter where shared memory is small';
-      throw new AeronError('INVALID_ARGUMENT', `${problem}. ${reason}`);
+      throw new AeronError('INVALID_ARGUMENT', withFields`${problem}. ${reason}`);
     }
   }
 
@@ -412,7 +419,7 @@ class PendingRequest implements PendingCall {
   readonly isLongPoll: boolean;
   readonly onSent: (() => void) | undefined;
   readonly timeoutMs: number;
-  readonly givenTimeout: string | undefined;
+  readonly givenTimeout: MessageText | undefined;
   readonly resolve: (answer: unknown) => void;
   readonly reject: (reason: unknown) => void;
   /** The number of times that the service closed the session while this was the oldest unanswered request. */

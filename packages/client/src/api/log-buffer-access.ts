@@ -47,7 +47,7 @@ import {
   termLength,
   UNFRAGMENTED,
 } from '@aeron/codecs/internal';
-import { AeronError, type AtomicBuffer, checkArgument, Expect, nodePlatform } from '@aeron/core/internal';
+import { AeronError, type AtomicBuffer, checkArgument, Expect, nodePlatform, withFields } from '@aeron/core/internal';
 import type { FragmentHandler } from '../subscription/handlers.ts';
 import { Header } from '../subscription/header.ts';
 
@@ -176,8 +176,8 @@ export class TermReader {
       return false;
     }
     if (frameLength < DATA_HEADER_BLOCK_LENGTH || frameLength > term.capacity - offset) {
-      const details = `termOffset=${offset} frameLength=${frameLength}`;
-      throw new AeronError('LOG_BUFFER_CORRUPT', `a frame has an impossible length: ${details}`);
+      const details = withFields`termOffset=${offset} frameLength=${frameLength}`;
+      throw new AeronError('LOG_BUFFER_CORRUPT', withFields`a frame has an impossible length: ${details}`);
     }
     this.#header.offset = offset;
     this.offset += alignFrame(frameLength);

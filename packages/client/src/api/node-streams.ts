@@ -4,7 +4,6 @@
 import { Readable, Writable } from 'node:stream';
 import { ReadableStream, WritableStream } from 'node:stream/web';
 import { AeronError } from '@aeron/core';
-import type { Turns } from '@aeron/core/internal';
 import {
   checkArgument,
   checkOptions,
@@ -12,7 +11,9 @@ import {
   Expect,
   ExpectObject,
   millisecondsOf,
+  type Turns,
   WAIT_OPTIONS,
+  withFields,
 } from '@aeron/core/internal';
 import type { Message } from '../subscription/message.ts';
 import type { MessageIterator, MessagesOptions } from '../subscription/message-iterator.ts';
@@ -278,7 +279,9 @@ class ChunkWriter {
   /** Ends the pending write and rejects all later ones. */
   abort(reason: unknown): void {
     const { channel, streamId } = this.#publication;
-    this.#abort.abort(reason ?? new AeronError('CLOSED', `stream was closed: channel=${channel} streamId=${streamId}`));
+    this.#abort.abort(
+      reason ?? new AeronError('CLOSED', withFields`stream was closed: channel=${channel} streamId=${streamId}`),
+    );
     this.close();
   }
 }

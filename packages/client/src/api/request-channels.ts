@@ -11,7 +11,7 @@
  */
 import { ChannelUri } from '@aeron/codecs/internal';
 import { ConfigurationError } from '@aeron/core';
-import { checkOptions, Expect } from '@aeron/core/internal';
+import { checkOptions, Expect, withFields } from '@aeron/core/internal';
 import type { AwaitableMessage } from '../publication/offer-queue.ts';
 import type { Publication } from '../publication/publication.ts';
 
@@ -54,7 +54,7 @@ export function checkRequestChannels(channels: RequestChannels): { isIpc: boolea
   const isIpc = ChannelUri.parse(requestChannel).isIpc;
   if (responseChannel === undefined && !isIpc) {
     throw new ConfigurationError(
-      `responseChannel is required for UDP, such as aeron:udp?control=host:port: requestChannel=${requestChannel}`,
+      withFields`responseChannel is required for UDP, such as aeron:udp?control=host:port: requestChannel=${requestChannel}`,
     );
   }
   return { isIpc, responseChannel: responseChannel ?? requestChannel };

@@ -12,6 +12,7 @@ import {
   PendingCalls,
   WAIT_OPTIONS,
   waitOptionsOf,
+  withFields,
 } from '@aeron/core/internal';
 import type { ClientConductor } from '../conductor/client-conductor.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
@@ -63,12 +64,12 @@ export class Requester {
     this.#subscription = subscription;
     this.#conductor = conductor;
     const { clock, scheduler } = conductor.config.platform;
-    const stream = `channel=${publication.channel} streamId=${publication.streamId}`;
+    const stream = withFields`channel=${publication.channel} streamId=${publication.streamId}`;
     this.#pending = new PendingCalls({
       clock,
       scheduler,
       timeoutError: ({ timeoutMs }) =>
-        new AeronError('TIMEOUT', `no response to a request: timeoutMs=${timeoutMs} ${stream}`),
+        new AeronError('TIMEOUT', withFields`no response to a request: timeoutMs=${timeoutMs} ${stream}`),
       onRemoved: () => this.#pending.size === 0 && this.#polling.setAwaited(false),
     });
     const assembler = new FragmentAssembler((buffer, offset, length, header) =>

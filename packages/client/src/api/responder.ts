@@ -11,6 +11,7 @@ import {
   toError,
   WAIT_OPTIONS,
   waitOptionsOf,
+  withFields,
 } from '@aeron/core/internal';
 import type { ClientConductor } from '../conductor/client-conductor.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
@@ -151,9 +152,9 @@ export class Responder {
     this.#isDraining = true;
     await deliveries.until(isAnswered);
     if (!isAnswered()) {
-      const details = `activeCount=${this.#activeCount} waitingRequesterCount=${this.#waiting.requesterCount}`;
+      const details = withFields`activeCount=${this.#activeCount} waitingRequesterCount=${this.#waiting.requesterCount}`;
       callbacks.reportError(
-        new AeronError('NOT_DELIVERED', `the responder closes before all responses were sent: ${details}`),
+        new AeronError('NOT_DELIVERED', withFields`the responder closes before all responses were sent: ${details}`),
       );
     }
     const publications = [...this.#publications.values()];

@@ -5,7 +5,7 @@
  * @source aeron-client/AeronCounters
  */
 import { COUNTER_REFERENCE_ID_OFFSET, ConfigurationError, type CountersReader, counterOffset } from '@aeron/core';
-import { checkArgument, Expect, ExpectObject } from '@aeron/core/internal';
+import { checkArgument, Expect, ExpectObject, withFields } from '@aeron/core/internal';
 import { appendToLabel } from './counter-label.ts';
 
 /**
@@ -19,7 +19,7 @@ export function validateCounterTypeId(counters: CountersReader, counterId: numbe
   const typeId = counters.getCounterTypeId(counterId);
   if (typeId !== expectedTypeId) {
     throw new ConfigurationError(
-      `counter has another type: counterId=${counterId} typeId=${typeId} expected=${expectedTypeId}`,
+      withFields`counter has another type: counterId=${counterId} typeId=${typeId} expected=${expectedTypeId}`,
     );
   }
 }

@@ -31,10 +31,12 @@ import {
   ConfigurationError,
   CopyBroadcastReceiver,
   formatDurationNs,
+  joinMessages,
   NS_PER_MS,
   namedWaitQueue,
   WakeFile,
   type Watch,
+  withFields,
 } from '@aeron/core/internal';
 import { Publication } from '../publication/publication.ts';
 import { Subscription } from '../subscription/subscription.ts';
@@ -327,9 +329,11 @@ export class ClientConductor implements Agent, ConductorDependencies {
 export function checkKeepAlive(keepAliveIntervalNs: number, clientLivenessTimeoutNs: number): void {
   if (clientLivenessTimeoutNs <= keepAliveIntervalNs) {
     throw new ConfigurationError(
-      `keepAliveIntervalNs must be less than the driver's client liveness timeout: ` +
-        `keepAliveIntervalNs=${formatDurationNs(keepAliveIntervalNs)} ` +
-        `clientLivenessTimeoutNs=${formatDurationNs(clientLivenessTimeoutNs)}`,
+      joinMessages([
+        `keepAliveIntervalNs must be less than the driver's client liveness timeout:`,
+        withFields`keepAliveIntervalNs=${formatDurationNs(keepAliveIntervalNs)}`,
+        withFields`clientLivenessTimeoutNs=${formatDurationNs(clientLivenessTimeoutNs)}`,
+      ]),
     );
   }
 }

@@ -6,8 +6,7 @@
 
 import { asciiOf, channelStatusOf, findLocalSocketAddresses, renumberedCommandsProblem } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
-import type { Clock, Scheduler } from '@aeron/core/internal';
-import { checkArgument, Expect } from '@aeron/core/internal';
+import { type Clock, checkArgument, Expect, type Scheduler, withFields } from '@aeron/core/internal';
 import type { DeliveryConductor, Publication, PublicationConductor } from '../publication/publication.ts';
 import type { Subscription, SubscriptionConductor } from '../subscription/subscription.ts';
 import { idOf } from '../waiting/arguments.ts';
@@ -156,8 +155,8 @@ export class ConductorFacade implements PublicationConductor, SubscriptionConduc
   ): Promise<void> {
     checkArgument('reason', reason, Expect.text);
     if (reason.length > MAX_REASON_LENGTH) {
-      const lengths = `length=${reason.length} max=${MAX_REASON_LENGTH}`;
-      throw new AeronError('INVALID_ARGUMENT', `reason for rejecting an image is too long: ${lengths}`);
+      const lengths = withFields`length=${reason.length} max=${MAX_REASON_LENGTH}`;
+      throw new AeronError('INVALID_ARGUMENT', withFields`reason for rejecting an image is too long: ${lengths}`);
     }
     this.#checkDriverVersion('rejecting an image');
     await this.#conductor.commands.request(
@@ -185,7 +184,7 @@ export class ConductorFacade implements PublicationConductor, SubscriptionConduc
   #checkDriverVersion(purpose: string): void {
     const problem = renumberedCommandsProblem(this.#conductor.driverVersions);
     if (problem !== undefined) {
-      throw new AeronError('CONTROL_PROTOCOL', `${purpose} ${problem}`);
+      throw new AeronError('CONTROL_PROTOCOL', withFields`${purpose} ${problem}`);
     }
   }
 }

@@ -17,7 +17,7 @@ import {
   mapCncFile,
 } from '@aeron/codecs/internal';
 import { AeronError, isAeronError } from '@aeron/core';
-import { ManyToOneRingBuffer, NS_PER_MS } from '@aeron/core/internal';
+import { isPermissionError, ManyToOneRingBuffer, NS_PER_MS, withFields } from '@aeron/core/internal';
 import { DriverTimeoutError } from '../waiting/client-errors.ts';
 import { delay } from '../waiting/delay.ts';
 import type { ClientConfig } from './client-options.ts';
@@ -113,11 +113,14 @@ function checkHeartbeat(cnc: CncFile, toDriver: ManyToOneRingBuffer, config: Cli
     const text =
       heartbeatMs < 0
         ? 'the driver has been shut down'
-        : `no driver heartbeat detected: ageMs=${ageMs} driverTimeoutMs=${driverTimeoutMs}`;
+        : withFields`no driver heartbeat detected: ageMs=${ageMs} driverTimeoutMs=${driverTimeoutMs}`;
     return { reason: new DriverTimeoutError(text), delayMs: STALE_POLL_MS };
   }
   if (hasDriverProcessEnded(cnc, config.platform.host)) {
-    return { reason: new DriverTimeoutError(`the driver's process has ended: pid=${cnc.pid}`), delayMs: STALE_POLL_MS };
+    return {
+      reason: new DriverTimeoutError(withFields`the driver's process has ended: pid=${cnc.pid}`),
+      delayMs: STALE_POLL_MS,
+    };
   }
   return undefined;
 }
@@ -131,14 +134,17 @@ function finalError(reason: AeronError, config: ClientConfig): AeronError {
   if (reason.code === 'CNC_CORRUPT') {
     return reason;
   }
-  const details = `aeronDirectory=${aeronDirectory} driverTimeoutMs=${settings.driverTimeoutMs}`;
-  return new DriverTimeoutError(`no media driver: ${details}: ${reason.message}: ${adviceFor(reason, config)}`, {
-    cause: reason,
-  });
+  const details = withFields`aeronDirectory=${aeronDirectory} driverTimeoutMs=${settings.driverTimeoutMs}`;
+  return new DriverTimeoutError(
+    withFields`no media driver: ${details}: ${reason.message}: ${adviceFor(reason, config)}`,
+    {
+      cause: reason,
+    },
+  );
 }
 
-function adviceFor({ message }: AeronError, { platform, aeronDirectory }: ClientConfig): string {
-  if (/\b(EACCES|EPERM)\b/.test(message)) {
+function adviceFor(reason: AeronError, { platform, aeronDirectory }: ClientConfig): string {
+  if (isPermissionError(reason)) {
     return 'its driver runs as another user. Use the same user, or join its group and start the driver with aeron.file.access=group';
   }
   const nearby = driverDirectoriesNearby(platform.files, aeronDirectory).filter((path) => path !== aeronDirectory);

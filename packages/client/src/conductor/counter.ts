@@ -7,7 +7,14 @@
  */
 import { NULL_VALUE } from '@aeron/codecs/internal';
 import { AeronError, CounterState, type CountersReader } from '@aeron/core';
-import { AtomicCounter, checkArgument, Expect, ExpectObject, INT64_MAX_AS_NUMBER } from '@aeron/core/internal';
+import {
+  AtomicCounter,
+  checkArgument,
+  Expect,
+  ExpectObject,
+  INT64_MAX_AS_NUMBER,
+  withFields,
+} from '@aeron/core/internal';
 import { setCounterReferenceId } from './aeron-counters.ts';
 import { appendToLabel, setLabel } from './counter-label.ts';
 
@@ -74,7 +81,10 @@ export class Counter {
     checkArgument('counters', counters, ExpectObject.countersReader);
     const state = counters.getCounterState(counterId);
     if (state !== CounterState.ALLOCATED) {
-      throw new AeronError('INVALID_ARGUMENT', `counter is not allocated: counterId=${counterId} state=${state}`);
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        withFields`counter is not allocated: counterId=${counterId} state=${state}`,
+      );
     }
     return new Counter(counters, counterId);
   }
@@ -243,5 +253,8 @@ function checkValue(name: string, value: number): void {
 }
 
 function throwClosed(counterId: number, registrationId: number): never {
-  throw new AeronError('CLOSED', `counter is closed: counterId=${counterId} registrationId=${registrationId}`);
+  throw new AeronError(
+    'CLOSED',
+    withFields`counter is closed: counterId=${counterId} registrationId=${registrationId}`,
+  );
 }

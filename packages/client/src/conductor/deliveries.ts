@@ -6,7 +6,7 @@
  */
 import { type DeliveryState, DRIVER_COUNTERS, NO_CHANNEL_STATUS_ID, Receipts } from '@aeron/codecs/internal';
 import { AeronError, NULL_COUNTER_ID } from '@aeron/core';
-import { checkOptions, NS_PER_MS, WAIT_OPTIONS } from '@aeron/core/internal';
+import { checkOptions, type MessageText, NS_PER_MS, WAIT_OPTIONS, withFields } from '@aeron/core/internal';
 import type { Publication } from '../publication/publication.ts';
 import { timeoutOf } from '../waiting/arguments.ts';
 import { closedError } from '../waiting/client-guard.ts';
@@ -72,7 +72,7 @@ export class Deliveries {
       if (publication.isClosed) {
         throw (
           publication.failure ??
-          closedError(`the publication is closed: ${streamOf(publication)}`, callbacks.guard.closeReason)
+          closedError(withFields`the publication is closed: ${streamOf(publication)}`, callbacks.guard.closeReason)
         );
       }
       probe ??= arePublished() ? this.#probeOf(publication) : undefined;
@@ -85,7 +85,7 @@ export class Deliveries {
         deadlineNs = this.#nowNs + timeoutMs * NS_PER_MS;
       }
       if (state === 'abandoned' || this.#nowNs >= deadlineNs) {
-        throw notDelivered(publication, publication.position, state, `timeoutMs=${timeoutMs}`);
+        throw notDelivered(publication, publication.position, state, withFields`timeoutMs=${timeoutMs}`);
       }
       return false;
     };
@@ -155,7 +155,9 @@ export class Deliveries {
       if (state !== 'delivered') {
         this.#included.delete(publication);
         new Receipts(logBuffers.metadata).isDeliveredAtClose = false; // the driver need not wait again
-        const details = this.#isDriverGone() ? 'driver=gone' : `closeTimeoutMs=${this.closeTimeoutNs / NS_PER_MS}`;
+        const details = this.#isDriverGone()
+          ? 'driver=gone'
+          : withFields`closeTimeoutMs=${this.closeTimeoutNs / NS_PER_MS}`;
         callbacks.reportError(notDelivered(publication, position, state, details));
       }
       logs.release(
@@ -217,17 +219,22 @@ export class Deliveries {
   }
 }
 
-function streamOf({ channel, streamId }: Publication): string {
-  return `channel=${channel} streamId=${streamId}`;
+function streamOf({ channel, streamId }: Publication): MessageText {
+  return withFields`channel=${channel} streamId=${streamId}`;
 }
 
-function notDelivered(publication: Publication, position: number, state: DeliveryState, details: string): AeronError {
+function notDelivered(
+  publication: Publication,
+  position: number,
+  state: DeliveryState,
+  details: MessageText,
+): AeronError {
   const advice =
     state === 'abandoned'
       ? 'A receiver has fallen silent or has failed'
       : 'A subscriber is too slow, or a receiver can not be reached. Call flush with a longer timeout before closing';
   return new AeronError(
     'NOT_DELIVERED',
-    `the last messages were not confirmed: ${streamOf(publication)} position=${position} ${details}. ${advice}`,
+    withFields`the last messages were not confirmed: ${streamOf(publication)} position=${position} ${details}. ${advice}`,
   );
 }

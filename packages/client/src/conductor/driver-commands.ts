@@ -10,7 +10,7 @@
  */
 
 import { COMMANDS, ErrorCode, type EventName, misspeltParameterNotices, NULL_VALUE } from '@aeron/codecs/internal';
-import { checkOptions, NS_PER_MS, onAbort, WAIT_OPTIONS } from '@aeron/core/internal';
+import { checkOptions, NS_PER_MS, onAbort, WAIT_OPTIONS, withFields } from '@aeron/core/internal';
 import type { ConcurrentPublication } from '../publication/concurrent-publication.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { Subscription } from '../subscription/subscription.ts';
@@ -278,6 +278,8 @@ function isTemporaryRefusal(error: unknown): boolean {
 }
 
 function noResponse({ name, correlationId, channel }: PendingCommand): Error {
-  const details = `command=${name} correlationId=${correlationId}${channel === '' ? '' : ` channel=${channel}`}`;
-  return new DriverTimeoutError(`no response from MediaDriver within the timeout: ${details}`, { category: 'ERROR' });
+  const details = withFields`command=${name} correlationId=${correlationId}${channel === '' ? '' : withFields` channel=${channel}`}`;
+  return new DriverTimeoutError(withFields`no response from MediaDriver within the timeout: ${details}`, {
+    category: 'ERROR',
+  });
 }

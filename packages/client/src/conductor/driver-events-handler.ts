@@ -12,7 +12,7 @@ import {
   publicationErrorFrame,
 } from '@aeron/codecs/internal';
 import { AeronError, isAeronError } from '@aeron/core';
-import { type CopyBroadcastReceiver, type MessageHandler, toError } from '@aeron/core/internal';
+import { type CopyBroadcastReceiver, type MessageHandler, toError, withFields } from '@aeron/core/internal';
 import { ConcurrentPublication } from '../publication/concurrent-publication.ts';
 import { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { Publication, PublicationParameters } from '../publication/publication.ts';
@@ -58,8 +58,10 @@ export class DriverEventsHandler implements EventHandlers {
     }
     const { correlationId, registrationId } = event;
     if (correlationId !== registrationId) {
-      const ids = `correlationId=${correlationId} registrationId=${registrationId}`;
-      this.#facade.reportError(new AeronError('CONTROL_PROTOCOL', `exclusive publication has a shared log: ${ids}`));
+      const ids = withFields`correlationId=${correlationId} registrationId=${registrationId}`;
+      this.#facade.reportError(
+        new AeronError('CONTROL_PROTOCOL', withFields`exclusive publication has a shared log: ${ids}`),
+      );
     }
     this.#openPublication(command, event, (parameters) => new ExclusivePublication(parameters));
   }
@@ -127,7 +129,7 @@ export class DriverEventsHandler implements EventHandlers {
   ON_CLIENT_TIMEOUT({ clientId }: EventFlyweights['ON_CLIENT_TIMEOUT']): void {
     if (clientId === this.#conductor.proxy.clientId) {
       this.#conductor.terminate(
-        new ClientTimeoutError(`client timeout from driver: clientId=${clientId}: ${BLOCKED_ADVICE}`),
+        new ClientTimeoutError(withFields`client timeout from driver: clientId=${clientId}: ${BLOCKED_ADVICE}`),
       );
     }
   }
@@ -300,7 +302,7 @@ export class DriverEventsAdapter {
     const event = this.#flyweights[name];
     const problem = event.wrap(buffer, offset).validate(length);
     if (problem !== undefined) {
-      throw new AeronError('CONTROL_PROTOCOL', `malformed message from the driver: event=${name} ${problem}`);
+      throw new AeronError('CONTROL_PROTOCOL', withFields`malformed message from the driver: event=${name} ${problem}`);
     }
     // The cast is needed, because the compiler can't infer that the handler and the event belong to the same name.
     this.#handlers[name](event as never);

@@ -16,7 +16,13 @@ import {
   NULL_VALUE,
 } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer } from '@aeron/core';
-import { type ManyToOneRingBuffer, namedWaitQueue, type WaitQueue, type WakeFile } from '@aeron/core/internal';
+import {
+  type ManyToOneRingBuffer,
+  namedWaitQueue,
+  type WaitQueue,
+  type WakeFile,
+  withFields,
+} from '@aeron/core/internal';
 
 /** Room for length prefixes, alignment and optional fields. */
 const SPARE_LENGTH = 64;
@@ -99,7 +105,7 @@ export class DriverProxy {
     }
     this.#waitQueue.file?.declareClient(this.clientId);
     if (!this.#ring.write(row.id, command.buffer, 0, command.encodedLength)) {
-      throw new AeronError('INSUFFICIENT_CAPACITY', `the driver's command buffer is full: command=${name}`);
+      throw new AeronError('INSUFFICIENT_CAPACITY', withFields`the driver's command buffer is full: command=${name}`);
     }
     this.#waitQueue.signal();
     return correlationId;

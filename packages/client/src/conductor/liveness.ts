@@ -15,7 +15,15 @@ import {
   putClientThread,
 } from '@aeron/codecs/internal';
 import { type CountersReader, NULL_COUNTER_ID } from '@aeron/core';
-import { AtomicCounter, COMMIT, formatDurationNs, NS_PER_MS, VERSION } from '@aeron/core/internal';
+import {
+  AtomicCounter,
+  COMMIT,
+  formatDurationNs,
+  joinMessages,
+  NS_PER_MS,
+  VERSION,
+  withFields,
+} from '@aeron/core/internal';
 import {
   ClientTimeoutError,
   ConductorServiceTimeoutError,
@@ -69,8 +77,10 @@ export class Liveness {
     const intervalNs = nowNs - this.#lastServiceNs;
     if (intervalNs > this.#livenessTimeoutNs && !this.#isInDriverProcess()) {
       throw new ConductorServiceTimeoutError(
-        `service interval exceeded: timeout=${formatDurationNs(this.#livenessTimeoutNs)} ` +
-          `interval=${formatDurationNs(Math.round(intervalNs / NS_PER_MS) * NS_PER_MS)}: ${BLOCKED_ADVICE}`,
+        joinMessages([
+          withFields`service interval exceeded: timeout=${formatDurationNs(this.#livenessTimeoutNs)}`,
+          withFields`interval=${formatDurationNs(Math.round(intervalNs / NS_PER_MS) * NS_PER_MS)}: ${BLOCKED_ADVICE}`,
+        ]),
       );
     }
     this.#lastServiceNs = nowNs;
@@ -139,7 +149,7 @@ export class Liveness {
       throw new DriverShutdownError(`MediaDriver (${aeronDirectory}) has been shutdown`);
     }
     if (hasDriverProcessEnded(this.#cnc, platform.host)) {
-      throw new DriverTimeoutError(`MediaDriver (${aeronDirectory}) process has ended: pid=${this.#cnc.pid}`);
+      throw new DriverTimeoutError(withFields`MediaDriver (${aeronDirectory}) process has ended: pid=${this.#cnc.pid}`);
     }
     if (heartbeatMs !== this.#driverHeartbeatMs) {
       this.#driverHeartbeatMs = heartbeatMs;
@@ -147,8 +157,8 @@ export class Liveness {
     }
     const ageMs = Math.round((nowNs - this.#driverHeartbeatNs) / NS_PER_MS);
     if (ageMs > settings.driverTimeoutMs) {
-      const age = `age=${ageMs}ms > timeout=${settings.driverTimeoutMs}ms`;
-      throw new DriverTimeoutError(`MediaDriver (${aeronDirectory}) keepalive: ${age}`);
+      const age = withFields`age=${ageMs}ms > timeout=${settings.driverTimeoutMs}ms`;
+      throw new DriverTimeoutError(withFields`MediaDriver (${aeronDirectory}) keepalive: ${age}`);
     }
   }
 
@@ -159,8 +169,10 @@ export class Liveness {
     if (heartbeat !== undefined) {
       if (!isHeartbeatActive(this.#counters, heartbeat.id, clientId)) {
         throw new ClientTimeoutError(
-          `unexpected close of heartbeat timestamp counter: counterId=${heartbeat.id}: the driver has removed this client: ` +
+          joinMessages([
+            withFields`unexpected close of heartbeat timestamp counter: counterId=${heartbeat.id}: the driver has removed this client:`,
             BLOCKED_ADVICE,
+          ]),
         );
       }
       heartbeat.set(nowMs);

@@ -4,8 +4,10 @@
  * its last use a log stays mapped until its linger deadline, because the application may still be inside a poll or hold
  * a claim in it.
  */
+
 import { LogBuffers, SharedBooking } from '@aeron/codecs/internal';
 import { AeronError, type AeronErrorCode, isAeronError } from '@aeron/core';
+import { withFields } from '@aeron/core/internal';
 import type { ClientConfig } from './client-options.ts';
 
 export class LogBuffersRegistry {
@@ -76,10 +78,10 @@ export class LogBuffersRegistry {
       return log;
     } catch (error) {
       const code: AeronErrorCode = isAeronError(error) ? error.code : 'MAPPING';
-      const client = `clientId=${this.#clientId} clientName=${settings.clientName}`;
+      const client = withFields`clientId=${this.#clientId} clientName=${settings.clientName}`;
       const reason = error instanceof Error ? error.message : String(error);
-      const details = `${client} registrationId=${id} channel=${channel} path=${path}`;
-      throw new AeronError(code, `failed to map log buffer: ${details}: ${reason}`, { cause: error });
+      const details = withFields`${client} registrationId=${id} channel=${channel} path=${path}`;
+      throw new AeronError(code, withFields`failed to map log buffer: ${details}: ${reason}`, { cause: error });
     }
   }
 }

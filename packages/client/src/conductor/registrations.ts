@@ -3,8 +3,10 @@
  * Finds and removes the client's resources by the id that the application holds: the registration id of a publication,
  * subscription or counter, or the correlation id of a command that adds one.
  */
+
 import { NULL_VALUE } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
+import { withFields } from '@aeron/core/internal';
 import { Publication } from '../publication/publication.ts';
 import {
   type AvailableImageHandler,
@@ -152,7 +154,7 @@ export class Registrations {
     if (name === undefined || !names.includes(name)) {
       return false;
     }
-    const reason = new AeronError('CLOSED', `removed while being added: correlationId=${correlationId}`);
+    const reason = new AeronError('CLOSED', withFields`removed while being added: correlationId=${correlationId}`);
     commands.take(correlationId)?.waiter?.reject(reason);
     return true;
   }

@@ -3,7 +3,9 @@
  * The open resources of a client by registration id, and the errors of refused commands whose result the application
  * has not asked for yet.
  */
+
 import { AeronError } from '@aeron/core';
+import { withFields } from '@aeron/core/internal';
 import { Publication } from '../publication/publication.ts';
 import { Subscription } from '../subscription/subscription.ts';
 import type { Counter } from './counter.ts';
@@ -33,8 +35,8 @@ export class ResourceMap {
     if (resource === undefined || resource instanceof resourceClass) {
       return resource;
     }
-    const details = `registrationId=${registrationId} found=${resource.constructor.name}`;
-    throw new AeronError('INVALID_ARGUMENT', `registration id is not a ${resourceClass.name}: ${details}`);
+    const details = withFields`registrationId=${registrationId} found=${resource.constructor.name}`;
+    throw new AeronError('INVALID_ARGUMENT', withFields`registration id is not a ${resourceClass.name}: ${details}`);
   }
 
   /** @returns false if the id did not belong to this resource. */

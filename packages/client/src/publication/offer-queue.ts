@@ -11,10 +11,12 @@ import {
   checkOptions,
   DeadlineTimer,
   Expect,
+  type MessageText,
   NS_PER_MS,
   type OptionKinds,
   onAbort,
   WAIT_OPTIONS,
+  withFields,
 } from '@aeron/core/internal';
 import { timeoutOf } from '../waiting/arguments.ts';
 import { closedError } from '../waiting/client-guard.ts';
@@ -282,21 +284,25 @@ export class OfferQueue {
     }
   }
 
-  #stream(): string {
+  #stream(): MessageText {
     const { channel, streamId } = this.#publication;
-    return `channel=${channel} streamId=${streamId}`;
+    return withFields`channel=${channel} streamId=${streamId}`;
   }
 
   #timeout(result: number): AeronError {
-    const details = `lastResult=${errorString(result)} ${this.#stream()}`;
+    const details = withFields`lastResult=${errorString(result)} ${this.#stream()}`;
     const causes = result === NOT_CONNECTED ? connectionAdvice(this.#publication.channel, 'publication') : '';
-    return new AeronError('TIMEOUT', `offer timed out: ${details}: ${offerAdvice(result)}${causes}`);
+    return new AeronError('TIMEOUT', withFields`offer timed out: ${details}: ${offerAdvice(result)}${causes}`);
   }
 
   #finalError(result: number): Error {
     return result === MAX_POSITION_EXCEEDED
-      ? new AeronError('MAX_POSITION_EXCEEDED', `the stream has reached its last possible position: ${this.#stream()}`)
-      : (this.failure ?? closedError(`the publication is closed: ${this.#stream()}`, this.#conductor.closeReason));
+      ? new AeronError(
+          'MAX_POSITION_EXCEEDED',
+          withFields`the stream has reached its last possible position: ${this.#stream()}`,
+        )
+      : (this.failure ??
+          closedError(withFields`the publication is closed: ${this.#stream()}`, this.#conductor.closeReason));
   }
 
   #fail(entry: Entry, reason: unknown): void {

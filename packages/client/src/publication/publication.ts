@@ -36,6 +36,7 @@ import {
   WAIT_QUEUE_FLAGS,
   type WaitQueue,
   type Watch,
+  withFields,
 } from '@aeron/core/internal';
 import { closedError } from '../waiting/client-guard.ts';
 import type { DestinationChange, ResourceConductor, WaitOptions } from '../waiting/resource-conductor.ts';
@@ -495,7 +496,7 @@ export abstract class Publication {
    */
   async waitForSubscriber(options: WaitOptions = {}): Promise<void> {
     checkOptions('options', options, WAIT_OPTIONS);
-    const what = `a subscriber: channel=${this.channel} streamId=${this.streamId}`;
+    const what = withFields`a subscriber: channel=${this.channel} streamId=${this.streamId}`;
     const advice = offerAdvice(NOT_CONNECTED) + connectionAdvice(this.channel, 'publication');
     const probe = (): true | undefined => {
       this.#ensureOpen();
@@ -700,7 +701,10 @@ export abstract class Publication {
     if (this.closed) {
       throw (
         this.failure ??
-        closedError(`publication is closed: registrationId=${this.registrationId}`, this.conductor.closeReason)
+        closedError(
+          withFields`publication is closed: registrationId=${this.registrationId}`,
+          this.conductor.closeReason,
+        )
       );
     }
   }

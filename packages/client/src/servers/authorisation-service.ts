@@ -12,6 +12,7 @@ import {
   isPromiseLike,
   type OptionKinds,
   toError,
+  withFields,
 } from '@aeron/core/internal';
 import type { Authenticator, SessionProxy } from './authenticator.ts';
 
@@ -100,7 +101,7 @@ export class SimpleAuthorisationService implements AuthorisationService {
       if (type !== undefined && actionId === undefined) {
         throw new AeronError(
           'INVALID_ARGUMENT',
-          `a rule about a type needs an actionId: protocolId=${protocolId} type=${String(type)}`,
+          withFields`a rule about a type needs an actionId: protocolId=${protocolId} type=${String(type)}`,
         );
       }
       const key = ruleKey(encodedPrincipal, protocolId, actionId, type);
@@ -279,7 +280,9 @@ export class Authentication {
     const type = Object.prototype.toString.call(bytes);
     const isBytes = type === '[object Uint8Array]';
     if (!isBytes) {
-      this.#fail(new AeronError('INVALID_ARGUMENT', `client refused: ${method} takes a Uint8Array: given=${type}`));
+      this.#fail(
+        new AeronError('INVALID_ARGUMENT', withFields`client refused: ${method} takes a Uint8Array: given=${type}`),
+      );
     }
     return isBytes;
   }

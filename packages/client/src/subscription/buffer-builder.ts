@@ -7,7 +7,7 @@
  */
 import { DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_FLAGS_OFFSET } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer } from '@aeron/core';
-import { checkArgument, copyBytes, copyFragment, Expect, LONG_MESSAGE_LENGTH } from '@aeron/core/internal';
+import { checkArgument, copyBytes, copyFragment, Expect, LONG_MESSAGE_LENGTH, withFields } from '@aeron/core/internal';
 import { Header } from './header.ts';
 
 export const MAX_CAPACITY = 2147483639;
@@ -162,12 +162,12 @@ export function suitableCapacity(capacity: number, requiredCapacity: number): nu
 }
 
 function throwLimitOutOfRange(limit: number, capacity: number): never {
-  throw new AeronError('INVALID_ARGUMENT', `limit out of range: limit=${limit} capacity=${capacity}`);
+  throw new AeronError('INVALID_ARGUMENT', withFields`limit out of range: limit=${limit} capacity=${capacity}`);
 }
 
 function throwTooLong(limit: number, length: number): never {
   throw new AeronError(
     'INSUFFICIENT_CAPACITY',
-    `message too long to assemble: limit=${limit} additionalLength=${length} maxCapacity=${MAX_CAPACITY}`,
+    withFields`message too long to assemble: limit=${limit} additionalLength=${length} maxCapacity=${MAX_CAPACITY}`,
   );
 }

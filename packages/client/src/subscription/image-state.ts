@@ -24,7 +24,15 @@ import {
   producerPosition,
 } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, type ErrorHandler } from '@aeron/core';
-import { COUNTER_LENGTH, counterOffset, INT64_MAX_AS_NUMBER, type WaitQueue, type Watch } from '@aeron/core/internal';
+import {
+  COUNTER_LENGTH,
+  counterOffset,
+  INT64_MAX_AS_NUMBER,
+  joinMessages,
+  type WaitQueue,
+  type Watch,
+  withFields,
+} from '@aeron/core/internal';
 import type { ImageConductor, WaitOptions } from '../waiting/resource-conductor.ts';
 import type { WakeSource } from '../waiting/wait-schedule.ts';
 
@@ -199,11 +207,11 @@ export abstract class ImageState {
     if (channel.startsWith(SPY_PREFIX)) {
       throw new AeronError(
         'AERON',
-        `a spy subscription can't reject an image: channel=${channel} sessionId=${this.sessionId}`,
+        withFields`a spy subscription can't reject an image: channel=${channel} sessionId=${this.sessionId}`,
       );
     }
     if (this.closed) {
-      throw new AeronError('CLOSED', `image is closed: correlationId=${this.correlationId}`);
+      throw new AeronError('CLOSED', withFields`image is closed: correlationId=${this.correlationId}`);
     }
     await this.#conductor.rejectImage(this.correlationId, this.position, reason, options);
   }
@@ -284,8 +292,10 @@ export interface NamedImage {
 export function corruptFrame(image: NamedImage, termOffset: number, frameLength: number): AeronError {
   return new AeronError(
     'LOG_BUFFER_CORRUPT',
-    `frame length out of range, the image has stopped: frameLength=${frameLength} termOffset=${termOffset} ` +
-      `termLength=${image.termBufferLength} sessionId=${image.sessionId} file=${image.filePath}`,
+    joinMessages([
+      withFields`frame length out of range, the image has stopped: frameLength=${frameLength} termOffset=${termOffset}`,
+      withFields`termLength=${image.termBufferLength} sessionId=${image.sessionId} file=${image.filePath}`,
+    ]),
   );
 }
 
@@ -295,7 +305,9 @@ export function corruptFrame(image: NamedImage, termOffset: number, frameLength:
 export function corruptPosition(image: NamedImage, position: number): AeronError {
   return new AeronError(
     'LOG_BUFFER_CORRUPT',
-    `invalid subscriber position, the image has stopped: position=${position} ` +
-      `counterId=${image.subscriberPositionId} sessionId=${image.sessionId}`,
+    joinMessages([
+      withFields`invalid subscriber position, the image has stopped: position=${position}`,
+      withFields`counterId=${image.subscriberPositionId} sessionId=${image.sessionId}`,
+    ]),
   );
 }

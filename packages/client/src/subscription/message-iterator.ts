@@ -7,8 +7,15 @@
  * the event loop gets its turn.
  */
 import { AeronError } from '@aeron/core';
-import type { IdleStrategy } from '@aeron/core/internal';
-import { checkOptions, Expect, ExpectObject, type OptionKinds, onAbort } from '@aeron/core/internal';
+import {
+  checkOptions,
+  Expect,
+  ExpectObject,
+  type IdleStrategy,
+  type OptionKinds,
+  onAbort,
+  withFields,
+} from '@aeron/core/internal';
 import type { ResourceConductor } from '../waiting/resource-conductor.ts';
 import { Waiter } from '../waiting/waiter.ts';
 import type { Image } from './image.ts';
@@ -243,8 +250,8 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     const { images } = this.#subscription;
     const lost = this.#lastImages.find((image) => image.isClosed && !image.isEndOfStream);
     if (lost !== undefined) {
-      const details = `sessionId=${lost.sessionId} position=${lost.position} source=${lost.sourceIdentity}`;
-      throw new AeronError('IMAGE_LOST', `a publisher was lost before the end of its stream: ${details}`);
+      const details = withFields`sessionId=${lost.sessionId} position=${lost.position} source=${lost.sourceIdentity}`;
+      throw new AeronError('IMAGE_LOST', withFields`a publisher was lost before the end of its stream: ${details}`);
     }
     this.#lastImages = images.length > 0 ? images : this.#lastImages;
     return this.#lastImages.length > 0 && images.every((image) => image.isEndOfStream);

@@ -10,7 +10,7 @@
 
 import { ChannelUri, connectionAdvice, NO_CHANNEL_STATUS_ID } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
-import { checkArgument, checkOptions, Expect, WAIT_OPTIONS } from '@aeron/core/internal';
+import { checkArgument, checkOptions, Expect, WAIT_OPTIONS, withFields } from '@aeron/core/internal';
 import { checkPoll } from '../waiting/arguments.ts';
 import { closedError } from '../waiting/client-guard.ts';
 import type { DestinationChange, ImageConductor, WaitOptions } from '../waiting/resource-conductor.ts';
@@ -140,7 +140,10 @@ export class Subscription {
     checkArgument('index', index, Expect.natural);
     const image = this.#images[index];
     if (image === undefined) {
-      throw new AeronError('INVALID_ARGUMENT', `no image at this index: index=${index} imageCount=${this.imageCount}`);
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        withFields`no image at this index: index=${index} imageCount=${this.imageCount}`,
+      );
     }
     return image;
   }
@@ -285,7 +288,7 @@ export class Subscription {
   async waitForImage(options: EventWaitOptions & { readonly sessionId?: number } = {}): Promise<Image> {
     checkOptions('options', options, { ...WAIT_OPTIONS, sessionId: Expect.int32 });
     const { sessionId } = options;
-    const what = `an image: channel=${this.channel} streamId=${this.streamId} sessionId=${sessionId ?? 'any'}`;
+    const what = withFields`an image: channel=${this.channel} streamId=${this.streamId} sessionId=${sessionId ?? 'any'}`;
     const isWanted = (image: Image): boolean =>
       !image.isClosed && (sessionId === undefined || image.sessionId === sessionId);
     const probe = (): Image | undefined => {
@@ -491,7 +494,10 @@ export class Subscription {
   /** @cold */
   #checkOpen(): void {
     if (this.#isClosed) {
-      throw closedError(`subscription is closed: registrationId=${this.registrationId}`, this.#conductor.closeReason);
+      throw closedError(
+        withFields`subscription is closed: registrationId=${this.registrationId}`,
+        this.#conductor.closeReason,
+      );
     }
   }
 }

@@ -6,6 +6,7 @@
 
 import { ErrorCode, errorCodeName } from '@aeron/codecs/internal';
 import { AeronError, type AeronErrorOptions, type ErrorCategory } from '@aeron/core';
+import { type MessageText, withFields } from '@aeron/core/internal';
 
 const CATEGORY_PREFIX = /^(?:FATAL|ERROR|WARN) - /;
 
@@ -33,7 +34,7 @@ export class RegistrationError extends AeronError {
   constructor(correlationId: number, errorCodeValue: number, driverMessage: string, options: AeronErrorOptions = {}) {
     const category: ErrorCategory = errorCodeValue === ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE ? 'WARN' : 'ERROR';
     const text = driverMessage.replace(CATEGORY_PREFIX, '').trim();
-    super('REGISTRATION', `${text}, correlationId=${correlationId} errorCodeValue=${errorCodeValue}`, {
+    super('REGISTRATION', withFields`${text}, correlationId=${correlationId} errorCodeValue=${errorCodeValue}`, {
       category,
       ...options,
     });
@@ -52,7 +53,7 @@ export class DriverTimeoutError extends AeronError {
   override readonly name = 'DriverTimeoutError';
 
   /** @param message what was awaited, and for how long. */
-  constructor(message: string, options: AeronErrorOptions = {}) {
+  constructor(message: MessageText, options: AeronErrorOptions = {}) {
     super('DRIVER_TIMEOUT', message, options);
   }
 }
@@ -69,7 +70,7 @@ export class ClientTimeoutError extends AeronError {
   override readonly name = 'ClientTimeoutError';
 
   /** Only the client conductor creates this error. */
-  constructor(message: string, options: AeronErrorOptions = {}) {
+  constructor(message: MessageText, options: AeronErrorOptions = {}) {
     super('CLIENT_TIMEOUT', message, options);
   }
 }
@@ -84,7 +85,7 @@ export class ConductorServiceTimeoutError extends AeronError {
   override readonly name = 'ConductorServiceTimeoutError';
 
   /** Only the client conductor creates this error. */
-  constructor(message: string, options: AeronErrorOptions = {}) {
+  constructor(message: MessageText, options: AeronErrorOptions = {}) {
     super('CONDUCTOR_SERVICE_TIMEOUT', message, options);
   }
 }
@@ -101,7 +102,7 @@ export class ChannelEndpointError extends AeronError {
 
   /** The conductor creates this error when the driver sends ON_ERROR with the code CHANNEL_ENDPOINT_ERROR. */
   constructor(statusIndicatorId: number, message: string, options: AeronErrorOptions = {}) {
-    super('CHANNEL_ENDPOINT', `${message}, statusIndicatorId=${statusIndicatorId}`, options);
+    super('CHANNEL_ENDPOINT', withFields`${message}, statusIndicatorId=${statusIndicatorId}`, options);
     this.statusIndicatorId = statusIndicatorId;
   }
 }

@@ -3,15 +3,17 @@
  * Checks whether the application may call the client now: the client must be open, and the call must not come from one
  * of the client's handlers. Also calls these handlers, and passes their errors to the error handler.
  */
+
 import { AeronError, isAeronError } from '@aeron/core';
+import { type MessageText, withFields } from '@aeron/core/internal';
 
 export type ClientState = 'active' | 'terminating' | 'closed';
 
 /** The error of a call on something that is closed. @param cause the error that has closed the client, if any. */
-export function closedError(problem: string, cause: Error | undefined): AeronError {
+export function closedError(problem: MessageText, cause: Error | undefined): AeronError {
   return cause === undefined
     ? new AeronError('CLOSED', problem)
-    : new AeronError('CLOSED', `${problem}, because the client has failed: ${cause.message}`, { cause });
+    : new AeronError('CLOSED', withFields`${problem}, because the client has failed: ${cause.message}`, { cause });
 }
 
 export class ClientGuard {

@@ -12,12 +12,14 @@ import {
   type Duration,
   type IdleStrategy,
   type Job,
+  type MessageText,
   NS_PER_MS,
   nextStride,
   onAbort,
   realTime,
   Spin,
   TURN_BUDGET_NS,
+  withFields,
 } from '@aeron/core/internal';
 import { timeoutOf } from './arguments.ts';
 import { closedError } from './client-guard.ts';
@@ -406,7 +408,7 @@ export interface Awaited {
   /** Is notified when the condition may have changed. */
   readonly wakeSource: WakeSource;
   /** For error messages. */
-  readonly what: string;
+  readonly what: MessageText;
   readonly advice: string;
 }
 
@@ -438,11 +440,12 @@ export function waitFor<T>(
     hasWaited = true;
     const found = probe();
     if (found === undefined && conductor.isClosed) {
-      throw closedError(`the client was closed while waiting for ${what}`, conductor.closeReason);
+      throw closedError(withFields`the client was closed while waiting for ${what}`, conductor.closeReason);
     }
     return found;
   };
-  const error = () => new AeronError('TIMEOUT', `timed out waiting for ${what}: timeoutMs=${timeoutMs}: ${advice}`);
+  const error = () =>
+    new AeronError('TIMEOUT', withFields`timed out waiting for ${what}: timeoutMs=${timeoutMs}: ${advice}`);
   const timeout = { clock, deadlineNs: clock.nanoTime() + timeoutMs * NS_PER_MS, error };
   const waiter = new Waiter(wakeSource, { eagerTurns: 0, mustPoll: isInvoked });
   return waits.turns.pass(waitUntil(waiter, probeClient, { signal, timeout }));

@@ -28,6 +28,7 @@ import {
   size,
   splitOptions,
   text,
+  withFields,
 } from '@aeron/core/internal';
 import { channelSettings } from '../config/channel-settings.ts';
 
@@ -115,13 +116,13 @@ export function withEndpoint(channel: string, endpoint: string): string {
 function checkEndpoints(members: readonly string[], catchupEndpoint: string | undefined): string {
   if (members.length === 0 || !members.every((endpoint) => ENDPOINT.test(endpoint))) {
     throw new ConfigurationError(
-      `expected the consensus endpoints of the members as host:port,host:port: aeron.cluster.consensus.endpoints=${members}`,
+      withFields`expected the consensus endpoints of the members as host:port,host:port: aeron.cluster.consensus.endpoints=${members}`,
     );
   }
   const own = catchupEndpoint ?? (members.every(isLoopbackEndpoint) ? 'localhost:0' : '');
   if (!ENDPOINT.test(own)) {
     throw new ConfigurationError(
-      `expected an address of this machine that the members can reach, such as backup-host:0: aeron.cluster.backup.catchup.endpoint=${own}`,
+      withFields`expected an address of this machine that the members can reach, such as backup-host:0: aeron.cluster.backup.catchup.endpoint=${own}`,
     );
   }
   return own;

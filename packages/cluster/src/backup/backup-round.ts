@@ -19,6 +19,7 @@ import {
   toError,
   until,
   watchProgress,
+  withFields,
   within,
 } from '@aeron/core/internal';
 import { memberWith } from '../config/cluster-members.ts';
@@ -84,7 +85,7 @@ export class BackupRound {
       this.#storeMembers(configuration);
       yield* this.#retrieveSnapshots(source.archive, response);
       yield* sweepCopies(this.#archive, dependencies.memberFiles);
-      const problem = `timed out waiting for the log: catchupChannel=${dependencies.config.catchupChannel}`;
+      const problem = withFields`timed out waiting for the log: catchupChannel=${dependencies.config.catchupChannel}`;
       recordingId ??= yield* within(
         dependencies.platform.clock,
         dependencies.config.progressTimeoutNs,
@@ -96,7 +97,10 @@ export class BackupRound {
       yield* this.#follow(source);
       ({ configuration, response } = yield* this.#query([endpoint]));
     }
-    throw new AeronError('BACKUP_NO_SOURCE', `the endpoint now belongs to another member or log: endpoint=${endpoint}`);
+    throw new AeronError(
+      'BACKUP_NO_SOURCE',
+      withFields`the endpoint now belongs to another member or log: endpoint=${endpoint}`,
+    );
   }
 
   *#query(endpoints: readonly string[]): Task<BackupSource> {
@@ -188,7 +192,7 @@ export class BackupRound {
     const sources = [from, ...others].map((each) => new ArchiveFileSource(this.#archive, each, config.clusterId));
     const copied = yield* new FileCopier(platform, config.clusterDirectoryName, known).copy(wanted, sources);
     if (copied.fileCount > 0) {
-      logger.log('BACKUP_PROGRESS', `the backup has copied files of the services: ${copiedText(copied)}`);
+      logger.log('BACKUP_PROGRESS', withFields`the backup has copied files of the services: ${copiedText(copied)}`);
     }
     this.#hasCheckedFiles = true;
   }

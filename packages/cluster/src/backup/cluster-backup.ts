@@ -23,6 +23,7 @@ import {
   startWithMarkFile,
   threadPlatform,
   toError,
+  withFields,
 } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 import {
@@ -149,7 +150,7 @@ function assembleBackup(plan: BackupPlan, emit: BackupDependencies['emit']): Pro
       servedDirectory.open(clusterDirectoryName);
       const logStop = logger.logStart(
         'the backup',
-        `directory=${clusterDirectoryName} members=${config.clusterConsensusEndpoints}`,
+        withFields`directory=${clusterDirectoryName} members=${config.clusterConsensusEndpoints}`,
       );
       const close = (): void => {
         release();
@@ -194,7 +195,7 @@ async function createAgent(
     }
     if (newState !== oldState && (newState === 'BACKING_UP' || oldState === 'BACKING_UP')) {
       const text = newState === 'BACKING_UP' ? 'has the snapshots, and follows the log' : 'asks the members again';
-      dependencies.logger.log('BACKUP_STATE', `the backup ${text}: state=${newState}`);
+      dependencies.logger.log('BACKUP_STATE', withFields`the backup ${text}: state=${newState}`);
     }
     oldState = newState;
     if (!counters.state.isClosed) {

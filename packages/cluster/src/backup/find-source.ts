@@ -14,7 +14,16 @@ import {
   EventCode,
 } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { AeronError, type Task, toError, until, within } from '@aeron/core/internal';
+import {
+  AeronError,
+  joinMessages,
+  type MessageText,
+  type Task,
+  toError,
+  until,
+  withFields,
+  within,
+} from '@aeron/core/internal';
 import { type ClusterMember, parseClusterMembers } from '../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 import { initialMembersOf, type MemberConfiguration } from '../consensus/addresses.ts';
@@ -44,7 +53,7 @@ export type QueryDependencies = Pick<BackupDependencies, 'aeron' | 'config' | 'c
 /** Queries the members in turn. @throws AeronError with each member's reason, if none can be the source. */
 export function* findSource(dependencies: QueryDependencies, endpoints: readonly string[]): Task<BackupSource> {
   const { sourceType } = dependencies.config;
-  const problems: string[] = [];
+  const problems: MessageText[] = [];
   const candidates = new Set(endpoints);
   for (const endpoint of candidates) {
     try {
@@ -54,7 +63,9 @@ export function* findSource(dependencies: QueryDependencies, endpoints: readonly
       if (sourceType === 'ANY' || sourceType === role) {
         return source;
       }
-      problems.push(`the member has another role: endpoint=${endpoint} role=${role} sourceType=${sourceType}`);
+      problems.push(
+        withFields`the member has another role: endpoint=${endpoint} role=${role} sourceType=${sourceType}`,
+      );
       // A follower names the leader, so the leader is asked too. Like a client, a backup then needs to know only one
       // running member.
       const leader = parseClusterMembers(clusterMembers).find(({ id }) => id === leaderMemberId);
@@ -66,7 +77,10 @@ export function* findSource(dependencies: QueryDependencies, endpoints: readonly
     }
   }
   const advice = 'Check the endpoints. If the members have keys, the backup needs one with the role replica';
-  throw new AeronError('BACKUP_NO_SOURCE', `no member serves the backup: ${problems.join('; ')}. ${advice}`);
+  throw new AeronError(
+    'BACKUP_NO_SOURCE',
+    withFields`no member serves the backup: ${joinMessages(problems, '; ')}. ${advice}`,
+  );
 }
 
 /**
@@ -96,7 +110,10 @@ export function* askMember(
   const members = parseClusterMembers(clusterMembers);
   const member = members.find(({ id }) => id === memberId);
   if (member === undefined) {
-    throw new AeronError('CLUSTER', `the answer does not name its sender: endpoint=${endpoint} memberId=${memberId}`);
+    throw new AeronError(
+      'CLUSTER',
+      withFields`the answer does not name its sender: endpoint=${endpoint} memberId=${memberId}`,
+    );
   }
   // A Java member sends no configuration, because its members never change, and all of them vote.
   return {
@@ -164,7 +181,7 @@ function* queryBackup(query: BackupQuery): Task<BackupResponseFields> {
   const { aeron, channel, streamId, timeoutNs } = query;
   const { clock } = aeron.platform;
   const pending = addPublication(aeron, channel, streamId);
-  const problem = `the member did not answer the backup query: channel=${channel}`;
+  const problem = withFields`the member did not answer the backup query: channel=${channel}`;
   try {
     const publication = yield* until('ADD_PUBLICATION', () => pending.poll(clock.nanoTime()));
     return yield* within(clock, timeoutNs, problem, exchange(query, publication));
@@ -226,7 +243,10 @@ function* nextAnswer(
     SessionEvent: (event) => {
       if (event.correlationId === correlationId) {
         const reason = `${eventCodeName(event.code)}: ${event.detail}`;
-        answer = new AeronError('CLUSTER', `the member refused the backup query: channel=${channel}: ${reason}`);
+        answer = new AeronError(
+          'CLUSTER',
+          withFields`the member refused the backup query: channel=${channel}: ${reason}`,
+        );
       }
     },
   });

@@ -7,7 +7,15 @@
 import type { RecordingDescriptor } from '@aeron/archive';
 import { openReplay, type ReplayTarget } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import { AeronError, type AtomicBuffer, fnv1a, type Task, watchProgress, within } from '@aeron/core/internal';
+import {
+  AeronError,
+  type AtomicBuffer,
+  fnv1a,
+  type Task,
+  watchProgress,
+  withFields,
+  within,
+} from '@aeron/core/internal';
 import { describeRecording, recordedPosition, stopRecording } from '../recordings/archive-calls.ts';
 import type { BackupDependencies } from './backup-dependencies.ts';
 
@@ -40,17 +48,17 @@ export function* resumePosition(
   const own = yield* describe(copy);
   const { startPosition } = yield* describe(source);
   const sourceEnd = yield* recordedPosition(source.archive, source.recordingId);
-  const details = `backupPosition=${end} sourceStartPosition=${startPosition} sourcePosition=${sourceEnd}`;
+  const details = withFields`backupPosition=${end} sourceStartPosition=${startPosition} sourcePosition=${sourceEnd}`;
   if (startPosition > end) {
     throw new AeronError(
       'LOG_GAP',
-      `the member has purged a part of the log that the backup needs: ${details}; ${ADVICE}`,
+      withFields`the member has purged a part of the log that the backup needs: ${details}; ${ADVICE}`,
     );
   }
   if (sourceEnd < end) {
     throw new AeronError(
       'CLUSTER',
-      `the member has a shorter log than the backup: ${details}; if the cluster was restored or seeded, ${ADVICE}`,
+      withFields`the member has a shorter log than the backup: ${details}; if the cluster was restored or seeded, ${ADVICE}`,
     );
   }
   // The comparison starts at the beginning of the last term buffer, because a frame is sure to begin there.
@@ -61,7 +69,7 @@ export function* resumePosition(
     (yield* hash(dependencies, copy, 'aeron:ipc', range)) !==
       (yield* hash(dependencies, source, config.catchupChannel, range))
   ) {
-    throw new AeronError('CLUSTER', `the logs of the member and the backup differ: ${details}; ${ADVICE}`);
+    throw new AeronError('CLUSTER', withFields`the logs of the member and the backup differ: ${details}; ${ADVICE}`);
   }
   return end;
 }
@@ -69,7 +77,7 @@ export function* resumePosition(
 function* describe({ archive, recordingId }: RecordedLog): Task<RecordingDescriptor> {
   const descriptor = yield* describeRecording(archive, recordingId);
   if (descriptor === undefined) {
-    throw new AeronError('ARCHIVE', `the archive does not have the log: recordingId=${recordingId}`);
+    throw new AeronError('ARCHIVE', withFields`the archive does not have the log: recordingId=${recordingId}`);
   }
   return descriptor;
 }

@@ -14,9 +14,11 @@ import {
   EXIT_FAILURE,
   findCommand,
   integer,
+  isAeronError,
   list,
   settingsTable,
   text,
+  withFields,
 } from '@aeron/core/internal';
 import { type ProgramCall, runProgram } from '@aeron/core/internal-program';
 import { HEALTH_OPTION, healthSettings } from '@aeron/driver/internal-health';
@@ -113,7 +115,7 @@ void runProgram({
     inspectAddress: '--inspect-address <host:port>',
   },
   // The help says nothing about a mistake in the code of a service.
-  advise: ({ message }) => (message.startsWith("module can't be loaded") ? [] : undefined),
+  advise: (error) => (isAeronError(error) && 'module' in error.fields ? [] : undefined),
   examples: [
     'aeron-cluster dev --nodes 3 ./service.ts',
     'aeron-cluster dev --nodes 1 --watch --inspect ./service.ts',
@@ -161,7 +163,7 @@ async function runNode({
     signal,
   });
   optimiseEarly();
-  programLogger.log('STARTED', `node is running: parts=${parts.join()}`);
+  programLogger.log('STARTED', withFields`node is running: parts=${parts.join()}`);
   const stopped = signal.aborted ? undefined : once(signal, 'abort').then(() => undefined);
   const status = await Promise.race([
     stopped,

@@ -3,7 +3,7 @@
  * The requests that a client sends to the leader itself, and not to a service: take a snapshot, and list or change the
  * members.
  */
-import { AeronError, type Clock, type Duration, millisecondsOf, NS_PER_MS } from '@aeron/core/internal';
+import { AeronError, type Clock, type Duration, millisecondsOf, NS_PER_MS, withFields } from '@aeron/core/internal';
 import type { MemberReport, MemberRequest } from '../protocol/member-request.ts';
 import type { AeronCluster } from './aeron-cluster.ts';
 import type { ClusterAdminResponse } from './egress-stream.ts';
@@ -103,7 +103,7 @@ export class AdminRequests {
       return undefined;
     };
     const { action, target } = request;
-    const details = `action=${action === 'find' ? 'remove' : action}${target && ` member=${target}`}`;
+    const details = withFields`action=${action === 'find' ? 'remove' : action}${target && withFields` member=${target}`}`;
     const outcome = (): string =>
       isSent && action !== 'find' ? 'the change may still happen' : 'the members are unchanged';
     const what = (): string => `the members (${reason}${action === 'list' ? '' : `; ${outcome()}`}): ${details}`;
@@ -111,7 +111,10 @@ export class AdminRequests {
     if (code !== 'OK') {
       const advice =
         code === 'ERROR' ? '' : '. Use the key of a member, cluster-tool, or an authorisation service that allows it';
-      throw new AeronError('CLUSTER', `the cluster refuses to change its members: ${details}: ${message}${advice}`);
+      throw new AeronError(
+        'CLUSTER',
+        withFields`the cluster refuses to change its members: ${details}: ${message}${advice}`,
+      );
     }
     return JSON.parse(Buffer.from(payload).toString());
   }

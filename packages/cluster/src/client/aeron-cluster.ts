@@ -41,6 +41,7 @@ import {
   ExpectObject,
   realTime,
   StateMachine,
+  withFields,
 } from '@aeron/core/internal';
 import { CLAIM_LENGTH } from '../protocol/bounded-buffers.ts';
 import { checkLength, type MemberRequest, memberRequestFields } from '../protocol/member-request.ts';
@@ -325,7 +326,7 @@ export class AeronCluster {
    */
   sendAdminRequestToTakeASnapshot(correlationId: number | bigint): boolean {
     if (this.isClosed) {
-      throw new AeronError('CLOSED', `the session is closed: clusterSessionId=${this.clusterSessionId}`);
+      throw new AeronError('CLOSED', withFields`the session is closed: clusterSessionId=${this.clusterSessionId}`);
     }
     if (this.config.settings.readsStandby) {
       throw onlyQueries();
@@ -612,8 +613,11 @@ export class AeronCluster {
 
   #end(reason: string): void {
     if (!this.isClosed) {
-      const details = `clusterSessionId=${this.clusterSessionId} leaderMemberId=${this.#leaderMemberId}`;
-      this.#closeReason = new AeronError('CLUSTER_SESSION_LOST', `the session has ended: ${reason}: ${details}`);
+      const details = withFields`clusterSessionId=${this.clusterSessionId} leaderMemberId=${this.#leaderMemberId}`;
+      this.#closeReason = new AeronError(
+        'CLUSTER_SESSION_LOST',
+        withFields`the session has ended: ${reason}: ${details}`,
+      );
       this.#release();
       if (this.#ownsAeron) {
         // This may run inside a poll, whose buffers must stay mapped until it returns.

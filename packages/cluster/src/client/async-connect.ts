@@ -21,10 +21,12 @@ import {
   checkArgument,
   Expect,
   ExpectObject,
+  joinMessages,
   NS_PER_MS,
   type Task,
   until,
   widenTexts,
+  withFields,
 } from '@aeron/core/internal';
 import { withSecurity } from '../protocol/client-security.ts';
 import { isReaderId, newSessionSecret, type SessionName } from '../state/session-owner.ts';
@@ -231,7 +233,7 @@ export class AsyncConnect {
       const isFromVoter = event.code === 'REDIRECT' || (event.code === 'OK' && !isReaderId(event.clusterSessionId));
       if (isFromVoter && this.#config.settings.readsStandby) {
         const text = 'the member is no standby, or its service has no onStandbyQuery';
-        throw new AeronError('CLUSTER_NOT_STANDBY', `${text}: ingress=${member.ingress.channel}`);
+        throw new AeronError('CLUSTER_NOT_STANDBY', withFields`${text}: ingress=${member.ingress.channel}`);
       }
       switch (event.code) {
         case 'OK':
@@ -337,10 +339,14 @@ export class AsyncConnect {
       return;
     }
     const { settings, channels } = this.#config;
-    const details =
-      `step=${this.#step} messageTimeoutMs=${settings.messageTimeoutNs / NS_PER_MS} ingress=${this.#members} ` +
-      `ingressStreamId=${settings.ingressStreamId} egressChannel=${responseChannelOf(channels.egress)}${channelAdvice(channels)}${this.#known.strangersText}`;
-    const error = new AeronError('TIMEOUT', `no session with the cluster: ${CONNECT_STEPS[this.#step]} ${details}`);
+    const details = joinMessages([
+      withFields`step=${this.#step} messageTimeoutMs=${settings.messageTimeoutNs / NS_PER_MS} ingress=${this.#members}`,
+      withFields`ingressStreamId=${settings.ingressStreamId} egressChannel=${responseChannelOf(channels.egress)}${channelAdvice(channels)}${this.#known.strangersText}`,
+    ]);
+    const error = new AeronError(
+      'TIMEOUT',
+      withFields`no session with the cluster: ${CONNECT_STEPS[this.#step]} ${details}`,
+    );
     if (this.onTimeout === undefined) {
       throw error;
     }

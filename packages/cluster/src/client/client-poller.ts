@@ -21,11 +21,13 @@ import {
   AeronError,
   type AtomicBuffer,
   isAeronError,
+  type MessageText,
   millisecondsOf,
   NS_PER_MS,
   PendingRequests,
   type RequestKey,
   type RequestLimits,
+  withFields,
 } from '@aeron/core/internal';
 import { AdminRequests } from './admin-requests.ts';
 import type { ClusterClientConfig, ClusterConnectOptions, ClusterWaitOptions } from './cluster-client-options.ts';
@@ -361,7 +363,7 @@ export class ClientPoller {
   }
 
   /** @returns why answers don't arrive, as the end of an error text. It is empty if the cause is unknown. */
-  #obstacle(): string {
+  #obstacle(): MessageText {
     if (this.#isHeldBack()) {
       return '; unread messages of a loop over messages() are in the way: read them, or do not await requests in the loop';
     }
@@ -387,7 +389,7 @@ export class ClientPoller {
         return probe();
       },
       { signal, timeoutMs: limitMs },
-      () => new AeronError('TIMEOUT', `timed out waiting for ${what()}: timeoutMs=${limitMs}`),
+      () => new AeronError('TIMEOUT', withFields`timed out waiting for ${what()}: timeoutMs=${limitMs}`),
     );
   }
 }

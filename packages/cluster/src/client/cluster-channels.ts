@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Checks and completes the channels between a client and a cluster. */
 import { ChannelUri, connectionAdvice, IPC_MEDIA } from '@aeron/codecs/internal';
-import { ConfigurationError, isLoopbackEndpoint, type Platform } from '@aeron/core/internal';
+import {
+  ConfigurationError,
+  isLoopbackEndpoint,
+  joinMessages,
+  type MessageText,
+  type Platform,
+  withFields,
+} from '@aeron/core/internal';
 import type { ClusterClientSettings } from './cluster-client-settings.ts';
 import { type IngressEndpoints, parseEndpoints } from './ingress-endpoints.ts';
 
@@ -33,7 +40,7 @@ export function clusterChannels(settings: ClusterClientSettings, { host }: Platf
   const endpoints = ingressEndpoints === undefined ? undefined : parseEndpoints(ingressEndpoints);
   if (ingress.isIpc && endpoints !== undefined) {
     throw new ConfigurationError(
-      `ingressEndpoints are for UDP, and ingressChannel is IPC: ingressChannel=${ingress}; leave ingressEndpoints out`,
+      withFields`ingressEndpoints are for UDP, and ingressChannel is IPC: ingressChannel=${ingress}; leave ingressEndpoints out`,
     );
   }
   if (ingress.isUdp && endpoints === undefined && !ingress.containsKey('endpoint')) {
@@ -46,7 +53,9 @@ export function clusterChannels(settings: ClusterClientSettings, { host }: Platf
   const hasOwnPort = ChannelUri.parse(egress).get('endpoint')?.endsWith(':0') === true;
   const replyEndpoints = replyEndpointsOf(settings, endpoints);
   if (replyEndpoints.size > 0 && !hasOwnPort) {
-    throw new ConfigurationError(`replyEndpoints need a UDP egress channel with port 0: egressChannel=${egress}`);
+    throw new ConfigurationError(
+      withFields`replyEndpoints need a UDP egress channel with port 0: egressChannel=${egress}`,
+    );
   }
   // A client that uses reply endpoints can't assume that its address is unique. It listens on all interfaces, and may
   // receive what a member sends to the same private address in another network.
@@ -61,8 +70,8 @@ function replyEndpointsOf(settings: ClusterClientSettings, endpoints?: IngressEn
   const pairs = Array.from(parseEndpoints(settings.replyEndpoints ?? ''), ([memberId, reply]) => {
     const ingress = endpoints?.get(memberId);
     if (ingress === undefined) {
-      const details = `memberId=${memberId} ingressEndpoints=${settings.ingressEndpoints}`;
-      throw new ConfigurationError(`replyEndpoints has a member that ingressEndpoints lacks: ${details}`);
+      const details = withFields`memberId=${memberId} ingressEndpoints=${settings.ingressEndpoints}`;
+      throw new ConfigurationError(withFields`replyEndpoints has a member that ingressEndpoints lacks: ${details}`);
     }
     return [ingress, reply] as const;
   });
@@ -73,8 +82,10 @@ function egressChannel(given: string | undefined, ingress: ChannelUri, targets: 
   const remote = ingress.isUdp ? targets.find((endpoint) => !isLoopbackEndpoint(endpoint)) : undefined;
   if (given === undefined && remote !== undefined) {
     throw new ConfigurationError(
-      `egressChannel is not set: the cluster needs an address of this machine to answer: member=${remote}; ` +
+      joinMessages([
+        withFields`egressChannel is not set: the cluster needs an address of this machine to answer: member=${remote};`,
         'set aeron:udp?endpoint=<address>:0 with an address that every member can reach',
+      ]),
     );
   }
   const uri = ChannelUri.parse(given ?? (ingress.isIpc ? `aeron:${IPC_MEDIA}` : FREE_LOCAL_PORT));
@@ -89,7 +100,7 @@ function egressChannel(given: string | undefined, ingress: ChannelUri, targets: 
  * together with remote members. That combination is not rejected at the start, because a member's host name may resolve
  * to this machine.
  */
-export function channelAdvice({ ingress, egress, endpoints, replyEndpoints }: ClusterChannels): string {
+export function channelAdvice({ ingress, egress, endpoints, replyEndpoints }: ClusterChannels): MessageText {
   if (ChannelUri.parse(ingress).isIpc) {
     return "; IPC ingress needs aeron.cluster.ingress.ipc.allowed=true on the members, and works only on the leader's media driver";
   }
@@ -97,7 +108,7 @@ export function channelAdvice({ ingress, egress, endpoints, replyEndpoints }: Cl
     return connectionAdvice(ingress);
   }
   if (replyEndpoints.size > 0) {
-    return `; behind NAT or a firewall, UDP must also pass to replyEndpoints=${[...replyEndpoints.values()]}`;
+    return withFields`; behind NAT or a firewall, UDP must also pass to replyEndpoints=${[...replyEndpoints.values()]}`;
   }
   const hasRemoteMember = [...endpoints.values()].some((endpoint) => !isLoopbackEndpoint(endpoint));
   return hasRemoteMember && isLoopbackEndpoint(ChannelUri.parse(egress).get('endpoint', ''))

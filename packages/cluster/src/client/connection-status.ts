@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Knows why a client has no usable session. Error texts and reports of outages come from here. */
-import { AeronError, isAeronError, NS_PER_MS } from '@aeron/core/internal';
+import { AeronError, isAeronError, type MessageText, NS_PER_MS, withFields } from '@aeron/core/internal';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
 import type { ClusterLink } from './cluster-link.ts';
 
@@ -48,9 +48,9 @@ export class ConnectionStatus {
   afterPoll(): void {
     const link = this.#link;
     if (link.awaitsLeader && !this.awaitsLeader) {
-      const details = `leaderMemberId=${link.session?.leaderMemberId} members=${this.#config.settings.ingressEndpoints}`;
+      const details = withFields`leaderMemberId=${link.session?.leaderMemberId} members=${this.#config.settings.ingressEndpoints}`;
       this.outageListener?.onLost(
-        new AeronError('CLUSTER', `the leader is silent, and no other has answered: ${details}`),
+        new AeronError('CLUSTER', withFields`the leader is silent, and no other has answered: ${details}`),
         this.#stalledMs(),
       );
     } else if (this.outageListener?.isLost && this.isConnected) {
@@ -83,12 +83,12 @@ export class ConnectionStatus {
   }
 
   /** @returns why the cluster can't answer, as the end of an error text. It is empty while the client is connected. */
-  obstacle(): string {
+  obstacle(): MessageText {
     if (this.#link.session === undefined) {
       const reason = this.connectError ?? this.#lossReason;
       return isAeronError(this.connectError, 'TIMEOUT')
         ? `; ${reason?.message}`
-        : `; there is no session: ${reason?.message}${this.#link.known.strangersText}`;
+        : withFields`; there is no session: ${reason?.message}${this.#link.known.strangersText}`;
     }
     return this.isConnected ? '' : '; the client waits for a new leader';
   }

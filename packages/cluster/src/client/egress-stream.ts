@@ -24,6 +24,7 @@ import {
   checkListener,
   checkSynchronous,
   Expect,
+  withFields,
 } from '@aeron/core/internal';
 import { enumNames } from '../protocol/enum-names.ts';
 import { isSessionMessage, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
@@ -158,8 +159,11 @@ export class EgressStream {
     }
     if (length >= sbe.length && sbe.schemaId(buffer, offset) !== id) {
       if (this.#listener.onForeignMessage === undefined) {
-        const details = `schemaId=${sbe.schemaId(buffer, offset)} expected=${id}`;
-        throw new AeronError('CLUSTER', `a message of another schema needs the listener onForeignMessage: ${details}`);
+        const details = withFields`schemaId=${sbe.schemaId(buffer, offset)} expected=${id}`;
+        throw new AeronError(
+          'CLUSTER',
+          withFields`a message of another schema needs the listener onForeignMessage: ${details}`,
+        );
       }
       return this.#actionOf(this.#listener.onForeignMessage(buffer, offset, length, header));
     }

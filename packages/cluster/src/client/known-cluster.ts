@@ -4,6 +4,7 @@
  * sessions. It also decides when the client changes to another incarnation. See
  * docs/internals/consensus.md#client-sessions.
  */
+import { type MessageText, withFields } from '@aeron/core/internal';
 import { incarnationIdOf, maxMessageLengthOf } from '../state/session-owner.ts';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
 import { parseEndpoints } from './ingress-endpoints.ts';
@@ -96,7 +97,7 @@ export class KnownCluster {
   }
 
   /** The end of an error text that names the members of another incarnation. Empty if there are none. */
-  get strangersText(): string {
+  get strangersText(): MessageText {
     const strangers = Array.from(
       this.#strangers,
       ([endpoint = 'ingress', incarnationId]) => `${endpoint}(${incarnationId})`,
@@ -104,7 +105,7 @@ export class KnownCluster {
     const rule = 'The client changes to it only when no member of its own incarnation answers any more';
     return strangers.length === 0
       ? ''
-      : `; members of another incarnation answer: ownIncarnationId=${this.incarnationId} others=${strangers}. ${rule}`;
+      : withFields`; members of another incarnation answer: ownIncarnationId=${this.incarnationId} others=${strangers}. ${rule}`;
   }
 
   /** Whether a member's introduction text names an incarnation other than the one of the last session. */

@@ -6,7 +6,9 @@
  *
  * @source aeron-cluster/ClusterMember
  */
+
 import { ConfigurationError } from '@aeron/core';
+import { withFields } from '@aeron/core/internal';
 
 /** The id and the endpoints of one member. Each endpoint is `host:port`. */
 export interface ClusterMember {
@@ -48,7 +50,7 @@ export function parseClusterMembers(text: string): readonly ClusterMember[] {
   const ids = new Set(members.map(({ id }) => id));
   if (members.length === 0 || ids.size !== members.length) {
     const problem = members.length === 0 ? 'no members' : 'two members with the same id';
-    throw new ConfigurationError(`${problem}: clusterMembers=${text}`);
+    throw new ConfigurationError(withFields`${problem}: clusterMembers=${text}`);
   }
   return Object.freeze(members.sort((a, b) => a.id - b.id));
 }
@@ -98,7 +100,9 @@ export function memberAt(id: number, address: string): ClusterMember {
   }
   const [, host, port] = ENDPOINT.exec(address) ?? [];
   if (host === undefined || Number(port) + PORT_COUNT > MAX_PORT) {
-    throw new ConfigurationError(`expected host:port with a port up to ${MAX_PORT - PORT_COUNT}: address=${address}`);
+    throw new ConfigurationError(
+      withFields`expected host:port with a port up to ${MAX_PORT - PORT_COUNT}: address=${address}`,
+    );
   }
   // The order is ingress, consensus, log, catch-up, archive.
   return memberWith({ id, endpoints: [2, 3, 4, 5, 1].map((offset) => `${host}:${Number(port) + offset}`).join() });

@@ -17,6 +17,7 @@ import {
   type SettingsOptions,
   type SettingsRule,
   type SettingsSources,
+  withFields,
 } from '@aeron/core/internal';
 import { channelSettings } from './channel-settings.ts';
 import { type ClusterMember, endpointProblem, formatEndpoints, parseClusterMembers } from './cluster-members.ts';
@@ -176,17 +177,17 @@ function findMember(
 ): ClusterMember {
   const member = members.find(({ id }) => id === clusterMemberId);
   if (member === undefined) {
-    throw new ConfigurationError(`this member is not in clusterMembers: clusterMemberId=${clusterMemberId}`);
+    throw new ConfigurationError(withFields`this member is not in clusterMembers: clusterMemberId=${clusterMemberId}`);
   }
   if (appointedLeaderId !== -1 && !members.some(({ id }) => id === appointedLeaderId)) {
     throw new ConfigurationError(
-      `the appointed leader is not in clusterMembers: appointedLeaderId=${appointedLeaderId}`,
+      withFields`the appointed leader is not in clusterMembers: appointedLeaderId=${appointedLeaderId}`,
     );
   }
   const listed = formatEndpoints(member);
   if (memberEndpoints !== '' && memberEndpoints !== listed) {
     throw new ConfigurationError(
-      `memberEndpoints differs from the entry in clusterMembers: memberEndpoints=${memberEndpoints} clusterMembers=${listed}`,
+      withFields`memberEndpoints differs from the entry in clusterMembers: memberEndpoints=${memberEndpoints} clusterMembers=${listed}`,
     );
   }
   return member;

@@ -4,7 +4,7 @@
  * level applies, so members of two builds compute the same results. See
  * docs/internals/typed-services.md#feature-levels, which also says how to change a rule.
  */
-import { AgentTerminationError, COMMIT, VERSION } from '@aeron/core/internal';
+import { AgentTerminationError, COMMIT, VERSION, withFields } from '@aeron/core/internal';
 
 /** The feature levels that the build of a member can run. */
 export interface SupportedLevels {
@@ -23,13 +23,18 @@ export const SUPPORTED_LEVELS: SupportedLevels = { build: `${VERSION}+${COMMIT}`
  * @throws AgentTerminationError that says what to do.
  */
 export function requireFeatureLevel({ build, oldestLevel, newestLevel }: SupportedLevels, featureLevel: number): void {
-  const details = `featureLevel=${featureLevel} build=${build} levels=${oldestLevel}..${newestLevel}`;
+  const levels = `${oldestLevel}..${newestLevel}`;
+  const details = withFields`featureLevel=${featureLevel} build=${build} levels=${levels}`;
   if (featureLevel > newestLevel) {
     const advice = 'Install the newer release again: a level that has begun cannot be rolled back';
-    throw new AgentTerminationError(`this release is too old for the feature level of the data: ${details}. ${advice}`);
+    throw new AgentTerminationError(
+      withFields`this release is too old for the feature level of the data: ${details}. ${advice}`,
+    );
   }
   if (!(featureLevel >= oldestLevel)) {
     const advice = 'Upgrade one release at a time, and let the level rise after each';
-    throw new AgentTerminationError(`this release is too new for the feature level of the data: ${details}. ${advice}`);
+    throw new AgentTerminationError(
+      withFields`this release is too new for the feature level of the data: ${details}. ${advice}`,
+    );
   }
 }

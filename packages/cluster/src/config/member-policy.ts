@@ -3,6 +3,7 @@
  * The settings that decide which clients a member admits, and what those clients may do. All members need the same
  * values. See docs/internals/consensus.md#messages-between-members.
  */
+import { joinMessages, type MessageText, withFields } from '@aeron/core/internal';
 
 const AUTHENTICATORS = ['none', 'custom'] as const;
 const AUTHORISATIONS = ['ALLOW_BACKUP_AND_STANDBY', 'ALLOW_ALL', 'DENY_ALL', 'custom'] as const;
@@ -52,12 +53,12 @@ export function policyOf(info: PolicyInfo): MemberPolicy {
 }
 
 /** @returns all differences, or undefined. */
-export function policyDifference(own: MemberPolicy, found: MemberPolicy): string | undefined {
+export function policyDifference(own: MemberPolicy, found: MemberPolicy): MessageText | undefined {
   const differences = POLICY_NAMES.filter((name) => own[name] !== found[name]).map((name) => {
     const { what, property, names = [] }: PolicyRow = POLICY_ROWS[name];
-    return `another ${what} (${property}): found=${names[found[name]] ?? found[name]} own=${names[own[name]] ?? own[name]}`;
+    return withFields`another ${what} (${property}): found=${names[found[name]] ?? found[name]} own=${names[own[name]] ?? own[name]}`;
   });
-  return differences.length === 0 ? undefined : differences.join(', and ');
+  return differences.length === 0 ? undefined : joinMessages(differences, ', and ');
 }
 
 /**

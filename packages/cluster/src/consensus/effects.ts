@@ -10,6 +10,7 @@
  * The adapter only starts an effect marked "log operation" (see inputs.ts), and reports its end as an input. Log
  * operations have no time limit of their own: the rules watch the time, and cancel an operation with `closeLog`.
  */
+import type { MessageText } from '@aeron/core/internal';
 import type { Configuration } from './configuration.ts';
 import type { ClusterActionName } from './inputs.ts';
 import type { MemberMessage } from './messages.ts';
@@ -190,7 +191,7 @@ export interface ElectionStateChanged {
   readonly type: 'electionStateChanged';
   readonly from: ElectionState;
   readonly to: ElectionState;
-  readonly reason: string;
+  readonly reason: MessageText;
 }
 
 /** The member gives up its leader, or its own leadership. The effect is reported in the error log and the event log. */
@@ -198,7 +199,7 @@ export interface ElectionStarted {
   readonly type: 'electionStarted';
   /** Whether the election is part of a leadership transfer, and so is no cause for a warning. */
   readonly isPlanned?: boolean;
-  readonly reason: string;
+  readonly reason: MessageText;
 }
 
 /** Updates the counters and the event log. */
@@ -259,7 +260,7 @@ export interface Terminate {
  */
 export interface LeadershipTransferFailed {
   readonly type: 'leadershipTransferFailed';
-  readonly reason: string;
+  readonly reason: MessageText;
 }
 
 /**
@@ -270,7 +271,7 @@ export interface TruncationRefused {
   readonly type: 'truncationRefused';
   /** The leader's log has other entries from here on. */
   readonly commonPosition: number;
-  readonly reason: string;
+  readonly reason: MessageText;
 }
 
 /**

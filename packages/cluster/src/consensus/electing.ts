@@ -3,6 +3,7 @@
  * The states in which there is no leader. Members compare their logs (CANVASS). A member whose log is new enough
  * campaigns after a delay (NOMINATE, CANDIDATE_BALLOT), and the others vote for it (FOLLOWER_BALLOT).
  */
+import { joinMessages, withFields } from '@aeron/core/internal';
 import { MEMBER_PROTOCOL_VERSION } from '../config/versions.ts';
 import { type ConflictingSuffix, compareWithLeader } from './compare-with-leader.ts';
 import { skipFiller, withoutSkipped } from './java-peers.ts';
@@ -341,9 +342,10 @@ function truncate(member: Member, message: NewLeadershipTerm, suffix: Conflictin
     elector.skipped = undefined;
     startElection(member, `has entries that member ${leaderMemberId} does not have`, suffix);
   } else if (elector.refusal?.leadershipTermId !== leadershipTermId) {
-    const reason =
-      `the leader lacks committed entries, which this member keeps: leaderMemberId=${leaderMemberId} ` +
-      `leadershipTermId=${leadershipTermId} commonPosition=${suffix.position} commitPosition=${log.quorumPosition}`;
+    const reason = joinMessages([
+      withFields`the leader lacks committed entries, which this member keeps: leaderMemberId=${leaderMemberId}`,
+      withFields`leadershipTermId=${leadershipTermId} commonPosition=${suffix.position} commitPosition=${log.quorumPosition}`,
+    ]);
     elector.refusal = { leadershipTermId, reason };
     effects.push({ type: 'truncationRefused', commonPosition: suffix.position, reason });
   }

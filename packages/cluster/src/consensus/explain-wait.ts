@@ -3,6 +3,7 @@
  * Says why a starting member still waits. Lost data is stated only if the answers of the other members prove it. A
  * member that is silent, or is still starting itself, proves nothing. See docs/internals/testing.md#testing-advice.
  */
+import { type MessageText, withFields } from '@aeron/core/internal';
 import type { Voters } from './configuration.ts';
 import type { DiskReport } from './messages.ts';
 import type { RepairCause } from './plan-recovery.ts';
@@ -31,7 +32,7 @@ export interface Wait {
     | 'MAJORITY_LOST'
     | 'RESTORE_MISMATCH'
     | 'NO_INTACT_COPY';
-  readonly text: string;
+  readonly text: MessageText;
 }
 
 export function explainWait(info: WaitInfo): Wait {
@@ -43,22 +44,22 @@ export function explainWait(info: WaitInfo): Wait {
   }
   if (row === 'MAJORITY_LOST' && (silentIds.length === 0 || isLossProven(info))) {
     const lostIds = [memberId, ...idsOf(disks, (disk) => disk.incarnationId === NO_INCARNATION || disk.hasLostData)];
-    const details = `lostIds=${lostIds}${silentIds.length > 0 ? ` silentIds=${silentIds}` : ''}`;
-    const text = `a majority of the voters has empty directories or an unfinished repair, so the others may lack answered calls: ${details}`;
+    const details = withFields`lostIds=${lostIds}${silentIds.length > 0 ? withFields` silentIds=${silentIds}` : ''}`;
+    const text = withFields`a majority of the voters has empty directories or an unfinished repair, so the others may lack answered calls: ${details}`;
     return { code: 'MAJORITY_LOST', text };
   }
   if (incarnationIds.size > 1) {
-    const text = `the others belong to different clusters: incarnationIds=${[...incarnationIds].map(incarnationText).sort()}`;
+    const text = withFields`the others belong to different clusters: incarnationIds=${[...incarnationIds].map(incarnationText).sort()}`;
     return { code: 'CLUSTER_PEER_REFUSED', text };
   }
   const startingIds = idsOf(disks, (disk) => disk.isRejoining);
-  const awaited = `other members: memberIds=${[silentIds, startingIds, voters.otherIds].find((ids) => ids.length > 0)}`;
+  const awaited = withFields`other members: memberIds=${[silentIds, startingIds, voters.otherIds].find((ids) => ids.length > 0)}`;
   if (repairCause === undefined || repairCause.kind === 'EMPTY') {
-    const restored = `a majority of restored members: restoredIds=${idsOf(disks, (disk) => disk.sourceId !== 0)}`;
+    const restored = withFields`a majority of restored members: restoredIds=${idsOf(disks, (disk) => disk.sourceId !== 0)}`;
     const subject = `member ${memberId} has ${repairCause ? 'an empty' : 'an imported'} directory`;
     return {
       code: 'WAITING_FOR_MEMBERS',
-      text: `${subject} and waits for ${row === 'OTHERS_RESTORED' ? restored : awaited}`,
+      text: withFields`${subject} and waits for ${row === 'OTHERS_RESTORED' ? restored : awaited}`,
     };
   }
   // A member that has its data offers it only after its start.
@@ -66,7 +67,7 @@ export function explainWait(info: WaitInfo): Wait {
     (disk) => disk.isBootstrapping || (disk.isRejoining && !disk.hasLostData && disk.incarnationId !== NO_INCARNATION),
   );
   return silentIds.length > 0 || mayOfferLater || hasLeader
-    ? { code: 'WAITING_FOR_MEMBERS', text: `its repair waits for ${awaited}: ${repairCause.reason}` }
+    ? { code: 'WAITING_FOR_MEMBERS', text: withFields`its repair waits for ${awaited}: ${repairCause.reason}` }
     : { code: 'NO_INTACT_COPY', text: `no member is known to have an intact copy: ${repairCause.reason}` };
 }
 
@@ -81,15 +82,18 @@ function isLossProven({ disks, voters }: WaitInfo): boolean {
 
 function explainRestore({ disks, sourceId, voters }: WaitInfo, silentIds: readonly number[]): Wait {
   const otherIds = idsOf(disks, (disk) => disk.sourceId !== sourceId);
-  const others = otherIds.length > 0 ? ` withoutThisBackupIds=${otherIds}` : '';
+  const others = otherIds.length > 0 ? withFields` withoutThisBackupIds=${otherIds}` : '';
   if (voters.ids.length - otherIds.length < voters.quorum) {
     return {
       code: 'RESTORE_MISMATCH',
-      text: `this member was restored, but too many voters run without this backup:${others}`,
+      text: withFields`this member was restored, but too many voters run without this backup:${others}`,
     };
   }
-  const details = `memberIds=${silentIds.length > 0 ? silentIds : voters.otherIds}${others}`;
-  return { code: 'WAITING_FOR_RESTORE', text: `this member was restored, and waits for other members: ${details}` };
+  const details = withFields`memberIds=${silentIds.length > 0 ? silentIds : voters.otherIds}${others}`;
+  return {
+    code: 'WAITING_FOR_RESTORE',
+    text: withFields`this member was restored, and waits for other members: ${details}`,
+  };
 }
 
 /** The ids are sorted, so that a text does not depend on the order of the answers. */

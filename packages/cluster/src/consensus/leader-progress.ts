@@ -9,6 +9,7 @@
  *     no commit: stalled disk, log does not arrive    ─▶ it steps down, and campaigns last in the election
  *     its snapshot stands still, the others' are done ─▶ the same
  */
+import { type MessageText, withFields } from '@aeron/core/internal';
 import { DISK_OK } from './disk-levels.ts';
 import type { LocalStatus } from './inputs.ts';
 import { transferTimeoutMs, transferToFitFollower } from './leadership-transfer.ts';
@@ -57,14 +58,14 @@ export function watchLeadership(member: Member, { hasHeardClient, publishedPosit
 }
 
 /** Returns the reason why another member would be a better leader, or undefined if there is none. */
-function weaknessOf({ asLeader, backoff, detector, diskLevel, nowMs, peers }: Member): string | undefined {
+function weaknessOf({ asLeader, backoff, detector, diskLevel, nowMs, peers }: Member): MessageText | undefined {
   if (diskLevel !== DISK_OK) {
     return 'its disk is nearly full';
   }
   // Disks are not compared in a cluster with Java members. Java Aeron does not sync by default, so it would seem faster
   // on any disk.
   if (asLeader.diskRace.isLost && !peers.hasJava && !backoff.isLastResort(nowMs)) {
-    return `its disk is much slower than those of the others: recordMs=${Math.round(asLeader.diskRace.ownMs)}`;
+    return withFields`its disk is much slower than those of the others: recordMs=${Math.round(asLeader.diskRace.ownMs)}`;
   }
   const isHidden = asLeader.missedClients.durationMs >= MISSED_CLIENTS_TIMEOUTS * detector.timeoutMs;
   return isHidden ? 'clients reach only the other members' : undefined;
@@ -130,7 +131,7 @@ const SILENCE_CAUSES = 'They may be down or cut off, or may follow a leader that
 
 export interface Problem {
   readonly code: 'LEADER_LACKS_ENTRIES' | 'STORAGE_SPACE' | 'NO_QUORUM_HEARD' | 'LOG_STALLED';
-  readonly text: string;
+  readonly text: MessageText;
 }
 
 /** See `ConsensusView.problem`. The text stays the same while the problem lasts. */
@@ -160,10 +161,10 @@ function missingVoters({ backoff, nowMs, peers, timeInStateMs, voters }: Member)
   if (wasPaused || timeInStateMs < SILENT_VOTERS_MS || voters.ids.length - silent.length >= voters.quorum) {
     return undefined;
   }
-  const details = `voterIds=${voters.ids} silentIds=${silent.map(({ memberId }) => memberId)}`;
+  const details = withFields`voterIds=${voters.ids} silentIds=${silent.map(({ memberId }) => memberId)}`;
   return {
     code: 'NO_QUORUM_HEARD',
-    text: `the member hears no leader and no majority of the voters: ${details}. ${SILENCE_CAUSES}`,
+    text: withFields`the member hears no leader and no majority of the voters: ${details}. ${SILENCE_CAUSES}`,
   };
 }
 

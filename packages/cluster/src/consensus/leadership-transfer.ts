@@ -11,7 +11,7 @@
  * transferee. The next election already counts the new voters. See docs/internals/consensus.md#membership-changes.
  */
 
-import { assert } from '@aeron/core/internal';
+import { assert, type MessageText, withFields } from '@aeron/core/internal';
 import { replaces, votersOf } from './configuration.ts';
 import { DISK_OK, type MemberDisk } from './disk-levels.ts';
 import type { ChangeMembers, ConfigurationHeard, TransferLeadership } from './inputs.ts';
@@ -101,7 +101,7 @@ export function announceTransfer(member: Member): void {
 export function transferToFitFollower(
   member: Member,
   logPosition: number,
-  weakness: string,
+  weakness: MessageText,
   transfereeId: number,
 ): void {
   const request = { type: 'transferLeadership', transfereeId, logPosition } as const;
@@ -119,7 +119,7 @@ export function transferTimeoutMs({ asLeader, settings }: Member): number {
   return settings.electionTimeoutMs + 2 * asLeader.diskRace.ownMs;
 }
 
-function transferLeadership(member: Member, request: TransferLeadership, weakness?: string): void {
+function transferLeadership(member: Member, request: TransferLeadership, weakness?: MessageText): void {
   const reason = refusal(member, request);
   if (reason === undefined) {
     member.asLeader.pendingTransfer ??= { ...request, weakness, deadlineMs: member.nowMs + transferTimeoutMs(member) };
@@ -201,7 +201,7 @@ function isActive({ nowMs, peers, settings }: Member, { hasJoined, memberId }: P
   return hasJoined && silentMs <= MISSED_HEARTBEATS_MAX * settings.leaderHeartbeatIntervalMs;
 }
 
-function refusal(member: Member, request: TransferLeadership): string | undefined {
+function refusal(member: Member, request: TransferLeadership): MessageText | undefined {
   if (member.role.name !== 'LEADER' || member.electionState !== 'CLOSED') {
     return 'this member does not lead';
   }
@@ -209,14 +209,14 @@ function refusal(member: Member, request: TransferLeadership): string | undefine
     return 'this member is the appointed leader';
   }
   if (!member.module.isReading) {
-    return `the member is busy: state=${member.module.state}`;
+    return withFields`the member is busy: state=${member.module.state}`;
   }
   if (candidates(member, request).length > 0) {
     return undefined;
   }
   return request.transfereeId === NULL_VALUE
     ? 'there is no active follower'
-    : `the transferee is not an active follower: memberId=${request.transfereeId}`;
+    : withFields`the transferee is not an active follower: memberId=${request.transfereeId}`;
 }
 
 /**
@@ -261,13 +261,13 @@ function awaitTransferee(member: Member): void {
     if (weakness !== undefined) {
       member.backoff.onFailureAsLeader(member.nowMs); // so that the next leader does not return leadership
     }
-    const cause = weakness === undefined ? '' : `, because ${weakness}`;
-    startElection(member, `transfers leadership to member ${transfereeMemberId}${cause}`);
+    const cause = weakness === undefined ? '' : withFields`, because ${weakness}`;
+    startElection(member, withFields`transfers leadership to member ${transfereeMemberId}${cause}`);
   } else if (member.nowMs >= pendingTransfer.deadlineMs) {
     role.pendingTransfer = undefined;
     member.effects.push({
       type: 'leadershipTransferFailed',
-      reason: `no transferee has caught up in time: logPosition=${logPosition}`,
+      reason: withFields`no transferee has caught up in time: logPosition=${logPosition}`,
     });
   }
 }

@@ -5,7 +5,7 @@
  * each step.
  */
 
-import { assert, fail } from '@aeron/core/internal';
+import { assert, fail, type MessageText } from '@aeron/core/internal';
 import { MEMBER_PROTOCOL_VERSION } from '../config/versions.ts';
 import { Backoff } from './backoff.ts';
 import type { ConflictingSuffix } from './compare-with-leader.ts';
@@ -161,7 +161,7 @@ export class Member {
   }
 
   /** Changes the election state. The new state's `enter` rule runs after the current input has been handled. */
-  enter(to: ElectionState, reason = ''): void {
+  enter(to: ElectionState, reason: MessageText = ''): void {
     const from = this.electionState;
     this.#electionState.transition(to);
     this.#change({ electionState: to, stateCount: this.stateCount + 1 });

@@ -4,6 +4,7 @@
  * nothing of an earlier role remains.
  */
 
+import type { MessageText } from '@aeron/core/internal';
 import type { Configuration } from './configuration.ts';
 import { DISK_OK, type DiskLevel } from './disk-levels.ts';
 import type { TransferLeadership } from './inputs.ts';
@@ -23,7 +24,7 @@ export class Elector {
    */
   skipped: { readonly leadershipTermId: number; readonly termId: number } | undefined;
   /** The reason why the member refuses to follow the leader of a term. */
-  refusal: { readonly leadershipTermId: number; readonly reason: string } | undefined;
+  refusal: { readonly leadershipTermId: number; readonly reason: MessageText } | undefined;
 
   constructor(nowMs: number) {
     this.sinceMs = nowMs;
@@ -90,7 +91,7 @@ export class Progress {
 
 interface PendingTransfer extends TransferLeadership {
   /** The reason why the leader has started the transfer by itself. It is undefined if the transfer was requested. */
-  readonly weakness: string | undefined;
+  readonly weakness: MessageText | undefined;
   readonly deadlineMs: number;
   /** The new configuration, if the term ends with a change of the members. The leader is then its own transferee. */
   readonly configuration?: Configuration;

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A member leaves its term when it loses its leader, its followers or its log. */
+import type { MessageText } from '@aeron/core/internal';
 import type { ConflictingSuffix } from './compare-with-leader.ts';
 import type { Member } from './member.ts';
 
 /** Closes the log, ends all work on it, and starts an election. No-op for a member that is ending. */
-export function startElection(member: Member, reason: string, suffix?: ConflictingSuffix): void {
+export function startElection(member: Member, reason: MessageText, suffix?: ConflictingSuffix): void {
   const { effects, leadershipTermId, log, module, announcedTransfer } = member;
   if (module.isEnding || member.electionState === 'INIT') {
     return;

@@ -7,11 +7,11 @@ import { AeronError } from '@aeron/core/internal';
  * Makes the report of a difference between two members. If their application versions differ, the report says that
  * first, because the release is then the likely cause. The text is short, since it must fit into a counter's label.
  */
-export function divergenceError(finding: string, ownVersion: number, otherVersion: number): AeronError {
+export function divergenceError(finding: MessageText, ownVersion: number, otherVersion: number): AeronError {
   if (ownVersion === otherVersion) {
-    return new AeronError('CLUSTER_DIVERGED', `${finding}. If the code has changed, undo the last deployment`);
+    return new AeronError('CLUSTER_DIVERGED', withFields`${finding}. If the code has changed, undo the last deployment`);
   }
-  const text = `${versionsDisagree(ownVersion, otherVersion)}: ${finding}. Undo the last deployment`;
+  const text = withFields`${versionsDisagree(ownVersion, otherVersion)}: ${finding}. Undo the last deployment`;
   return new AeronError('CLUSTER_VERSIONS_DISAGREE', text);
 }
 

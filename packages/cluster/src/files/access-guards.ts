@@ -5,7 +5,7 @@
  * files, a forgotten setting would open the member's data to everybody. See
  * docs/internals/consensus.md#messages-between-members.
  */
-import { ConfigurationError, type Files } from '@aeron/core/internal';
+import { ConfigurationError, type Files, joinMessages, withFields } from '@aeron/core/internal';
 import { guardsOf, type MemberPolicy, POLICY_ROWS } from '../config/member-policy.ts';
 
 /**
@@ -20,8 +20,10 @@ export function keepAccessGuards(files: Files, directory: string, policy: Member
     if (hadGuard && !guards[name]) {
       const { what, property } = POLICY_ROWS[name];
       throw new ConfigurationError(
-        `this member had an ${what} at its last start, and now has none. Set ${property} again. ` +
-          `To run without one, delete this file first: path=${path}`,
+        joinMessages([
+          `this member had an ${what} at its last start, and now has none. Set ${property} again.`,
+          withFields`To run without one, delete this file first: path=${path}`,
+        ]),
       );
     }
     if (guards[name] && !hadGuard) {

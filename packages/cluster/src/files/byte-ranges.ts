@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sets of positions in a file. A list of ranges is sorted, and no two of them overlap. */
+import { type MessageText, withFields } from '@aeron/core/internal';
 
 export interface ByteRange {
   readonly from: number;
@@ -37,7 +38,7 @@ export function lengthOfRanges(ranges: readonly ByteRange[]): number {
   return ranges.reduce((sum, { from, to }) => sum + to - from, 0);
 }
 
-export function rangesText(ranges: readonly ByteRange[]): string {
+export function rangesText(ranges: readonly ByteRange[]): MessageText {
   const shown = ranges.slice(0, SHOWN_COUNT).map(({ from, to }) => `${from}-${to}`);
-  return `positions=${shown}${ranges.length > SHOWN_COUNT ? ',...' : ''} length=${lengthOfRanges(ranges)}`;
+  return withFields`positions=${shown}${ranges.length > SHOWN_COUNT ? ',...' : ''} length=${lengthOfRanges(ranges)}`;
 }

@@ -26,6 +26,7 @@ import {
   type MarkFileOptions,
   SCHEMA_ID_OFFSET,
   updateMarkFileLink,
+  withFields,
 } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 
@@ -156,13 +157,13 @@ function checkExisting(buffer: AtomicBuffer, component: ClusterComponent): MarkF
   const owner = buffer.getInt32(headerOffset + MARK_FILE_HEADER_COMPONENT_TYPE_OFFSET);
   const isFromBackup = owner === ClusterComponentType.BACKUP && component === 'CONSENSUS_MODULE';
   if (owner !== ClusterComponentType[component] && owner !== ClusterComponentType.UNKNOWN && !isFromBackup) {
-    const types = `componentType=${owner} expected=${ClusterComponentType[component]}`;
-    throw new AeronError('FILE_ACCESS', `the mark file belongs to another part of a cluster: ${types}`);
+    const types = withFields`componentType=${owner} expected=${ClusterComponentType[component]}`;
+    throw new AeronError('FILE_ACCESS', withFields`the mark file belongs to another part of a cluster: ${types}`);
   }
   const version = buffer.getInt32(layout.version);
   if (version !== 0 && version !== FAILED_VERSION && majorVersion(version) !== majorVersion(CLUSTER_PROTOCOL_VERSION)) {
-    const versions = `version=${formatVersion(version)} expected=${formatVersion(CLUSTER_PROTOCOL_VERSION)}`;
-    throw new AeronError('FILE_ACCESS', `the cluster directory has an incompatible version: ${versions}`);
+    const versions = withFields`version=${formatVersion(version)} expected=${formatVersion(CLUSTER_PROTOCOL_VERSION)}`;
+    throw new AeronError('FILE_ACCESS', withFields`the cluster directory has an incompatible version: ${versions}`);
   }
   return oldLayoutOf(buffer);
 }

@@ -24,6 +24,7 @@ import {
   type Task,
   toError,
   until,
+  withFields,
   withOpenFile,
 } from '@aeron/core/internal';
 import type { StoredMembership } from '../consensus/addresses.ts';
@@ -293,7 +294,7 @@ export class MemberFiles {
       yield 'SYNC_RECORD';
     }
     if (change.names.length > 0) {
-      const text = `the record of the member can't be written: path=${this.#directory}`;
+      const text = withFields`the record of the member can't be written: path=${this.#directory}`;
       throw change.error ?? new AeronError('FILE_ACCESS', text);
     }
   }
@@ -419,7 +420,7 @@ export class MemberFiles {
     if (isLost && (!canRepair || isAlone)) {
       const paths = COPY_NAMES.map((name) => this.#pathOf(name)).join(' and ');
       const advice = `To trust the other files, and give up what they lack, copy the directories, and then delete ${paths}. ${REMEDIES.RESTORE}`;
-      throw new AeronError('FILE_ACCESS', `${found.repairCause?.reason}: path=${this.#directory}. ${advice}`);
+      throw new AeronError('FILE_ACCESS', withFields`${found.repairCause?.reason}: path=${this.#directory}. ${advice}`);
     }
     const record = { ...found, ...membership, generation: found.generation + 1 };
     // Files that differ from the record count as damaged only if both copies have the same generation. Otherwise a
@@ -571,7 +572,7 @@ export class MemberFiles {
 
   #reportRestored(names: readonly Name[]): void {
     for (const name of names) {
-      const text = `a damaged file was restored: path=${this.#pathOf(name)}`;
+      const text = withFields`a damaged file was restored: path=${this.#pathOf(name)}`;
       this.#onError(new AeronError('FILE_DAMAGED', text));
     }
   }

@@ -22,6 +22,7 @@ import {
   REPLICATED_FORMATS,
   type StoredNames,
   storedForm,
+  withFields,
 } from '@aeron/core/internal';
 import type { MemberConfiguration } from '../consensus/addresses.ts';
 import { isSeed, type RepairCause } from '../consensus/plan-recovery.ts';
@@ -389,7 +390,10 @@ function isEdited(known: Entries, found: Entries): boolean {
 export function storedMembers(files: Files, directory: string) {
   const { memberId, configuration } = readNewestCopy(files, directory) ?? {};
   if (memberId === undefined || configuration === undefined) {
-    throw new AeronError('FILE_ACCESS', `the directory of the member has no intact record: path=${directory}`);
+    throw new AeronError(
+      'FILE_ACCESS',
+      withFields`the directory of the member has no intact record: path=${directory}`,
+    );
   }
   const self = configuration.members.find(({ id }) => id === memberId)?.endpoints ?? '';
   return { memberId, self, peers: configuration.members.map(({ endpoints }) => endpoints) };

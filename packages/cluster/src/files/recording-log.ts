@@ -12,7 +12,15 @@ import {
   RECORDING_LOG_ENTRY_ENTRY_TYPE_OFFSET,
   RECORDING_LOG_ENTRY_LOG_POSITION_OFFSET,
 } from '@aeron/codecs/internal-cluster';
-import { AeronError, AtomicBuffer, assert, type Files, replaceFile, withOpenFile } from '@aeron/core/internal';
+import {
+  AeronError,
+  AtomicBuffer,
+  assert,
+  type Files,
+  replaceFile,
+  withFields,
+  withOpenFile,
+} from '@aeron/core/internal';
 import type { EntryFile } from './memory-file.ts';
 import {
   CONSENSUS_MODULE_ID,
@@ -299,7 +307,7 @@ function readEntry(content: AtomicBuffer, offset: number, path: string): Recordi
     return decodeEntry(content, offset);
   } catch (error) {
     const advice = 'a member repairs the file when it starts';
-    const text = `damaged entry in the recording log: path=${path} offset=${offset}; ${advice}`;
+    const text = withFields`damaged entry in the recording log: path=${path} offset=${offset}; ${advice}`;
     throw new AeronError('FILE_ACCESS', text, { cause: error });
   }
 }

@@ -9,7 +9,7 @@
  *                              reported         where other members have found damage in these files
  */
 import { DAMAGE_REPORTS_NAME } from '@aeron/archive/internal';
-import { AeronError, type Files, FORMATS, refuseNewer, type Task } from '@aeron/core/internal';
+import { AeronError, type Files, FORMATS, refuseNewer, type Task, withFields } from '@aeron/core/internal';
 import { type ByteRange, rangesText } from './byte-ranges.ts';
 import { type FoundDamage, findDamage, readerOfPath, type Stretch, stretchesOutside } from './file-block-reader.ts';
 import { type FilePrefix, NO_PREFIX } from './file-blocks.ts';
@@ -136,7 +136,7 @@ export function formatFileList(listed: readonly ListedFile[]): string[] {
 export function parseFileList(entry: string, listed: ListedFile[]): void {
   const [version = '', ...lines] = entry.split('\n');
   const refusal = (problem: string, line: string): AeronError =>
-    new AeronError('SNAPSHOT_UNUSABLE', `${problem}: line=${JSON.stringify(line.slice(0, 200))}`);
+    new AeronError('SNAPSHOT_UNUSABLE', withFields`${problem}: line=${JSON.stringify(line.slice(0, 200))}`);
   if (version !== VERSION_LINE) {
     refuseNewer(FORMATS.serviceFile, Number(/^version=(\d+)$/.exec(version)?.[1]));
     throw refusal(`a snapshot names files of another format than ${VERSION_LINE}`, version);

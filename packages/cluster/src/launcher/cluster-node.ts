@@ -26,6 +26,7 @@ import {
   type ScheduleDependencies,
   type ThreadPlatform,
   threadPlatform,
+  withFields,
 } from '@aeron/core/internal';
 import { MediaDriver } from '@aeron/driver';
 import { platformOptions, resolveDriverConfig } from '@aeron/driver/internal';
@@ -172,7 +173,9 @@ class NodeLauncher {
     this.#invokesArchive =
       this.#has('archive') && resolveSettings(archiveSettings, this.#sources).threadingMode === 'INVOKER';
     if ((this.#invokesDriver || this.#invokesArchive) && !this.#has('module')) {
-      throw new ConfigurationError(`the threading mode INVOKER needs the part module: parts=${options.parts.join()}`);
+      throw new ConfigurationError(
+        withFields`the threading mode INVOKER needs the part module: parts=${options.parts.join()}`,
+      );
     }
     const { fileAccess } = resolveSettings(directorySettings, this.#sources);
     const platform = nodePlatform({ ...(driver && platformOptions(driver)), fileAccess });

@@ -7,7 +7,14 @@ import { createHash } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
-import { ComponentLogger, environmentNameOf, nodePlatform, realTime, type StandardLogger } from '@aeron/core/internal';
+import {
+  ComponentLogger,
+  environmentNameOf,
+  nodePlatform,
+  realTime,
+  type StandardLogger,
+  withFields,
+} from '@aeron/core/internal';
 import { type HostAndPort, removeIfAbandoned } from '@aeron/driver/internal';
 import { formatClusterMembers, formatIngressEndpoints } from '../config/cluster-members.ts';
 import { planMembers } from './port-plan.ts';
@@ -187,9 +194,7 @@ function startNode(
   for (const output of [node.stdout, node.stderr] as const) {
     createInterface({ input: output as Readable }).on('line', (line) => options.logger.writeLine(prefix + line));
   }
-  logger.log(
-    'STARTED',
-    `node ${id} has started: pid=${node.pid} ports=${basePort + 100 * id + 1}-${basePort + 100 * id + 5}`,
-  );
+  const ports = `${basePort + 100 * id + 1}-${basePort + 100 * id + 5}`;
+  logger.log('STARTED', withFields`node ${id} has started: pid=${node.pid} ports=${ports}`);
   return node;
 }

@@ -13,6 +13,7 @@ import {
   standardOptionsOf,
   startServerThread,
   threadModule,
+  withFields,
 } from '@aeron/core/internal';
 import { OwnedDirectory } from '@aeron/driver/internal';
 import type { RunningNode } from './cluster-node.ts';
@@ -47,7 +48,7 @@ export async function startNodeThread(
   // because application code would delay its heartbeats and votes.
   if (!isModulePresent(module)) {
     throw new ConfigurationError(
-      `a bundle lacks the script of the member's thread: url=${module}; mark @aeron/* as external (Next.js: serverExternalPackages)`,
+      withFields`a bundle lacks the script of the member's thread: url=${module}; mark @aeron/* as external (Next.js: serverExternalPackages)`,
     );
   }
   const { errorHandler } = reporting;

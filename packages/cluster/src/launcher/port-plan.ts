@@ -6,6 +6,7 @@
  */
 
 import { ConfigurationError } from '@aeron/core';
+import { withFields } from '@aeron/core/internal';
 import { boundEndpoints, type ClusterMember, memberAt, PORT_COUNT } from '../config/cluster-members.ts';
 
 export const DEFAULT_BASE_PORT = 9000;
@@ -42,13 +43,13 @@ export function replyEndpointsOf(peers: readonly string[]): string | undefined {
  */
 export function membersOf(peers: readonly string[]): ClusterMember[] {
   if (!Array.isArray(peers) || peers.length === 0) {
-    throw new ConfigurationError(`peers must be an array with the address of each member: peers=${peers}`);
+    throw new ConfigurationError(withFields`peers must be an array with the address of each member: peers=${peers}`);
   }
   const members = peers.map((peer, id) => memberAt(id, String(peer)));
   const endpoints = [...members.flatMap(boundEndpoints), ...peers.filter(isAddress)];
   if (new Set(endpoints).size < endpoints.length) {
     throw new ConfigurationError(
-      `each member needs its own port and the ${PORT_COUNT} ports above it: peers=${peers.join()}`,
+      withFields`each member needs its own port and the ${PORT_COUNT} ports above it: peers=${peers.join()}`,
     );
   }
   return members;

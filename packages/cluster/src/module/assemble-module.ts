@@ -18,6 +18,7 @@ import {
   type Server,
   ServerErrors,
   startWithMarkFile,
+  withFields,
 } from '@aeron/core/internal';
 import { addressOf } from '../config/cluster-members.ts';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
@@ -195,10 +196,10 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
   const { join } = given.config;
   const isNamed = join.length === 0 || membership.members.some(({ ingressEndpoint }) => join.includes(ingressEndpoint));
   if (resources.storedMembership !== undefined && !isNamed) {
-    const details = `join=${join} members=${membership.members.map(addressOf)}`;
+    const details = withFields`join=${join} members=${membership.members.map(addressOf)}`;
     logger.log(
       'SETTING_NOT_APPLIED',
-      `the member stays in the cluster of its directory, although join names none of its members: ${details}`,
+      withFields`the member stays in the cluster of its directory, although join names none of its members: ${details}`,
     );
   }
   const id = membership.memberId;
@@ -257,7 +258,7 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
   markFile.signalReady(CLUSTER_PROTOCOL_VERSION, platform.clock.epochMs());
   const logStop = logger.logStart(
     `member ${id}`,
-    `address=${addressOf(config.member)} members=${membership.members.map(addressOf)} directory=${config.clusterDirectoryName}`,
+    withFields`address=${addressOf(config.member)} members=${membership.members.map(addressOf)} directory=${config.clusterDirectoryName}`,
   );
   return {
     config,

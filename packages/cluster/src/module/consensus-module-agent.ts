@@ -18,6 +18,7 @@ import {
   Schedule,
   type Task,
   toError,
+  withFields,
 } from '@aeron/core/internal';
 import { longestParkNs } from '../config/consensus-module-config.ts';
 import { ActiveMember, type MemberDependencies } from './active-member.ts';
@@ -111,7 +112,9 @@ export class ConsensusModuleAgent implements Agent {
     const { aeron } = this.#dependencies.shared;
     const workCount = aeron.conductorAgentInvoker?.invoke() ?? 0;
     if (aeron.isClosed) {
-      throw new AgentTerminationError(`this member has lost its media driver: aeron.dir=${aeron.aeronDirectory}`);
+      throw new AgentTerminationError(
+        withFields`this member has lost its media driver: aeron.dir=${aeron.aeronDirectory}`,
+      );
     }
     return workCount;
   }

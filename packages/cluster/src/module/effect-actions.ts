@@ -2,7 +2,16 @@
 /** Steps the consensus rules, and carries out their effects, each through the responsible part of the module. */
 
 import { AgentTerminationError } from '@aeron/core';
-import { AeronError, type CycleTime, isAeronError, NS_PER_MS, type Task, toError, until } from '@aeron/core/internal';
+import {
+  AeronError,
+  type CycleTime,
+  isAeronError,
+  NS_PER_MS,
+  type Task,
+  toError,
+  until,
+  withFields,
+} from '@aeron/core/internal';
 import type { MemberConfiguration } from '../consensus/addresses.ts';
 import type { ConsensusView } from '../consensus/consensus-rules.ts';
 import type {
@@ -206,8 +215,8 @@ export class EffectActions {
         break;
       case 'quorumFellBehind': {
         // Keep this wording: programs written for Java Aeron look for it in the error.
-        const details = `leaderCommitPosition=${effect.commitPosition} quorumPosition=${effect.quorumPosition}`;
-        const text = `quorum position went backwards: ${details}; commits wait until a follower has caught up`;
+        const details = withFields`leaderCommitPosition=${effect.commitPosition} quorumPosition=${effect.quorumPosition}`;
+        const text = withFields`quorum position went backwards: ${details}; commits wait until a follower has caught up`;
         this.#dependencies.onError(new AeronError('QUORUM_BEHIND', text));
         break;
       }
@@ -266,7 +275,7 @@ export class EffectActions {
     if (syncLevel === 0) {
       memberFiles.change({ commitPosition: 0 }, () => recordingLog.removeSnapshotsAfter(commonPosition));
     }
-    onError(new AeronError('CLUSTER', `${reason}; ${REFUSAL_ADVICE}`));
+    onError(new AeronError('CLUSTER', withFields`${reason}; ${REFUSAL_ADVICE}`));
   }
 
   #appendAction({ action, flags, leadershipTermId }: AppendClusterAction): void {
@@ -303,7 +312,7 @@ export class EffectActions {
     let isInBackground = false;
     this.#snapshotCount++;
     const elapsedMs = logger.startTimer();
-    logger.log('SNAPSHOT_STARTED', `a snapshot has begun: logPosition=${effect.logPosition}`);
+    logger.log('SNAPSHOT_STARTED', withFields`a snapshot has begun: logPosition=${effect.logPosition}`);
     try {
       const storing = freezeSnapshotSet(this.#dependencies, { state, divergence, isLast }, effect);
       if (!effect.isLast) {
@@ -314,13 +323,13 @@ export class EffectActions {
       yield* storing;
       logger.log(
         'SNAPSHOT_TAKEN',
-        `the snapshot is stored: logPosition=${effect.logPosition} durationMs=${elapsedMs()}`,
+        withFields`the snapshot is stored: logPosition=${effect.logPosition} durationMs=${elapsedMs()}`,
       );
     } catch (cause) {
       if (isAeronError(cause, 'TERMINATED')) {
         throw cause;
       }
-      const text = `taking a snapshot has failed: logPosition=${effect.logPosition}: ${toError(cause).message}`;
+      const text = withFields`taking a snapshot has failed: logPosition=${effect.logPosition}: ${toError(cause).message}`;
       onError(new AeronError('SNAPSHOT_FAILED', text, { cause }));
     } finally {
       this.#snapshotCount--;
@@ -343,7 +352,7 @@ export class EffectActions {
 
   *#terminate({ leadershipTermId, logPosition }: Terminate): Task<void> {
     const { logger, recording, recordingLog } = this.#dependencies;
-    logger.log('STOPPING', `the member stops, because the cluster was shut down: logPosition=${logPosition}`);
+    logger.log('STOPPING', withFields`the member stops, because the cluster was shut down: logPosition=${logPosition}`);
     this.#targets.clients.close();
     yield* recording.stop();
     recordingLog.commitLogPosition(leadershipTermId, logPosition);

@@ -18,6 +18,7 @@ import {
   replaceFile,
   syncNamesAbove,
   type Task,
+  withFields,
   withOpenFile,
 } from '@aeron/core/internal';
 import { DISK_STEP } from '../files/file-block-reader.ts';
@@ -66,8 +67,8 @@ export class BackupDirectory {
   lockToWrite(): this {
     const files = this.#files;
     if (isMirror(files, this.path) || isMirror(files, `${this.path}/cluster`)) {
-      const problem = `the directory belongs to a member or to a ClusterBackup: path=${this.path}`;
-      throw new AeronError('INVALID_ARGUMENT', `${problem}. Restore points need a directory of their own`);
+      const problem = withFields`the directory belongs to a member or to a ClusterBackup: path=${this.path}`;
+      throw new AeronError('INVALID_ARGUMENT', withFields`${problem}. Restore points need a directory of their own`);
     }
     refuseNewerFiles(files, `${this.path}/points`);
     this.parts.writing(() => {
@@ -78,7 +79,10 @@ export class BackupDirectory {
     });
     if (this.#lock?.tryLock() === 'busy') {
       const advice = 'Wait for it, or stop it. A following backup prunes by its own --keep-last and --keep-within';
-      throw new AeronError('ACTIVE_MARK_FILE', `another command is changing this backup: path=${this.path}. ${advice}`);
+      throw new AeronError(
+        'ACTIVE_MARK_FILE',
+        withFields`another command is changing this backup: path=${this.path}. ${advice}`,
+      );
     }
     this.unfinished = this.#read(this.#unfinishedPath);
     return this.load();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The rules for choosing the point that a restore uses, and the points that a prune deletes. */
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, withFields } from '@aeron/core/internal';
 import type { BackupDirectory } from './backup-directory.ts';
 import { olderOf, partsWithin, type RestorePoint, timeText } from './manifest.ts';
 import { agesMsOf } from './point-times.ts';
@@ -101,8 +101,8 @@ export function checkNothingIsLeftOut(
       const step = point.stepsBack?.find((each) => each.position > stopPosition && each.timeMs <= timeMs);
       if (step !== undefined) {
         const problem = `the cluster's time went back, so the log passes ${to} more than once`;
-        const details = `firstPassPosition=${stopPosition} stepBackPosition=${step.position}`;
-        throw new AeronError('INVALID_ARGUMENT', `${problem}: ${details}. Give --to a position`);
+        const details = withFields`firstPassPosition=${stopPosition} stepBackPosition=${step.position}`;
+        throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: ${details}. Give --to a position`);
       }
     } else if (pointId === undefined && restored.timeMs < point.timeMs && point.timeMs <= timeMs) {
       const problem = `point ${point.id} of another incarnation has later entries before ${to} than point ${restored.id}`;
@@ -137,12 +137,12 @@ function pointWithId(backup: BackupDirectory, id: number): RestorePoint {
   if (backup.damagedIds.includes(id)) {
     throw new AeronError(
       'FILE_ACCESS',
-      `the manifest of the point is damaged: path=${backup.manifestPath(id)}. ${advice}`,
+      withFields`the manifest of the point is damaged: path=${backup.manifestPath(id)}. ${advice}`,
     );
   }
   throw backup.points.length === 0
-    ? new AeronError('FILE_ACCESS', `the directory has no complete restore point: path=${backup.path}`)
-    : new AeronError('INVALID_ARGUMENT', `the backup has no such point: point=${id}. ${advice}`);
+    ? new AeronError('FILE_ACCESS', withFields`the directory has no complete restore point: path=${backup.path}`)
+    : new AeronError('INVALID_ARGUMENT', withFields`the backup has no such point: point=${id}. ${advice}`);
 }
 
 /**

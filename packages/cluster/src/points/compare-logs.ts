@@ -3,7 +3,7 @@
 import type { RecordingDescriptor } from '@aeron/archive';
 import { messagesOf } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import { AeronError, ignoring, type Task, toError, within } from '@aeron/core/internal';
+import { AeronError, ignoring, type Task, toError, withFields, within } from '@aeron/core/internal';
 import { askMember, type BackupSource } from '../backup/find-source.ts';
 import { type ClusterMember, parseClusterMembers } from '../config/cluster-members.ts';
 import { type OnMessage, readRecording } from '../recordings/read-recording.ts';
@@ -100,8 +100,8 @@ export class LogComparison {
       if (isLeader(source)) {
         return 'differs';
       }
-      const details = `backupPosition=${log.stopPosition} sourcePosition=${this.#endPosition}`;
-      throw new AeronError('CLUSTER', `the member has a shorter log than the backup: ${details}`);
+      const details = withFields`backupPosition=${log.stopPosition} sourcePosition=${this.#endPosition}`;
+      throw new AeronError('CLUSTER', withFields`the member has a shorter log than the backup: ${details}`);
     }
     if (source.summary !== undefined || term === undefined) {
       return compareSummary(point, source);

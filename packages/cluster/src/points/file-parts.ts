@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Copies the files of the services into parts of the backup. It copies only what the backup does not have yet. */
-import { AeronError, type Platform, type Progress, type Task } from '@aeron/core/internal';
+import { AeronError, type Platform, type Progress, type Task, withFields } from '@aeron/core/internal';
 import { rangesText } from '../files/byte-ranges.ts';
 import { NO_PREFIX } from '../files/file-blocks.ts';
 import type { FileLists, ListedFile } from '../files/service-file-list.ts';
@@ -111,8 +111,8 @@ function* copyFile(
     } else if (foreignSource !== undefined && !without.includes(foreignSource)) {
       without.push(foreignSource);
     } else if (missing.length > 0) {
-      const details = `serviceId=${serviceId} name=${file.name} ${rangesText(missing)}: ${problemsText(problems)}`;
-      throw new AeronError('SNAPSHOT_UNUSABLE', `no intact copy of a service's file was found: ${details}`);
+      const details = withFields`serviceId=${serviceId} name=${file.name} ${rangesText(missing)}: ${problemsText(problems)}`;
+      throw new AeronError('SNAPSHOT_UNUSABLE', withFields`no intact copy of a service's file was found: ${details}`);
     } else {
       return writer.parts;
     }

@@ -4,7 +4,7 @@
  * read.
  */
 import { storedRecordings } from '@aeron/archive/internal';
-import { AeronError, type Platform, type Progress, type Task } from '@aeron/core/internal';
+import { AeronError, type Platform, type Progress, type Task, withFields } from '@aeron/core/internal';
 import { readNewestCopy } from '../files/member-record.ts';
 import { readRecordingLog } from '../files/recording-log.ts';
 import { latestSnapshots } from '../files/recording-log-entry.ts';
@@ -41,7 +41,10 @@ export function* importMirror(mirror: Mirror, target: RestoreTarget): Task<void>
   const stored = storedRecordings(files, archiveDirectory)?.get(logId);
   if (stored === undefined) {
     const advice = 'If its archive is elsewhere, name it with --archive-dir';
-    throw new AeronError('FILE_ACCESS', `the log of the backup is not here: path=${archiveDirectory}. ${advice}`);
+    throw new AeronError(
+      'FILE_ACCESS',
+      withFields`the log of the backup is not here: path=${archiveDirectory}. ${advice}`,
+    );
   }
   // Only snapshots up to the end of the mirror's log are used. The mirror may have stopped copying the log before it
   // reached the newest snapshots.
@@ -54,7 +57,7 @@ export function* importMirror(mirror: Mirror, target: RestoreTarget): Task<void>
     const log = position < stored.startPosition ? undefined : yield* importRecording(mirror, logId, position);
     if (log === undefined || (set === undefined && log.stopPosition === 0)) {
       const problem = 'the backup has neither the start of the log nor a snapshot before the end of the restore';
-      throw new AeronError('LOG_GAP', `${problem}: startPosition=${stored.startPosition}`);
+      throw new AeronError('LOG_GAP', withFields`${problem}: startPosition=${stored.startPosition}`);
     }
     const snapshots: PointSnapshot[] = [];
     for (const entry of set ?? []) {
@@ -91,7 +94,10 @@ function* importRecording(
   const stored = storedRecordings(platform.files, archiveDirectory)?.get(recordingId);
   if (stored === undefined) {
     const advice = 'use invalidate-latest-snapshot to go without it';
-    throw new AeronError('SNAPSHOT_UNUSABLE', `the archive lacks a snapshot: recordingId=${recordingId}; ${advice}`);
+    throw new AeronError(
+      'SNAPSHOT_UNUSABLE',
+      withFields`the archive lacks a snapshot: recordingId=${recordingId}; ${advice}`,
+    );
   }
   const writer = new RecordingWriter(backup.parts, from);
   for (const { buffer, offset, endPosition } of stored.frames(from, endOf(stored))) {

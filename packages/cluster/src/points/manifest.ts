@@ -11,9 +11,11 @@ import {
   behindFormatHeaders,
   FORMATS,
   formatHeadersOf,
+  type MessageText,
   REPLICATED_FORMATS,
   type StoredNames,
   storedForm,
+  withFields,
 } from '@aeron/core/internal';
 import type { MemberConfiguration } from '../consensus/addresses.ts';
 import type { TermIdentity } from '../files/log-summary.ts';
@@ -272,8 +274,8 @@ export function lengthOf(items: readonly { readonly length: number }[]): number 
   return items.reduce((sum, { length }) => sum + length, 0);
 }
 
-export function positionsText({ snapshots, log }: RestorePoint): string {
-  return `snapshotPosition=${snapshots[0]?.logPosition ?? 'none'} logPosition=${log.stopPosition}`;
+export function positionsText({ snapshots, log }: RestorePoint): MessageText {
+  return withFields`snapshotPosition=${snapshots[0]?.logPosition ?? 'none'} logPosition=${log.stopPosition}`;
 }
 
 export function timeText(timeMs: number): string {

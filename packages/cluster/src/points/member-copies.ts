@@ -2,7 +2,7 @@
 /** Copies finished recordings from one member: its snapshots, and the log that lies before its newest snapshots. */
 import type { RecordingDescriptor } from '@aeron/archive';
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import { AeronError, isAeronError, type Progress, polling, type Task, toError } from '@aeron/core/internal';
+import { AeronError, isAeronError, type Progress, polling, type Task, toError, withFields } from '@aeron/core/internal';
 import type { BackupPlan } from '../backup/backup-options.ts';
 import { askMember, type BackupSource, type QueryDependencies } from '../backup/find-source.ts';
 import { describeRecording, recordedPosition } from '../recordings/archive-calls.ts';
@@ -177,8 +177,8 @@ export class MemberCopies {
     const sharedPosition = Math.max(startPosition, shared[0]?.position ?? stopPosition);
     const head = yield* this.#copy('the older log', stream, writer, sharedPosition);
     if (head.stopPosition !== sharedPosition) {
-      const details = `logPosition=${head.stopPosition} expected=${sharedPosition}`;
-      throw new AeronError('LOG_GAP', `the older log does not end with an entry: ${details}`);
+      const details = withFields`logPosition=${head.stopPosition} expected=${sharedPosition}`;
+      throw new AeronError('LOG_GAP', withFields`the older log does not end with an entry: ${details}`);
     }
     return { ...head, stopPosition, parts: [...head.parts, ...shared] };
   }
@@ -222,7 +222,10 @@ export function placeOf(config: BackupPlan['config'], { recordingId }: Recording
 export function* describeKept(archive: ArchiveSession, recordingId: number): Task<RecordingDescriptor> {
   const descriptor = yield* describeRecording(archive, recordingId);
   if (descriptor === undefined) {
-    throw new AeronError('LOG_GAP', `the member has purged a recording meanwhile: recordingId=${recordingId}`);
+    throw new AeronError(
+      'LOG_GAP',
+      withFields`the member has purged a recording meanwhile: recordingId=${recordingId}`,
+    );
   }
   return descriptor;
 }

@@ -16,6 +16,7 @@ import {
   type Files,
   type Task,
   toError,
+  withFields,
   withOpenFile,
 } from '@aeron/core/internal';
 import { DISK_STEP } from '../files/file-block-reader.ts';
@@ -32,8 +33,10 @@ export class BackupDiskError extends AeronError {
   constructor(directory: string, cause: unknown) {
     const isFull = ['ENOSPC', 'EDQUOT'].includes((cause as { readonly code?: string }).code ?? '');
     const advice = isFull ? 'Make room, for example with prune-points' : 'Check that disk';
-    const text = `the backup can't be written: directory=${directory}: ${toError(cause).message}`;
-    super(isFull ? 'STORAGE_SPACE' : 'FILE_ACCESS', `${text}. ${advice}, and run the command again`, { cause });
+    const text = withFields`the backup can't be written: directory=${directory}: ${toError(cause).message}`;
+    super(isFull ? 'STORAGE_SPACE' : 'FILE_ACCESS', withFields`${text}. ${advice}, and run the command again`, {
+      cause,
+    });
   }
 }
 
@@ -140,7 +143,7 @@ export class PartStore {
     } catch (error) {
       problem = this.#files.kind(path) === 'none' ? 'it is missing' : toError(error).message;
     }
-    throw new DamagedPartError('FILE_ACCESS', `a part of the backup is damaged: path=${path}: ${problem}`);
+    throw new DamagedPartError('FILE_ACCESS', withFields`a part of the backup is damaged: path=${path}: ${problem}`);
   }
 
   /**

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Decides whether a member continues the cluster of the last restore point. */
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, joinMessages, withFields } from '@aeron/core/internal';
 import type { BackupDirectory } from './backup-directory.ts';
 import type { Continuity } from './compare-logs.ts';
 import type { RestorePoint } from './manifest.ts';
@@ -47,11 +47,11 @@ export function nextAncestry(
   const problem =
     continuity === 'differs' ? 'the cluster lacks log that the backup has' : 'this is another cluster than last time';
   const sentences = [
-    `${problem}: incarnation=${incarnation} lastIncarnation=${last.incarnation}`,
+    withFields`${problem}: incarnation=${incarnation} lastIncarnation=${last.incarnation}`,
     'It may have been restored, it may have lost its disks, or the address may be wrong',
     `If it has the data that you expect, run the backup with --accept-incarnation ${incarnation} once`,
   ];
-  throw new OtherIncarnationError('CLUSTER', sentences.join('. '));
+  throw new OtherIncarnationError('CLUSTER', joinMessages(sentences, '. '));
 }
 
 /** Describes the points that the cluster is not proven to continue, until the operator accepts that or deletes them. */

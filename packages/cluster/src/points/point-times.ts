@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The rules that keep a wrong clock from pruning a fresh point, and from shortening a restore. */
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, joinMessages, type MessageText, withFields } from '@aeron/core/internal';
 import { WRONG_OFFSET_MS } from '../state/cluster-clock.ts';
 import { type RestorePoint, timeText } from './manifest.ts';
 
@@ -49,7 +49,7 @@ export function checkClusterTime(
   toMs: number,
   nextTimeMs: number,
   nowMs: number,
-): string | undefined {
+): MessageText | undefined {
   const { stopPosition } = restored.log;
   const later = points.filter(
     ({ incarnation, log }) => incarnation === restored.incarnation && log.stopPosition > stopPosition,
@@ -66,17 +66,23 @@ export function checkClusterTime(
     return undefined;
   }
   const aheadMs = reportedMsOf(witness) || aheadOfBackupMs(witness);
-  const text = [
-    `entries from before --to=${timeText(toMs)} may have a later time: point=${witness.id} aheadMs=${aheadMs}`,
-    `By cluster time, that moment is --to ${stopPosition}`,
-    `If you have read the time from a right clock, it is about --to ${timeText(toMs + aheadMs)}, or the end of a point`,
-  ].join('. ');
+  const text = joinMessages(
+    [
+      withFields`entries from before --to=${timeText(toMs)} may have a later time: point=${witness.id} aheadMs=${aheadMs}`,
+      `By cluster time, that moment is --to ${stopPosition}`,
+      `If you have read the time from a right clock, it is about --to ${timeText(toMs + aheadMs)}, or the end of a point`,
+    ],
+    '. ',
+  );
   // A jump leaves a gap between the times of two entries. Half of it is enough, since a clock may jump more than once.
   const hasJumpedLater = nextTimeMs - restored.timeMs < aheadMs / 2 && witness.timeMs - first.timeMs >= aheadMs / 2;
   if (trusted !== undefined && !hasJumpedLater) {
-    throw new AeronError('INVALID_ARGUMENT', `give --to a position, because cluster time was ahead, and ${text}`);
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      withFields`give --to a position, because cluster time was ahead, and ${text}`,
+    );
   }
-  return `warning: cluster time was found ahead of another clock, so ${text}`;
+  return withFields`warning: cluster time was found ahead of another clock, so ${text}`;
 }
 
 /** Whether cluster time is ahead of the backup's clock, which has not gone back since the two last agreed. */

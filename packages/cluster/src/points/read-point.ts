@@ -3,7 +3,7 @@
 import { messagesOf, type StoredMessage, type StoredRecording } from '@aeron/archive/internal';
 import { CLUSTER_SCHEMA, ClusterTimeUnit } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { AeronError, SCHEMA_ID_OFFSET, type Task } from '@aeron/core/internal';
+import { AeronError, SCHEMA_ID_OFFSET, type Task, withFields } from '@aeron/core/internal';
 import { DISK_STEP } from '../files/file-block-reader.ts';
 import type { NewTerm } from '../files/recording-log.ts';
 import { type FileLists, type ListedFile, parseFileList } from '../files/service-file-list.ts';
@@ -114,8 +114,8 @@ export class SnapshotAndLogReader {
     // The position in the label is not checked for a snapshot at position 0. Such a snapshot comes from an earlier log,
     // so its label may name any position.
     if (snapshot.serviceId !== index - 1 || (snapshot.logPosition > 0 && label.logPosition !== snapshot.logPosition)) {
-      const details = `serviceId=${snapshot.serviceId} logPosition=${label.logPosition} expected=${snapshot.logPosition}`;
-      throw new AeronError('SNAPSHOT_UNUSABLE', `a snapshot does not belong to its set: ${details}`);
+      const details = withFields`serviceId=${snapshot.serviceId} logPosition=${label.logPosition} expected=${snapshot.logPosition}`;
+      throw new AeronError('SNAPSHOT_UNUSABLE', withFields`a snapshot does not belong to its set: ${details}`);
     }
     const [first] = body;
     this.isTyped ||= first !== undefined && isTypedSnapshot(first.data);

@@ -15,7 +15,7 @@ import {
   DATA_HEADER_TERM_OFFSET_OFFSET,
   isPaddingFrame,
 } from '@aeron/codecs/internal';
-import { AeronError, AtomicBuffer } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, withFields } from '@aeron/core/internal';
 import { type Part, type PointRecording, partsWithin, RECORDINGS_FOLDER, type StreamInfo } from './manifest.ts';
 import { PART_LENGTH, type PartStore } from './part-store.ts';
 
@@ -106,7 +106,10 @@ export function* framesOf(
       const frameLength = buffer.getInt32(offset);
       const termOffset = buffer.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET);
       if (frameLength < DATA_HEADER_BLOCK_LENGTH || termOffset !== position % recording.stream.termBufferLength) {
-        throw new AeronError('FILE_ACCESS', `a part has an invalid frame: name=${part.name} position=${position}`);
+        throw new AeronError(
+          'FILE_ACCESS',
+          withFields`a part has an invalid frame: name=${part.name} position=${position}`,
+        );
       }
       const isPadding = isPaddingFrame(buffer, offset);
       const endPosition = position + alignFrame(frameLength);

@@ -9,7 +9,7 @@
  */
 import type { RecordingDescriptor } from '@aeron/archive';
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import { AeronError, isAeronError, type Task, within } from '@aeron/core/internal';
+import { AeronError, isAeronError, type Task, withFields, within } from '@aeron/core/internal';
 import { askMember, type BackupSource, connectToSource, findSource } from '../backup/find-source.ts';
 import { incarnationText, NO_INCARNATION } from '../consensus/plan-rejoin.ts';
 import { recordedPosition } from '../recordings/archive-calls.ts';
@@ -148,13 +148,16 @@ export class PointTaker {
         logRecordingId !== before.logRecordingId ||
         incarnation !== this.#memberIncarnation
       ) {
-        throw new AeronError('CLUSTER', `the endpoint now belongs to another member or log: endpoint=${endpoint}`);
+        throw new AeronError(
+          'CLUSTER',
+          withFields`the endpoint now belongs to another member or log: endpoint=${endpoint}`,
+        );
       }
       if (this.#snapshotPosition > (this.#base?.snapshots[0]?.logPosition ?? 0)) {
         this.#base = yield* this.#copyBase(yield* this.#copies.snapshots(this.#source));
       }
     }
-    const silent = `the member does not answer. It is down, cut off or stalled: endpoint=${this.endpoint}`;
+    const silent = withFields`the member does not answer. It is down, cut off or stalled: endpoint=${this.endpoint}`;
     yield* within(this.#dependencies.platform.clock, SILENCE_LIMIT_NS, silent, this.#setGoal());
     return yield* this.#complete(this.#base as Base, asks);
   }
@@ -227,7 +230,10 @@ export class PointTaker {
     const { backup, config, follows, progress } = this.#dependencies;
     const position = this.#previous?.log.stopPosition ?? this.#snapshotPosition;
     if (position < this.#stream.startPosition) {
-      throw new AeronError('LOG_GAP', `the member has purged the log after its snapshot: logPosition=${position}`);
+      throw new AeronError(
+        'LOG_GAP',
+        withFields`the member has purged the log after its snapshot: logPosition=${position}`,
+      );
     }
     this.#writer = new RecordingWriter(backup.parts, position);
     this.#writer.parts = [...(this.#previous?.log.parts ?? [])];
@@ -306,8 +312,8 @@ export class PointTaker {
       throw new AeronError('CLUSTER', 'the cluster has had an election meanwhile');
     }
     if (reader.logPosition !== log.stopPosition) {
-      const details = `logPosition=${log.stopPosition} expected=${reader.logPosition}`;
-      throw new AeronError('CLUSTER', `the log does not fit the snapshot: ${details}`);
+      const details = withFields`logPosition=${log.stopPosition} expected=${reader.logPosition}`;
+      throw new AeronError('CLUSTER', withFields`the log does not fit the snapshot: ${details}`);
     }
     const times = { startTimeMs: reader.startTimeMs, timeMs: reader.timeMs, stepsBack: [...reader.stepsBack] };
     const point = {

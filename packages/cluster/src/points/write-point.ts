@@ -1,7 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Writes the contents of a restore point into the directories of a member. */
 import { importRecordings } from '@aeron/archive/internal';
-import { AeronError, type FileSync, type Files, type Progress, type Task, until } from '@aeron/core/internal';
+import {
+  AeronError,
+  type FileSync,
+  type Files,
+  type Progress,
+  type Task,
+  until,
+  withFields,
+} from '@aeron/core/internal';
 import { DISK_STEP } from '../files/file-block-reader.ts';
 import { filePath, serviceFilesDirectory, serviceFilesRoot } from '../files/service-file-list.ts';
 import { lengthOf, type RestorePoint } from './manifest.ts';
@@ -39,10 +47,10 @@ export function checkRoom(point: RestorePoint, { files, clusterDirectory, archiv
   ] as const;
   for (const [path, length] of needs) {
     if (files.usableSpace(path) < length) {
-      const details = `path=${path} neededBytes=${length} usableBytes=${files.usableSpace(path)}`;
+      const details = withFields`path=${path} neededBytes=${length} usableBytes=${files.usableSpace(path)}`;
       throw new AeronError(
         'STORAGE_SPACE',
-        `the point does not fit, and nothing was written: ${details}. Make room, or use a larger disk`,
+        withFields`the point does not fit, and nothing was written: ${details}. Make room, or use a larger disk`,
       );
     }
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The message in which a member tells its configuration to other members and to backups. */
 import type { MemberConfigurationFields } from '@aeron/codecs/internal-cluster';
-import { AeronError, toError } from '@aeron/core/internal';
+import { AeronError, type MessageText, toError, withFields } from '@aeron/core/internal';
 import { type ClusterMember, memberWith } from '../config/cluster-members.ts';
 import type { MemberConfiguration, StoredMembership } from '../consensus/addresses.ts';
 import { MEMBER_ROLES } from '../consensus/configuration.ts';
@@ -24,15 +24,15 @@ export function senderOf({ memberId, members }: MemberConfigurationFields): Clus
 /** @throws AeronError INVALID_MESSAGE. */
 export function configurationOf(message: MemberConfigurationFields): MemberConfiguration {
   const { changeTermId, memberId, nextMemberId, termId } = message;
-  const invalid = (problem: string): Error =>
-    new AeronError('INVALID_MESSAGE', `invalid configuration from member ${memberId}: ${problem}`);
+  const invalid = (problem: MessageText): Error =>
+    new AeronError('INVALID_MESSAGE', withFields`invalid configuration from member ${memberId}: ${problem}`);
   if (!Number.isSafeInteger(termId + 1) || changeTermId < NULL_VALUE || changeTermId > termId) {
-    throw invalid(`termId=${termId} changeTermId=${changeTermId}`);
+    throw invalid(withFields`termId=${termId} changeTermId=${changeTermId}`);
   }
   const members = message.members.map(({ endpoints, id, moveCount, role: code }, index) => {
     const role = MEMBER_ROLES[code];
     if (role === undefined || moveCount < 0 || id >= nextMemberId || id <= (message.members[index - 1]?.id ?? -1)) {
-      throw invalid(`id=${id} role=${code} moveCount=${moveCount} nextMemberId=${nextMemberId}`);
+      throw invalid(withFields`id=${id} role=${code} moveCount=${moveCount} nextMemberId=${nextMemberId}`);
     }
     try {
       memberWith({ id, endpoints });

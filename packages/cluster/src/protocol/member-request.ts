@@ -3,8 +3,10 @@
  * The requests that list or change the members. Clients, tools and members all send the same ones. See
  * docs/internals/consensus.md#membership-changes.
  */
+
 import type { MemberRequestFields } from '@aeron/codecs/internal-cluster';
 import { AeronError } from '@aeron/core';
+import { withFields } from '@aeron/core/internal';
 import type { MemberRole } from '../consensus/configuration.ts';
 
 /** The limit for the text of a request. An answer repeats parts of its request, and must fit one message. */
@@ -89,7 +91,7 @@ export function memberRequestFields({ action, target, address }: MemberRequest, 
 export function requestOf({ action: code, address, target }: MemberRequestFields): MemberRequest {
   const action = MEMBER_ACTIONS[code];
   if (action === undefined) {
-    throw new AeronError('INVALID_MESSAGE', `unknown request to change the members: action=${code}`);
+    throw new AeronError('INVALID_MESSAGE', withFields`unknown request to change the members: action=${code}`);
   }
   checkLength(target + address);
   return { action, target, address };
@@ -100,7 +102,7 @@ export function checkLength({ length }: string): void {
   if (length > MAX_REQUEST_LENGTH) {
     throw new AeronError(
       'INVALID_MESSAGE',
-      `the address of a member is too long: length=${length} max=${MAX_REQUEST_LENGTH}`,
+      withFields`the address of a member is too long: length=${length} max=${MAX_REQUEST_LENGTH}`,
     );
   }
 }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A running service can't load a snapshot. So a member replaces its state by restarting module and services. */
-import { AeronError, AgentTerminationError, isAeronError } from '@aeron/core/internal';
+import { AeronError, AgentTerminationError, isAeronError, type MessageText, withFields } from '@aeron/core/internal';
 
 /** Returns the error that the agent of the module or of a service throws to restart. See `startRestartable`. */
-export function restartRequest(reason: string): AgentTerminationError {
+export function restartRequest(reason: MessageText): AgentTerminationError {
   const cause = new AeronError('CLUSTER_RESTART', reason);
-  return new AgentTerminationError(`consensus module and services must restart: ${reason}`, { cause });
+  return new AgentTerminationError(withFields`consensus module and services must restart: ${reason}`, { cause });
 }
 
 export function isRestartRequest(error: unknown): boolean {

@@ -5,7 +5,7 @@ import type { ArchiveClientConfig, RecordingDescriptor } from '@aeron/archive';
 import { findActiveRecording, listDamage, protectRecordings, settled } from '@aeron/archive/internal';
 import { type ArchiveSession, AsyncConnect } from '@aeron/archive/low-level';
 import type { Aeron } from '@aeron/client';
-import { polling, type Task, toError, until, watchProgress } from '@aeron/core/internal';
+import { polling, type Task, toError, until, watchProgress, withFields } from '@aeron/core/internal';
 import { restartRequest } from '../protocol/restart-request.ts';
 
 const SYNC_QUERY_INTERVAL_NS = 2_000_000;
@@ -52,7 +52,7 @@ export function* makeDurable(archive: ArchiveSession, recordingId: number, posit
   const checkProgress = watchProgress(
     clock,
     SYNC_TIMEOUT_NS,
-    `the sync has stalled: recordingId=${recordingId} target=${position}`,
+    withFields`the sync has stalled: recordingId=${recordingId} target=${position}`,
   );
   for (;;) {
     const nextNs = clock.nanoTime() + SYNC_QUERY_INTERVAL_NS;

@@ -4,7 +4,16 @@
  * that are missing or damaged. Repairs, standby snapshots, backups and restores all use it. See
  * docs/internals/recovery.md#service-files.
  */
-import { AeronError, directoryOf, type Platform, polling, startFileSync, type Task } from '@aeron/core/internal';
+import {
+  AeronError,
+  directoryOf,
+  type MessageText,
+  type Platform,
+  polling,
+  startFileSync,
+  type Task,
+  withFields,
+} from '@aeron/core/internal';
 import { rangesText } from '../files/byte-ranges.ts';
 import { type FilePrefix, NO_PREFIX } from '../files/file-blocks.ts';
 import {
@@ -158,12 +167,12 @@ export class FileCopier {
   }
 }
 
-export function copiedText({ fileCount, length }: CopiedFiles): string {
-  return `fileCount=${fileCount} length=${length}`;
+export function copiedText({ fileCount, length }: CopiedFiles): MessageText {
+  return withFields`fileCount=${fileCount} length=${length}`;
 }
 
-export function incompleteText({ directory, file, missing, problems }: Target & RepairResult): string {
-  const details = `path=${filePath(directory, file.name)} ${rangesText(missing)}`;
+export function incompleteText({ directory, file, missing, problems }: Target & RepairResult): MessageText {
+  const details = withFields`path=${filePath(directory, file.name)} ${rangesText(missing)}`;
   const answers = problems.size > 0 ? `; ${problemsText(problems)}` : '';
-  return `no intact copy of a part of a service's file was found: ${details}${answers}`;
+  return withFields`no intact copy of a part of a service's file was found: ${details}${answers}`;
 }

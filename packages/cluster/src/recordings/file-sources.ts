@@ -6,7 +6,7 @@
 import { settled } from '@aeron/archive/internal';
 import { type ArchiveSession, AsyncConnect, resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError, type Files, polling, type Task, toError, until } from '@aeron/core/internal';
+import { AeronError, type Files, polling, type Task, toError, until, withFields } from '@aeron/core/internal';
 import { readerOfPath } from '../files/file-block-reader.ts';
 import { filePath, serviceFilesDirectory, serviceFilesRoot, storedName } from '../files/service-file-list.ts';
 import type { CopySource } from './replicate.ts';
@@ -119,7 +119,7 @@ export class ArchiveFileSource implements FileSource {
       if (bytes.length > range.length) {
         throw new AeronError(
           'CLUSTER',
-          `the archive has sent another length: length=${bytes.length} expected=${range.length}`,
+          withFields`the archive has sent another length: length=${bytes.length} expected=${range.length}`,
         );
       }
       return bytes;

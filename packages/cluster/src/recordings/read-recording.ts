@@ -8,7 +8,7 @@ import {
   type ControlledFragmentHandler,
   ImageControlledFragmentAssembler,
 } from '@aeron/client/low-level';
-import { AeronError, type AtomicBuffer, type Task, toError } from '@aeron/core/internal';
+import { AeronError, type AtomicBuffer, type Task, toError, withFields } from '@aeron/core/internal';
 
 const FRAGMENT_LIMIT = 4096;
 
@@ -85,8 +85,8 @@ export function* readReplay({ image }: Replay, range: RecordingRange, onMessage?
       return fragmentCount;
     }
     if (image.position === position && (image.isClosed || image.isEndOfStream)) {
-      const details = `recordingId=${recordingId} position=${position} stopPosition=${stopPosition}`;
-      throw new AeronError('ARCHIVE', `the replay of a recording has ended early: ${details}`);
+      const details = withFields`recordingId=${recordingId} position=${position} stopPosition=${stopPosition}`;
+      throw new AeronError('ARCHIVE', withFields`the replay of a recording has ended early: ${details}`);
     }
     yield 'READ_RECORDING';
   }

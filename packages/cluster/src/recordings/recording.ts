@@ -8,7 +8,7 @@ import type { ExclusivePublication } from '@aeron/client';
 import { NULL_COUNTER_ID, NULL_VALUE } from '@aeron/client/low-level';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { SourceLocation } from '@aeron/codecs/internal-archive';
-import { AeronError, ignoring, type Task, until } from '@aeron/core/internal';
+import { AeronError, ignoring, type Task, until, withFields } from '@aeron/core/internal';
 
 /** The stream to record. */
 export interface RecordingSource {
@@ -74,7 +74,10 @@ export class Recording {
   get failure(): Error | undefined {
     const hasStopped = this.#hasStopped || (this.#counterId !== NULL_COUNTER_ID && !this.#isActive);
     if (this.#laterError === undefined && hasStopped) {
-      return new AeronError('RECORDING_STOPPED', `the recording has stopped: recordingId=${this.#recordingId}`);
+      return new AeronError(
+        'RECORDING_STOPPED',
+        withFields`the recording has stopped: recordingId=${this.#recordingId}`,
+      );
     }
     return this.#laterError;
   }

@@ -6,7 +6,7 @@ import { replicationFields, settled } from '@aeron/archive/internal';
 import type { ArchiveRequest, ArchiveSession } from '@aeron/archive/low-level';
 import type { CredentialsSupplier } from '@aeron/client/low-level';
 import { ChannelUri, NULL_VALUE } from '@aeron/codecs/internal';
-import { AeronError, ignoring, type Task, watchProgress, within } from '@aeron/core/internal';
+import { AeronError, ignoring, type Task, watchProgress, withFields, within } from '@aeron/core/internal';
 import type { ClusterMember } from '../config/cluster-members.ts';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import type { MemberFiles } from '../files/member-files.ts';
@@ -87,7 +87,7 @@ export function* replicate(
   { stopPosition, sessionId, onProgress }: ReplicateOptions = {},
 ): Task<void> {
   const { aeron } = archive;
-  const details = `recordingId=${copy.srcRecordingId} source=${source.controlChannel}`;
+  const details = withFields`recordingId=${copy.srcRecordingId} source=${source.controlChannel}`;
   const fields = {
     srcRecordingId: copy.srcRecordingId,
     srcControlChannel: source.controlChannel,
@@ -117,7 +117,7 @@ export function* replicate(
   const checkProgress = watchProgress(
     aeron.platform.clock,
     source.progressTimeoutNs,
-    `the copy has stalled: ${details}`,
+    withFields`the copy has stalled: ${details}`,
   );
   try {
     yield* settled('COPY_RECORDING', request);
@@ -217,7 +217,7 @@ export function* sweepCopies(archive: ArchiveSession, memberFiles: MemberFiles):
 /** @returns undefined if the archive refuses, or the copy does not stop in time. */
 function deleteCopy(archive: ArchiveSession, recordingId: number): Task<true | undefined> {
   const { aeron, config } = archive;
-  const problem = `timed out waiting for the copy to stop: recordingId=${recordingId}`;
+  const problem = withFields`timed out waiting for the copy to stop: recordingId=${recordingId}`;
   function* stopAndPurge(): Task<true> {
     yield* within(aeron.platform.clock, config.settings.messageTimeoutNs, problem, stopRecording(archive, recordingId));
     yield* purgeRecording(archive, recordingId);
@@ -244,10 +244,10 @@ function* copyRecording(archive: ArchiveSession, source: CopySource, copy: Copy,
   try {
     yield* replicate(archive, source, copy, { sessionId });
     if (!copy.hasSynced) {
-      const details = `recordingId=${copy.srcRecordingId} source=${source.controlChannel} position=${copy.position}`;
-      throw new AeronError('CLUSTER', `the copy of a snapshot is incomplete: ${details}`);
+      const details = withFields`recordingId=${copy.srcRecordingId} source=${source.controlChannel} position=${copy.position}`;
+      throw new AeronError('CLUSTER', withFields`the copy of a snapshot is incomplete: ${details}`);
     }
-    const problem = `timed out waiting for the copy to stop: recordingId=${copy.dstRecordingId}`;
+    const problem = withFields`timed out waiting for the copy to stop: recordingId=${copy.dstRecordingId}`;
     const stopping = stoppedPosition(archive, copy.dstRecordingId);
     copy.position = yield* within(archive.aeron.platform.clock, source.progressTimeoutNs, problem, stopping);
     yield* makeDurable(archive, copy.dstRecordingId, copy.position);

@@ -34,7 +34,16 @@ import {
   type SnapshotMarkerFields,
 } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { AeronError, AtomicBuffer, isAeronError, type Task, until } from '@aeron/core/internal';
+import {
+  AeronError,
+  AtomicBuffer,
+  isAeronError,
+  type MessageText,
+  plainText,
+  type Task,
+  until,
+  withFields,
+} from '@aeron/core/internal';
 import { type FileLists, type ListedFile, parseFileList } from '../files/service-file-list.ts';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../protocol/message-writer.ts';
 import { snapshotLength } from './archive-calls.ts';
@@ -170,7 +179,10 @@ export class SnapshotWriter {
   *write(message: MessageBytes | MessageParts): Task<void> {
     for (let result = this.publication.offer(message); result < 0; result = this.publication.offer(message)) {
       if (!isRetryable(result)) {
-        throw new AeronError('SNAPSHOT_FAILED', `the snapshot can't be written: result=${errorString(result)}`);
+        throw new AeronError(
+          'SNAPSHOT_FAILED',
+          withFields`the snapshot can't be written: result=${errorString(result)}`,
+        );
       }
       this.recording.check();
       yield 'WRITE_SNAPSHOT';
@@ -213,7 +225,8 @@ export function* openSnapshot(
   const { owner, recordingId, replayChannel, replayStreamId } = place;
   const stopPosition = yield* snapshotLength(archive, recordingId);
   const range = { recordingId, replayChannel, replayStreamId, startPosition: 0, stopPosition };
-  const unusable = (problem: string) => new AeronError('SNAPSHOT_UNUSABLE', `${problem}: recordingId=${recordingId}`);
+  const unusable = (problem: string) =>
+    new AeronError('SNAPSHOT_UNUSABLE', withFields`${problem}: recordingId=${recordingId}`);
   if (stopPosition === 0) {
     throw unusable('the snapshot is incomplete');
   }
@@ -328,7 +341,7 @@ export function* verifySnapshot(
 ): Task<(SnapshotLabel & Pick<OpenSnapshot, 'files'>) | string> {
   const damage = yield* verifyRecording(archive, place.recordingId);
   if (damage !== undefined) {
-    return damageText('a snapshot', damage);
+    return plainText(damageText('a snapshot', damage));
   }
   const problem = 'a recording is not the snapshot that recording.log names';
   let snapshot: OpenSnapshot | undefined;
@@ -357,6 +370,6 @@ export function ownerAt(index: number): SnapshotPlace['owner'] {
   return index === 0 ? 'module' : 'service';
 }
 
-export function damageText(subject: 'a snapshot' | 'the log', damage: RecordingDamage): string {
-  return `${subject} is damaged: recordingId=${damage.recordingId} position=${damage.intactPosition}: ${damage.reason}`;
+export function damageText(subject: 'a snapshot' | 'the log', damage: RecordingDamage): MessageText {
+  return withFields`${subject} is damaged: recordingId=${damage.recordingId} position=${damage.intactPosition}: ${damage.reason}`;
 }

@@ -25,6 +25,7 @@ import {
   startWithMarkFile,
   type Task,
   toError,
+  withFields,
   workCountOf,
 } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
@@ -253,7 +254,7 @@ async function assemble(
   markFile.signalReady(CLUSTER_PROTOCOL_VERSION, platform.clock.epochMs());
   const logStop = plan.logger.logStart(
     `service ${serviceId}`,
-    `appVersion=${formatVersion(config.appVersion)} directory=${config.clusterDirectoryName}`,
+    withFields`appVersion=${formatVersion(config.appVersion)} directory=${config.clusterDirectoryName}`,
   );
   return {
     failures,

@@ -12,7 +12,14 @@ import {
 import type { PendingResource } from '@aeron/client/internal';
 import { keyRoleOf, type PayloadSource } from '@aeron/codecs/internal';
 import { SessionMessageHeaderFlyweight } from '@aeron/codecs/internal-cluster';
-import { AeronError, AtomicBuffer, type ErrorHandler, toError } from '@aeron/core/internal';
+import {
+  AeronError,
+  AtomicBuffer,
+  type ErrorHandler,
+  type MessageText,
+  toError,
+  withFields,
+} from '@aeron/core/internal';
 import type { AnswerHold } from '../divergence/answer-hold.ts';
 import { withSecurity } from '../protocol/client-security.ts';
 import { addConcurrentPublication, EGRESS_ADDS_AT_ONCE } from '../protocol/concurrent-publication.ts';
@@ -363,7 +370,7 @@ export class SessionEgress {
     const advice = 'If the client does read, raise rcv-wnd and so-rcvbuf in its egress channel';
     slowest.#giveUp(
       'a client does not read as fast as the service sends',
-      `waiting=${slowest.#waitingLength} bytes. ${advice}`,
+      withFields`waiting=${slowest.#waitingLength} bytes. ${advice}`,
     );
   }
 
@@ -405,7 +412,7 @@ export class SessionEgress {
       } else if (sent > 0 || closing.deadlineNs === undefined) {
         closing.deadlineNs = nowNs + CLOSE_TIMEOUT_NS;
       } else if (nowNs >= closing.deadlineNs) {
-        this.#giveUp('a client does not read its last messages', `waiting=${this.#waitingLength} bytes`);
+        this.#giveUp('a client does not read its last messages', withFields`waiting=${this.#waitingLength} bytes`);
       }
     }
     return sent;
@@ -472,7 +479,7 @@ export class SessionEgress {
     } catch (error) {
       this.#giveUp(
         "a client can't be reached",
-        `responseChannel=${this.#info.responseChannel} ${toError(error).message}`,
+        withFields`responseChannel=${this.#info.responseChannel} ${toError(error).message}`,
       );
       return undefined;
     }
@@ -499,18 +506,21 @@ export class SessionEgress {
 
   #isDone(result: number): boolean {
     if (result < 0 && !isRetryable(result)) {
-      this.#giveUp('the stream to a client has ended', `result=${errorString(result)}`);
+      this.#giveUp('the stream to a client has ended', withFields`result=${errorString(result)}`);
       return true;
     }
     return result > 0;
   }
 
-  #giveUp(problem: string, details: string): void {
+  #giveUp(problem: string, details: MessageText): void {
     const { clusterSessionId } = this.#info;
     this.#postClose();
     this.disconnect();
     this.#dependencies.onError(
-      new AeronError('CLUSTER', `${problem}, its session is closed: clusterSessionId=${clusterSessionId} ${details}`),
+      new AeronError(
+        'CLUSTER',
+        withFields`${problem}, its session is closed: clusterSessionId=${clusterSessionId} ${details}`,
+      ),
     );
   }
 }

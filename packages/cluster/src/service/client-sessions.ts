@@ -2,7 +2,7 @@
 /** The open sessions, according to the log. */
 
 import { CloseSessionFlyweight } from '@aeron/codecs/internal-cluster';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, withFields } from '@aeron/core/internal';
 import { NULL_VALUE } from '../consensus/messages.ts';
 import { SessionBatch } from '../protocol/session-batch.ts';
 import { gatewayIdOf } from '../state/session-owner.ts';
@@ -110,7 +110,7 @@ export class ClientSessions {
   add(info: ClientSessionInfo): ClientSession {
     const { clusterSessionId } = info;
     if (this.#entries.has(clusterSessionId)) {
-      throw new AeronError('CLUSTER', `the log opens a session twice: clusterSessionId=${clusterSessionId}`);
+      throw new AeronError('CLUSTER', withFields`the log opens a session twice: clusterSessionId=${clusterSessionId}`);
     }
     const gateway = this.#entries.get(gatewayIdOf(info) ?? NULL_VALUE);
     const egress = new SessionEgress(this.#egressDependencies, info, gateway?.egress);

@@ -16,6 +16,7 @@ import {
   splitOptions,
   standardLogger,
   type ThreadUse,
+  withFields,
 } from '@aeron/core/internal';
 import { type AppVersionValidator, withAppVersionValidator } from '../config/versions.ts';
 import type { ServiceContext } from './cluster.ts';
@@ -108,7 +109,7 @@ export async function planContainer(options: ContainerOptions): Promise<Containe
 function checked(service: ClusteredService): ClusteredService {
   if (typeof service?.onSessionMessage !== 'function') {
     throw new ConfigurationError(
-      `a service must be an object with the function onSessionMessage: type=${typeof service}`,
+      withFields`a service must be an object with the function onSessionMessage: type=${typeof service}`,
     );
   }
   return service;
@@ -125,7 +126,7 @@ async function withDelegatingHandler(
   const handler = await createConfigured<unknown>(property, errorHandlerModule, 'createErrorHandler');
   if (typeof handler !== 'function') {
     throw new ConfigurationError(
-      `createErrorHandler must return a function: returned=${typeof handler} ${property}=${errorHandlerModule}`,
+      withFields`createErrorHandler must return a function: returned=${typeof handler} ${property}=${errorHandlerModule}`,
     );
   }
   return (error) => handler(error, next);

@@ -25,6 +25,7 @@ import {
   settingsTable,
   size,
   text,
+  withFields,
 } from '@aeron/core/internal';
 import { channelSettings } from '../config/channel-settings.ts';
 import { directorySettings } from '../config/directory-settings.ts';
@@ -193,7 +194,7 @@ export function resolveContainerConfig(
   const invalid = settings.skipPositions.find((position) => !/^[1-9]\d{0,14}$/.test(position));
   if (invalid !== undefined) {
     throw new ConfigurationError(
-      `expected the log position of an entry: aeron.cluster.service.skip.positions=${invalid}`,
+      withFields`expected the log position of an entry: aeron.cluster.service.skip.positions=${invalid}`,
     );
   }
   const clusterDirectoryName = files.canonical(settings.clusterDirectoryName);

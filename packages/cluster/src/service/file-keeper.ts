@@ -14,6 +14,7 @@ import {
   type Task,
   toError,
   until,
+  withFields,
   withOpenFile,
 } from '@aeron/core/internal';
 import {
@@ -245,8 +246,8 @@ export class FileKeeper {
       this.fileRepair.onLostWrites(file.name, error.message);
     }
     if (this.#retryAtNs === undefined) {
-      const text = `a file of a service can't be written; the member tries again: path=${filePath(store.directory, file.name)}`;
-      onError(new AeronError('FILE_ACCESS', `${text}: ${error.message}`, { cause: error }));
+      const text = withFields`a file of a service can't be written; the member tries again: path=${filePath(store.directory, file.name)}`;
+      onError(new AeronError('FILE_ACCESS', withFields`${text}: ${error.message}`, { cause: error }));
       readiness.report(SUBJECT, 'FILE_ACCESS', "its disk takes no writes to the service's files");
     } else if (nowNs < this.#retryAtNs) {
       return false;

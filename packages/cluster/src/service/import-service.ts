@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Imports the module of a service. TypeScript is compiled in the same way on every version of Node. See ADR 20. */
-import { ConfigurationError, type FoundFile, fail, findOwnFileAbove, isBunOrDeno } from '@aeron/core/internal';
+import {
+  ConfigurationError,
+  type FoundFile,
+  fail,
+  findOwnFileAbove,
+  isBunOrDeno,
+  withFields,
+} from '@aeron/core/internal';
 
 const TYPESCRIPT_FILE = /^file:.*\.[cm]?ts$/;
 const LOADER = '@oxc-node/core';
@@ -16,9 +23,9 @@ export async function importService(specifier: string): Promise<Readonly<Record<
     const tsconfig = findOwnFileAbove(specifier, 'tsconfig.json') ?? emptyTsconfig();
     loader ??= { tsconfig, registered: registerLoader(tsconfig.path) };
     if (!areInterchangeable(loader.tsconfig, tsconfig)) {
-      const details = `first=${loader.tsconfig.path} second=${tsconfig.path}`;
+      const details = withFields`first=${loader.tsconfig.path} second=${tsconfig.path}`;
       const advice = 'Put both modules below one tsconfig.json, or compile one of them to JavaScript';
-      throw new ConfigurationError(`one thread can use only one tsconfig: ${details}. ${advice}`);
+      throw new ConfigurationError(withFields`one thread can use only one tsconfig: ${details}. ${advice}`);
     }
     await loader.registered;
   }

@@ -26,7 +26,9 @@ import {
   type Clock,
   type ErrorHandler,
   isAeronError,
+  joinMessages,
   toError,
+  withFields,
 } from '@aeron/core/internal';
 import { type AppVersionRule, acceptsAppVersion, hasOtherRules } from '../config/versions.ts';
 import { BoundedBuffers } from '../protocol/bounded-buffers.ts';
@@ -160,8 +162,10 @@ export class LogEntries {
     this.#advance(header, event);
     const session = sessions.remove(clusterSessionId);
     if (session === undefined) {
-      const details = `clusterSessionId=${clusterSessionId} reason=${reason} logPosition=${header.position}`;
-      onError(new AeronError('SERVICE_UNKNOWN_SESSION', `the log closes a session that is not open: ${details}`));
+      const details = withFields`clusterSessionId=${clusterSessionId} reason=${reason} logPosition=${header.position}`;
+      onError(
+        new AeronError('SERVICE_UNKNOWN_SESSION', withFields`the log closes a session that is not open: ${details}`),
+      );
       return;
     }
     if (service.onSessionClose !== undefined) {
@@ -183,10 +187,10 @@ export class LogEntries {
     const { service, callbacks, state, config } = this.#dependencies;
     const { leadershipTermId, timestamp, appVersion } = event;
     if (!acceptsAppVersion(config, appVersion)) {
-      const versions = `appVersion=${formatVersion(config.appVersion)} leader=${formatVersion(appVersion)}`;
+      const versions = withFields`appVersion=${formatVersion(config.appVersion)} leader=${formatVersion(appVersion)}`;
       throw new AeronError(
         'CLUSTER_APP_VERSION',
-        `the leader runs an incompatible version of the service: ${versions}`,
+        withFields`the leader runs an incompatible version of the service: ${versions}`,
       );
     }
     this.#advance(header, event);
@@ -341,16 +345,18 @@ class VersionWatch {
     if (this.logVersion === appVersion || this.logVersion === this.#reportedVersion) {
       return;
     }
-    const details = `appVersion=${formatVersion(appVersion)} logVersion=${formatVersion(this.logVersion)} logPosition=${logPosition}`;
+    const details = withFields`appVersion=${formatVersion(appVersion)} logVersion=${formatVersion(this.logVersion)} logPosition=${logPosition}`;
     if (hasOtherRules(this.#rule, this.logVersion)) {
       throw new AgentTerminationError(
-        `the service refuses entries of another minor version, because confirmed results could change: ${details}. ` +
+        joinMessages([
+          withFields`the service refuses entries of another minor version, because confirmed results could change: ${details}.`,
           `To upgrade, ${UPGRADE_ADVICE}. If the other members are upgraded and run, empty the directories of this one`,
+        ]),
       );
     }
     this.#reportedVersion = this.logVersion;
     this.#isNewlyReported = true;
-    const text = `the service applies entries of another version: ${details}. If its rules have changed, confirmed results change. Then ${UPGRADE_ADVICE}`;
+    const text = withFields`the service applies entries of another version: ${details}. If its rules have changed, confirmed results change. Then ${UPGRADE_ADVICE}`;
     this.#onError(new AeronError('SERVICE_OTHER_VERSION', text));
   }
 }

@@ -4,7 +4,7 @@
  * of its own, because only the leader's `cluster.offer` reaches the log.
  */
 import { AeronError, ConfigurationError } from '@aeron/core';
-import { resolveSettings } from '@aeron/core/internal';
+import { joinMessages, resolveSettings, withFields } from '@aeron/core/internal';
 import type { ClusterClientOptions } from '../client/cluster-client-options.ts';
 import { formatIngressEndpoints, memberWith, parseClusterMembers } from '../config/cluster-members.ts';
 import { consensusModuleSettings } from '../config/consensus-module-config.ts';
@@ -47,8 +47,10 @@ export function membershipOf({ aeron, context, greetedMembers: greeted }: Cluste
   const self = greeted ? memberWith({ id: memberId, ...greeted }) : members.find(({ id }) => id === memberId);
   if (self === undefined) {
     throw new ConfigurationError(
-      'the container of this service needs the properties aeron.cluster.members and aeron.cluster.member.id: ' +
-        `members=${clusterMembers} memberId=${memberId}`,
+      joinMessages([
+        'the container of this service needs the properties aeron.cluster.members and aeron.cluster.member.id:',
+        withFields`members=${clusterMembers} memberId=${memberId}`,
+      ]),
     );
   }
   const hasOwnEndpoint = /^aeron:ipc|[?|]endpoint=/.test(ingressChannel);

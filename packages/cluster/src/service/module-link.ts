@@ -16,7 +16,7 @@ import {
   ServicePositionFlyweight,
 } from '@aeron/codecs/internal-cluster';
 import type { SbeFlyweight } from '@aeron/codecs/sbe';
-import { AeronError, AtomicBuffer } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, withFields } from '@aeron/core/internal';
 import { AnswerHold } from '../divergence/answer-hold.ts';
 import type { ServiceDigest } from '../divergence/service-digest.ts';
 import { copyOf } from '../protocol/copy-of.ts';
@@ -71,7 +71,7 @@ export class ModuleLink {
     if (length > maxMessageLength) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        `message is too long: length=${length} maxMessageLength=${maxMessageLength}`,
+        withFields`message is too long: length=${length} maxMessageLength=${maxMessageLength}`,
       );
     }
     if (!(this.isFlushed && this.#isTaken(offerWithHeader(this.#header, this.#publication, bytes, offset, length)))) {
@@ -154,7 +154,7 @@ export class ModuleLink {
 
   #isTaken(result: number): boolean {
     if (result < 0 && !isRetryable(result)) {
-      throw new AeronError('CLUSTER', `can't send to the consensus module: result=${errorString(result)}`);
+      throw new AeronError('CLUSTER', withFields`can't send to the consensus module: result=${errorString(result)}`);
     }
     return result > 0;
   }

@@ -13,9 +13,11 @@ import {
   type ComponentLogger,
   type ErrorHandler,
   type Platform,
+  plainText,
   polling,
   type Task,
   toError,
+  withFields,
 } from '@aeron/core/internal';
 import { parseClusterMembers } from '../config/cluster-members.ts';
 import { REMEDIES } from '../consensus/refusals.ts';
@@ -384,11 +386,13 @@ export class OnlineFileRepair implements DamageListener {
     if (end > unverified.unwritableEnd && link.hasExtendedProtocol && this.#mark(name, 'unverified')) {
       unverified.askedEnd = end;
       link.post(new RewriteRequestFlyweight(), { serviceId: config.serviceId, end, name });
-    } else if (unverified.reportedLoss !== rangesText(unverified.tried)) {
-      unverified.reportedLoss = rangesText(unverified.tried);
-      const details = `path=${filePath(store.directory, name)} ${unverified.reportedLoss}; ${unverified.answers}`;
+    } else if (unverified.reportedLoss !== plainText(rangesText(unverified.tried))) {
+      unverified.reportedLoss = plainText(rangesText(unverified.tried));
+      const details = withFields`path=${filePath(store.directory, name)} ${rangesText(unverified.tried)}; ${unverified.answers}`;
       const advice = `The member serves all else, and tries again. ${fileRemedy(config.clusterDirectoryName)}`;
-      onError(new AeronError('FILE_ACCESS', `a part of a service's file stays damaged: ${details}. ${advice}`));
+      onError(
+        new AeronError('FILE_ACCESS', withFields`a part of a service's file stays damaged: ${details}. ${advice}`),
+      );
     }
   }
 
@@ -399,7 +403,7 @@ export class OnlineFileRepair implements DamageListener {
     if (repaired.length > 0) {
       logger.log(
         'REPAIR_PROGRESS',
-        `a file of a service is repaired: path=${filePath(store.directory, file.name)} ${rangesText(repaired)}`,
+        withFields`a file of a service is repaired: path=${filePath(store.directory, file.name)} ${rangesText(repaired)}`,
       );
     }
     try {

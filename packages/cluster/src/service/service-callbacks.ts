@@ -10,6 +10,7 @@ import {
   checkArgument,
   isAeronError,
   synchronous,
+  withFields,
 } from '@aeron/core/internal';
 import type { LogState } from '../state/service-log-state.ts';
 import { sessionOwner } from '../state/session-owner.ts';
@@ -167,7 +168,7 @@ export class ServiceCallbacks {
     if (this.#rest !== undefined) {
       throw new AeronError(
         'CLUSTER_CALL_NOT_ALLOWED',
-        `continueEntry was called twice for one entry: logPosition=${this.#dependencies.state.logPosition}`,
+        withFields`continueEntry was called twice for one entry: logPosition=${this.#dependencies.state.logPosition}`,
       );
     }
     this.#rest = { name: this.#current as CallbackName, steps };

@@ -6,7 +6,15 @@
 
 import type { Counter } from '@aeron/client';
 import { AgentTerminationError, type AtomicBuffer } from '@aeron/core';
-import { AeronError, CallerRecords, type Clock, errorText, NS_PER_MS } from '@aeron/core/internal';
+import {
+  AeronError,
+  CallerRecords,
+  type Clock,
+  errorText,
+  joinMessages,
+  NS_PER_MS,
+  withFields,
+} from '@aeron/core/internal';
 
 const LONGEST_TEXT = 1000;
 
@@ -52,7 +60,7 @@ export class ServiceFailures {
       const isRepeated = logPosition > 0 && logPosition <= past.appliedPosition;
       const isReplay = isRepeated || (timeMs > 0 && timeMs < this.#startMs);
       // Our fields come first, because the error may quote a client, and the first pair of a name counts.
-      const text = `at logPosition=${logPosition} (isReplay=${isReplay}), ${this.describe(place, cause)}`;
+      const text = withFields`at logPosition=${logPosition} (isReplay=${isReplay}), ${this.describe(place, cause)}`;
       onError(
         new AeronError('CLUSTER_SERVICE', text, { cause: plainError(cause), category: isRepeated ? 'WARN' : 'ERROR' }),
         caller,
@@ -142,8 +150,10 @@ export class EntryProgress {
     if (logPosition > this.#skippedPosition) {
       if (logPosition <= this.#appliedPosition) {
         throw new AgentTerminationError(
-          `an entry can't be skipped, because this member has applied it, and clients may have its answer: logPosition=${logPosition}. ` +
+          joinMessages([
+            withFields`an entry can't be skipped, because this member has applied it, and clients may have its answer: logPosition=${logPosition}.`,
             'Remove it from aeron.cluster.service.skip.positions on all members',
+          ]),
         );
       }
       this.#skippedPosition = logPosition;

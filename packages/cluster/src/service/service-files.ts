@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The files that are a part of a service's replicated state. See docs/internals/recovery.md#service-files. */
-import { AeronError, checkArgument, Expect, showValue } from '@aeron/core/internal';
+import { AeronError, checkArgument, Expect, showValue, withFields } from '@aeron/core/internal';
 import { type ByteRange, partsOutside, rangeAt } from '../files/byte-ranges.ts';
 import { DISK_STEP, FileBlockReader } from '../files/file-block-reader.ts';
 import { FILE_BLOCK_HEADER_BYTES, type FileBlock, FileWindow, MAX_FILE_BLOCK_LENGTH } from '../files/file-blocks.ts';
@@ -81,8 +81,8 @@ export class ServiceFiles {
       length += bytes.length;
     }
     if (length > MAX_FILE_BLOCK_LENGTH) {
-      const details = `name=${name} length=${length} max=${MAX_FILE_BLOCK_LENGTH}`;
-      throw new AeronError('INVALID_ARGUMENT', `the block is too long: ${details}`);
+      const details = withFields`name=${name} length=${length} max=${MAX_FILE_BLOCK_LENGTH}`;
+      throw new AeronError('INVALID_ARGUMENT', withFields`the block is too long: ${details}`);
     }
     return store.append(name, parts, length);
   }
@@ -121,7 +121,7 @@ export class ServiceFiles {
     if (rangeAt(file.givenUp, position) !== undefined) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        `the block is lost, because the service has given it up: name=${name} position=${position}`,
+        withFields`the block is lost, because the service has given it up: name=${name} position=${position}`,
       );
     }
     const { end } =
@@ -130,7 +130,10 @@ export class ServiceFiles {
       return damage.onNeeded(name, position);
     }
     if (end === undefined && this.#isWithinBlock(file, position)) {
-      throw new AeronError('INVALID_ARGUMENT', `no block begins at this position: name=${name} position=${position}`);
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        withFields`no block begins at this position: name=${name} position=${position}`,
+      );
     }
     const blocks =
       end === undefined ? [] : this.#window(name, position, end).split(position, end, checksumAt(file, end));
@@ -222,11 +225,14 @@ export class ServiceFiles {
     checkArgument('to', to, Expect.natural);
     const file = this.#dependencies.store.fileOf(name);
     if (file === undefined) {
-      throw new AeronError('INVALID_ARGUMENT', `the service has no such file: name=${String(name).slice(0, 200)}`);
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        withFields`the service has no such file: name=${String(name).slice(0, 200)}`,
+      );
     }
     if (!(from <= to && to <= file.length)) {
-      const details = `name=${name} from=${from} to=${to} fileLength=${file.length}`;
-      throw new AeronError('INVALID_ARGUMENT', `the range is not within the file: ${details}`);
+      const details = withFields`name=${name} from=${from} to=${to} fileLength=${file.length}`;
+      throw new AeronError('INVALID_ARGUMENT', withFields`the range is not within the file: ${details}`);
     }
     return file;
   }
@@ -250,6 +256,6 @@ function checkName(name: string): void {
   checkArgument('name', name, Expect.text);
   if (!isFileName(name)) {
     const rule = 'the name of a file must have 1 to 100 characters, which are ASCII letters, digits, "_", "." or "-"';
-    throw new AeronError('INVALID_ARGUMENT', `${rule}: name=${showValue(name)}`);
+    throw new AeronError('INVALID_ARGUMENT', withFields`${rule}: name=${showValue(name)}`);
   }
 }

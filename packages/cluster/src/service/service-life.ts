@@ -31,6 +31,7 @@ import {
   type Task,
   toError,
   until,
+  withFields,
 } from '@aeron/core/internal';
 import { newestReadableVersion } from '../config/versions.ts';
 import { restartOnDamage, withArchive } from '../recordings/archive-calls.ts';
@@ -203,8 +204,8 @@ export class ServiceLife {
       const deadlineNs = clock.nanoTime() + IMAGE_TIMEOUT_NS;
       const image = yield* until('AWAIT_LOG_IMAGE', () => {
         if (clock.nanoTime() >= deadlineNs) {
-          const details = `logSessionId=${request.logSessionId} timeoutNs=${IMAGE_TIMEOUT_NS}`;
-          throw new AeronError('TIMEOUT', `timed out waiting for the log image: ${details}`);
+          const details = withFields`logSessionId=${request.logSessionId} timeoutNs=${IMAGE_TIMEOUT_NS}`;
+          throw new AeronError('TIMEOUT', withFields`timed out waiting for the log image: ${details}`);
         }
         const found = pending.poll(clock.nanoTime())?.imageBySessionId(request.logSessionId);
         return found ?? (isOld() ? 'OLD' : undefined);
@@ -221,8 +222,10 @@ export class ServiceLife {
       if (isAeronError(error, 'TERMINATED')) {
         throw error;
       }
-      const details = `logChannel=${channel} logStreamId=${request.logStreamId} logSessionId=${request.logSessionId}`;
-      onError(new AeronError('CLUSTER', `can't join the log, trying again: ${toError(error).message}: ${details}`));
+      const details = withFields`logChannel=${channel} logStreamId=${request.logStreamId} logSessionId=${request.logSessionId}`;
+      onError(
+        new AeronError('CLUSTER', withFields`can't join the log, trying again: ${toError(error).message}: ${details}`),
+      );
       const retryAtNs = clock.nanoTime() + RETRY_DELAY_NS;
       yield* until('PAUSE', () => isOld() || clock.nanoTime() >= retryAtNs || undefined);
       return undefined;
@@ -236,14 +239,14 @@ export class ServiceLife {
   /** Applies all entries before the start of this log. */
   *#reach({ logPosition }: JoinRequest, { joinPosition }: Image): Task<void> {
     const { state, aeron, archiveConfig } = this.#dependencies;
-    const details = `logPosition=${logPosition} joinPosition=${joinPosition} servicePosition=${state.logPosition}`;
+    const details = withFields`logPosition=${logPosition} joinPosition=${joinPosition} servicePosition=${state.logPosition}`;
     if (joinPosition > logPosition) {
       // The log has moved past the requested position, because the module's subscription no longer holds it there. A
       // new election has closed that subscription, and another join request will follow.
-      throw new AeronError('CLUSTER', `the consensus module has left this log: ${details}`);
+      throw new AeronError('CLUSTER', withFields`the consensus module has left this log: ${details}`);
     }
     if (joinPosition < logPosition || joinPosition < state.logPosition) {
-      throw new AgentTerminationError(`the log does not continue at the position of the service: ${details}`);
+      throw new AgentTerminationError(withFields`the log does not continue at the position of the service: ${details}`);
     }
     if (state.logPosition < joinPosition) {
       yield* withArchive(aeron, archiveConfig, (archive) => this.#catchUp(archive, joinPosition));
@@ -252,9 +255,11 @@ export class ServiceLife {
 
   *#catchUp(archive: ArchiveSession, toPosition: number): Task<void> {
     const { state, config } = this.#dependencies;
-    const details = `servicePosition=${state.logPosition} logPosition=${toPosition}`;
+    const details = withFields`servicePosition=${state.logPosition} logPosition=${toPosition}`;
     if (this.#logRecordingId === -1) {
-      throw new AgentTerminationError(`the service is behind, and the recording of the log is unknown: ${details}`);
+      throw new AgentTerminationError(
+        withFields`the service is behind, and the recording of the log is unknown: ${details}`,
+      );
     }
     const position = state.logPosition;
     const replay = yield* openReplay(archive, {
@@ -267,7 +272,7 @@ export class ServiceLife {
       while (replay.image.position < toPosition) {
         const fragments = yield* this.#readSome(replay.image, toPosition);
         if (fragments === 0 && replay.image.isClosed) {
-          throw new AeronError('CLUSTER', `the archive has stopped the replay of the log: ${details}`);
+          throw new AeronError('CLUSTER', withFields`the archive has stopped the replay of the log: ${details}`);
         }
         yield 'CATCH_UP';
       }
@@ -387,8 +392,8 @@ export class ServiceLife {
       }
       yield* until('FLUSH', () => link.isFlushed || undefined);
       const isExpected = state.logPosition === termination.logPosition;
-      const details = `logPosition=${state.logPosition} terminationPosition=${termination.logPosition}`;
-      throw new AgentTerminationError(`the cluster has ended this member: ${details}`, { isExpected });
+      const details = withFields`logPosition=${state.logPosition} terminationPosition=${termination.logPosition}`;
+      throw new AgentTerminationError(withFields`the cluster has ended this member: ${details}`, { isExpected });
     }
   }
 

@@ -17,11 +17,13 @@ import {
   AtomicBuffer,
   bytesOf,
   type Clock,
+  joinMessages,
   refuseSecondCopy,
   settledPromise,
   type Task,
   toError,
   until,
+  withFields,
 } from '@aeron/core/internal';
 import { type AppVersionRule, acceptsAppVersion, requireReadable } from '../config/versions.ts';
 import type { ListedFile } from '../files/service-file-list.ts';
@@ -140,7 +142,7 @@ export class ServiceSnapshots {
     try {
       recordingId = yield* this.#freezeAndRecord(onFrozen);
     } catch (cause) {
-      const text = `taking a snapshot has failed: serviceId=${config.serviceId}: ${toError(cause).message}`;
+      const text = withFields`taking a snapshot has failed: serviceId=${config.serviceId}: ${toError(cause).message}`;
       onError(new AeronError('SNAPSHOT_FAILED', text, { cause }));
     }
     tap.onSnapshotEnd(logPosition, recordingId !== FAILED);
@@ -277,8 +279,11 @@ function declaredLengths(snapshot: BackgroundSnapshot): MessageLengths | undefin
     return undefined;
   }
   if (!Number.isSafeInteger(maxMessageLength) || maxMessageLength < 0) {
-    const details = `maxMessageLength=${maxMessageLength}`;
-    throw new AeronError('INVALID_ARGUMENT', `the longest message of a snapshot must be a number of bytes: ${details}`);
+    const details = withFields`maxMessageLength=${maxMessageLength}`;
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      withFields`the longest message of a snapshot must be a number of bytes: ${details}`,
+    );
   }
   return { longestLength: maxMessageLength, totalLength: Number.POSITIVE_INFINITY };
 }
@@ -299,8 +304,10 @@ function sequenceOf(contents: SnapshotContents | undefined): SnapshotSequence {
   refuseSecondCopy(contents, AtomicBuffer);
   throw new AeronError(
     'INVALID_ARGUMENT',
-    'onTakeSnapshot must return a string or bytes, or an array, generator or async generator of those: ' +
-      `returned=${Object.prototype.toString.call(contents)}`,
+    joinMessages([
+      'onTakeSnapshot must return a string or bytes, or an array, generator or async generator of those:',
+      withFields`returned=${Object.prototype.toString.call(contents)}`,
+    ]),
   );
 }
 
@@ -435,7 +442,7 @@ export function* loadSnapshot(
       [Symbol.asyncIterator]: () => {
         if (read.hasEnded) {
           // A second loop would find no message, and the service would take that for an empty state.
-          const text = `a snapshot is a stream, and can be read only once: recordingId=${recordingId}`;
+          const text = withFields`a snapshot is a stream, and can be read only once: recordingId=${recordingId}`;
           throw new AeronError('CLUSTER_CALL_NOT_ALLOWED', text);
         }
         return messages;
@@ -443,11 +450,11 @@ export function* loadSnapshot(
     },
     checkRead: () => {
       if (read.position < stopPosition) {
-        const details = `recordingId=${recordingId} unreadLength=${stopPosition - read.position}`;
+        const details = withFields`recordingId=${recordingId} unreadLength=${stopPosition - read.position}`;
         const advice = 'use "for await (const message of snapshot ?? [])" in an async onStart(cluster, snapshot)';
         throw new AeronError(
           'CLUSTER',
-          `onStart has not read the whole snapshot, so state would be lost: ${details}; ${advice}`,
+          withFields`onStart has not read the whole snapshot, so state would be lost: ${details}; ${advice}`,
         );
       }
     },
@@ -457,10 +464,10 @@ export function* loadSnapshot(
 
 function checkVersion(rule: AppVersionRule, { appVersion }: SnapshotLabel, newestReadable: number): void {
   if (!acceptsAppVersion(rule, appVersion)) {
-    const versions = `appVersion=${formatVersion(rule.appVersion)} snapshot=${formatVersion(appVersion)}`;
+    const versions = withFields`appVersion=${formatVersion(rule.appVersion)} snapshot=${formatVersion(appVersion)}`;
     throw new AeronError(
       'CLUSTER_APP_VERSION',
-      `the snapshot is of an incompatible version of the service: ${versions}`,
+      withFields`the snapshot is of an incompatible version of the service: ${versions}`,
     );
   }
   requireReadable(appVersion, rule.appVersion, newestReadable);
@@ -480,8 +487,8 @@ async function* messagesOf(
     yield message;
   }
   if (replay.image.position < stopPosition) {
-    const details = `recordingId=${recordingId} position=${replay.image.position} stopPosition=${stopPosition}`;
-    throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot ends early: ${details}`);
+    const details = withFields`recordingId=${recordingId} position=${replay.image.position} stopPosition=${stopPosition}`;
+    throw new AeronError('SNAPSHOT_UNUSABLE', withFields`the snapshot ends early: ${details}`);
   }
   read.position = stopPosition;
   read.hasEnded = true;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Passes the inputs and outputs of a service to the divergence check, and to the observer of a simulation. */
 import type { MessageBytes, MessageParts } from '@aeron/client';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, withFields } from '@aeron/core/internal';
 import { viewOf } from '../protocol/copy-of.ts';
 import type { LogState } from '../state/service-log-state.ts';
 import type { DigestBuilder } from './digest-builder.ts';
@@ -60,8 +60,8 @@ export class ServiceTap {
       throw this.termination;
     }
     if (offset >>> 0 !== offset || length >>> 0 !== length || offset + length > bytes.length) {
-      const details = `offset=${offset} length=${length} capacity=${bytes.length}`;
-      throw new AeronError('INVALID_ARGUMENT', `the range is not within the message: ${details}`);
+      const details = withFields`offset=${offset} length=${length} capacity=${bytes.length}`;
+      throw new AeronError('INVALID_ARGUMENT', withFields`the range is not within the message: ${details}`);
     }
     if (this.#isInEntry) {
       this.digests?.onOutput(kind, id, bytes, offset, length);

@@ -8,7 +8,7 @@
  *
  * @source aeron-cluster/PendingServiceMessageTracker
  */
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, joinMessages, withFields } from '@aeron/core/internal';
 
 export interface PendingServiceMessage {
   /**
@@ -157,8 +157,10 @@ export class PendingServiceMessages {
     if (wrongIndex !== -1) {
       throw new AeronError(
         'SNAPSHOT_UNUSABLE',
-        `messages of a service are missing in the snapshot: serviceId=${this.serviceId} ` +
-          `expected=${logServiceSessionId + BigInt(wrongIndex + 1)} found=${ids[wrongIndex]}. Start from the snapshot of another member.`,
+        joinMessages([
+          withFields`messages of a service are missing in the snapshot: serviceId=${this.serviceId}`,
+          withFields`expected=${logServiceSessionId + BigInt(wrongIndex + 1)} found=${ids[wrongIndex]}. Start from the snapshot of another member.`,
+        ]),
         { category: 'FATAL' },
       );
     }

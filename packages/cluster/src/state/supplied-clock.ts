@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Cluster time from a clock that the application supplies. */
-import { AeronError, ConfigurationError, type ErrorHandler, synchronous, toError } from '@aeron/core/internal';
+import {
+  AeronError,
+  ConfigurationError,
+  type ErrorHandler,
+  synchronous,
+  toError,
+  withFields,
+} from '@aeron/core/internal';
 import { type ClusterTime, UNITS_PER_MS } from './cluster-clock.ts';
 
 /**
@@ -27,7 +34,9 @@ export function checkClusterClock(clock: ClusterClock): void {
     throw new ConfigurationError(`the supplied cluster clock can't be read: ${toError(cause).message}`, { cause });
   }
   if (clock.timeUnit !== undefined && !Object.hasOwn(UNITS_PER_MS, clock.timeUnit)) {
-    throw new ConfigurationError(`a cluster clock counts in MILLIS, MICROS or NANOS: timeUnit=${clock.timeUnit}`);
+    throw new ConfigurationError(
+      withFields`a cluster clock counts in MILLIS, MICROS or NANOS: timeUnit=${clock.timeUnit}`,
+    );
   }
 }
 

@@ -4,7 +4,14 @@ import type { Aeron, Counter } from '@aeron/client';
 import { addDescribedCounter, addLimitCounters, type LimitCounters, pollUntil } from '@aeron/client/internal';
 import { CLUSTER_COUNTERS, type ClusterCounterName, histogramLabels, LatencyHistogram } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
-import { AtomicCounter, type ComponentLogger, DutyCycleTracker, formatDurationNs } from '@aeron/core/internal';
+import {
+  AtomicCounter,
+  type ComponentLogger,
+  DutyCycleTracker,
+  formatDurationNs,
+  joinMessages,
+  withFields,
+} from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { clusterCounter, findClusterCounter, serviceCounter } from './cluster-counter-details.ts';
 import { Pauses } from './pauses.ts';
@@ -137,8 +144,10 @@ export async function awaitFreeClusterId(
   if (!isFree()) {
     throw new AeronError(
       'CLUSTER',
-      `the media driver already has a consensus module with this cluster id: clusterId=${clusterId}; ` +
+      joinMessages([
+        withFields`the media driver already has a consensus module with this cluster id: clusterId=${clusterId};`,
         'give each member its own media driver, or each cluster its own aeron.cluster.id',
+      ]),
     );
   }
 }

@@ -7,10 +7,12 @@ import type { Counter } from '@aeron/client';
 import {
   type ComponentLogger,
   elapsedNs,
+  type MessageText,
   NS_PER_MS,
   type Platform,
   type ThreadTimes,
   type ThreadWatch,
+  withFields,
 } from '@aeron/core/internal';
 
 /**
@@ -90,7 +92,7 @@ interface Stall extends Omit<PauseInfo, 'collectingNs'> {
   readonly endNs: number;
 }
 
-const NO_PAUSES = { count: 0, totalNs: 0, longestNs: 0, longestText: '' };
+const NO_PAUSES = { count: 0, totalNs: 0, longestNs: 0, longestText: '' as MessageText };
 
 export class Pauses {
   /** The time from which the next `poll` is due. */
@@ -181,7 +183,7 @@ export class Pauses {
   };
 
   /** Reports a pause in which the cluster's log had to wait, although this thread kept running. */
-  report(durationNs: number, cause: string): void {
+  report(durationNs: number, cause: MessageText): void {
     this.#count();
     this.#log(durationNs, cause);
   }
@@ -206,13 +208,13 @@ export class Pauses {
     }
   }
 
-  #log(durationNs: number, cause: string): void {
+  #log(durationNs: number, cause: MessageText): void {
     const { logger, platform, subject } = this.#dependencies;
     const nowNs = platform.clock.nanoTime();
-    const text = `${subject} has paused for ${inMs(durationNs)} ms: ${cause}`;
+    const text = withFields`${subject} has paused for ${inMs(durationNs)} ms: ${cause}`;
     if (durationNs >= (nowNs < this.#longPauseAtNs + PERIOD_NS ? REPEATED_LONG_PAUSE_NS : LONG_PAUSE_NS)) {
       this.#longPauseAtNs = nowNs;
-      logger.log('LONG_PAUSE', `${text} (durationMs=${inMs(durationNs)})`);
+      logger.log('LONG_PAUSE', withFields`${text} (durationMs=${inMs(durationNs)})`);
       return;
     }
     const { count, totalNs, ...earlier } = this.#short;
@@ -228,7 +230,7 @@ export class Pauses {
       this.#periodEndNs = platform.clock.nanoTime() + PERIOD_NS;
       logger.log(
         'PAUSES',
-        `short pauses in the last minute: count=${count} totalMs=${inMs(totalNs)}. In the longest, ${longestText}`,
+        withFields`short pauses in the last minute: count=${count} totalMs=${inMs(totalNs)}. In the longest, ${longestText}`,
       );
     }
   }

@@ -6,7 +6,7 @@
 import type { Counter } from '@aeron/client';
 import { CLUSTER_COUNTERS, NOT_READY_MARK, problemInLabel } from '@aeron/codecs/internal';
 import type { AeronErrorCode, CountersReader } from '@aeron/core';
-import { type ComponentLogger, readCounters } from '@aeron/core/internal';
+import { type ComponentLogger, type MessageText, plainText, readCounters, withFields } from '@aeron/core/internal';
 import { CLUSTER_KEY, findClusterCounter } from './cluster-counter-details.ts';
 
 /** A wait that is usual at a start or a stop becomes a warning after this long. */
@@ -40,7 +40,7 @@ export class Readiness {
    * @param isUsual whether a healthy start or stop explains it. Then it is no warning, until a later call finds that it
    * lasts.
    */
-  report(subject: string, code: AeronErrorCode, text: string, isUsual = false): void {
+  report(subject: string, code: AeronErrorCode, text: MessageText, isUsual = false): void {
     const logger = this.#logger;
     const reason = `${text} [${code}]`;
     const problem = this.#problems.get(subject) ?? {
@@ -57,9 +57,12 @@ export class Readiness {
     this.#problems.set(subject, { ...problem, reason, isWarned });
     if (!problem.ends.has(code)) {
       const logEnd = logger.beginProblem(code);
-      problem.ends.set(code, () => logEnd(`this problem is over: ${text.split('. ')[0]}`));
+      problem.ends.set(code, () => logEnd(`this problem is over: ${plainText(text).split('. ')[0]}`));
     }
-    logger.log(isWarned ? code : 'WAITING', `not ready, because ${text}${isWarned ? '' : ` (problem=${code})`}`);
+    logger.log(
+      isWarned ? code : 'WAITING',
+      withFields`not ready, because ${text}${isWarned ? '' : withFields` (problem=${code})`}`,
+    );
     this.#publish();
   }
 

@@ -22,6 +22,7 @@ import {
   type SettingsOptions,
   type SettingsTable,
   splitOptions,
+  withFields,
 } from '@aeron/core/internal';
 import type { ClusterBackupDependencies } from '../backup/backup-options.ts';
 import { readRecordingLog } from '../files/recording-log.ts';
@@ -96,7 +97,10 @@ export class ClusterTool {
   async members(): Promise<ClusterMembership> {
     const membership = await withNode(this.#call, (node) => queryMembers(this.#call, node));
     if (membership === undefined) {
-      throw new AeronError('TIMEOUT', `the consensus module did not answer: directory=${this.#call.directory}`);
+      throw new AeronError(
+        'TIMEOUT',
+        withFields`the consensus module did not answer: directory=${this.#call.directory}`,
+      );
     }
     return membership;
   }
@@ -172,7 +176,7 @@ export async function runCommand<Call extends ClusterToolCall>(
   const row = findCommand(commands, command, args);
   const call = row.takesPoints ? given : { ...given, directory: clusterDirectoryOf(given) };
   if (call.settings.isDryRun && !row.options?.includes('isDryRun')) {
-    throw new ConfigurationError(`the command has no dry run: command=${command}`);
+    throw new ConfigurationError(withFields`the command has no dry run: command=${command}`);
   }
   const { directory, platform, settings } = call;
   const archives = archivePlacesOf(platform.files, directory, settings.archiveDirectoryName);
@@ -184,9 +188,9 @@ export async function runCommand<Call extends ClusterToolCall>(
     platform.files.kind(`${directory}/points`) !== 'none' &&
     !isMirror(platform.files, directory)
   ) {
-    const problem = `the directory is a backup, and the command needs that of a member: command=${command} path=${directory}`;
+    const problem = withFields`the directory is a backup, and the command needs that of a member: command=${command} path=${directory}`;
     const advice = `To go back to an earlier state, choose one with list-points, and run: cluster-tool ${directory} restore CLUSTER_DIR ARCHIVE_DIR --point ID`;
-    throw new AeronError('INVALID_ARGUMENT', `${problem}. ${advice}`);
+    throw new AeronError('INVALID_ARGUMENT', withFields`${problem}. ${advice}`);
   }
   return await row.run(call, args);
 }

@@ -4,7 +4,7 @@
  * See docs/internals/recovery.md#incarnations.
  */
 import type { ArchivedRecording } from '@aeron/archive/internal';
-import { AeronError, EXIT_SUCCESS } from '@aeron/core/internal';
+import { AeronError, EXIT_SUCCESS, withFields } from '@aeron/core/internal';
 import { votersOf } from '../consensus/configuration.ts';
 import { type RecoveryBase, recoveryBases, snapshotServiceCount } from '../consensus/plan-recovery.ts';
 import { incarnationText, NO_INCARNATION } from '../consensus/plan-rejoin.ts';
@@ -68,8 +68,8 @@ function force(call: ClusterToolCall, record: MemberRecord, store: (incarnation:
   }
   const incarnation = incarnationOfOne(call, { ...record, configuration }, commitPosition);
   store(incarnation);
-  const details = `commitPosition=${commitPosition} incarnationId=${incarnationText(incarnationId)}`;
-  call.print(`Member ${own.id} knows that its log is committed at least up to: ${details}`);
+  const details = withFields`commitPosition=${commitPosition} incarnationId=${incarnationText(incarnationId)}`;
+  call.print(withFields`Member ${own.id} knows that its log is committed at least up to: ${details}`);
   if (record.isRejoining) {
     call.print('This member was still catching up after a repair or after it had joined, so it may be far behind.');
   }
@@ -136,7 +136,7 @@ function verifySnapshots(
     for (const recordingId of recordingIds) {
       const snapshot = recordings.get(recordingId);
       if (snapshot === undefined) {
-        throw new AeronError('SNAPSHOT_UNUSABLE', `the archive lacks a snapshot: recordingId=${recordingId}`);
+        throw new AeronError('SNAPSHOT_UNUSABLE', withFields`the archive lacks a snapshot: recordingId=${recordingId}`);
       }
       for (const _ of snapshot.frames(0, endOf(snapshot))) {
         // Reading a frame verifies it.
@@ -144,7 +144,7 @@ function verifySnapshots(
     }
     return true;
   } catch (error) {
-    print(`The snapshots at logPosition=${logPosition} are damaged: ${damageOf(error)}`);
+    print(withFields`The snapshots at logPosition=${logPosition} are damaged: ${damageOf(error)}`);
     return false;
   }
 }

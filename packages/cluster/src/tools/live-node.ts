@@ -12,7 +12,7 @@ import {
 } from '@aeron/codecs/internal';
 import { CLUSTER_SCHEMA, type MarkFileHeaderFields } from '@aeron/codecs/internal-cluster';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
-import { durationText, type GuardedCounter, isAeronError } from '@aeron/core/internal';
+import { durationText, type GuardedCounter, isAeronError, withFields } from '@aeron/core/internal';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../protocol/message-writer.ts';
 import { findClusterCounter, readClusterCounter } from '../status/cluster-counter-details.ts';
 import { hasEnded, readMark } from './mark-files.ts';
@@ -39,7 +39,7 @@ export async function withNode<Result>(
   const { header } = readMark(call);
   if (isGone(call, header)) {
     throw new DriverTimeoutError(
-      `this command needs a running node: path=${call.directory}; start it, or use the directory of another member`,
+      withFields`this command needs a running node: path=${call.directory}; start it, or use the directory of another member`,
     );
   }
   const done = new AbortController();
@@ -73,7 +73,9 @@ async function watchNode(call: ClusterToolCall, isGone: () => boolean, done: Abo
 }
 
 export function unknownOutcome({ directory }: ClusterToolCall): Error {
-  return new DriverTimeoutError(`the member has ended or hangs, so the outcome is not known: path=${directory}`);
+  return new DriverTimeoutError(
+    withFields`the member has ended or hangs, so the outcome is not known: path=${directory}`,
+  );
 }
 
 function connect(call: ClusterToolCall, header: MarkFileHeaderFields, signal: AbortSignal): Promise<Aeron> {

@@ -7,7 +7,7 @@ import {
   type MarkFileHeaderFields,
   MarkFileHeaderFlyweight,
 } from '@aeron/codecs/internal-cluster';
-import { AeronError, AtomicBuffer, findMarkDirectory, lockUnusedMarkFile } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, findMarkDirectory, lockUnusedMarkFile, withFields } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 import { type ClusterComponent, clusterMarkFileName, existingLayout } from '../files/cluster-mark-file.ts';
 import { type ClusterToolCall, limitMs, waitFor } from './tool-call.ts';
@@ -60,7 +60,7 @@ export function readMark(call: ClusterToolCall, path = markPath(call)): Mark {
   const message = wrapMarkHeader(new MarkFileHeaderFlyweight(), CLUSTER_MARK_SCHEMA.id, buffer);
   const problem = markHeaderProblem(message, CLUSTER_PROTOCOL_VERSION);
   if (problem !== undefined) {
-    throw new AeronError('FILE_ACCESS', `the mark file can't be read: path=${path} ${problem}`);
+    throw new AeronError('FILE_ACCESS', withFields`the mark file can't be read: path=${path} ${problem}`);
   }
   const header = message.toObject();
   const errorLogLength = Math.min(header.errorBufferLength, buffer.capacity - header.headerLength);
@@ -107,7 +107,7 @@ export async function whileStopped<Result>(
   if (unlock === undefined) {
     throw new AeronError(
       'ACTIVE_MARK_FILE',
-      `a member or backup is running in this directory: path=${call.directory}; stop it first`,
+      withFields`a member or backup is running in this directory: path=${call.directory}; stop it first`,
     );
   }
   try {

@@ -4,6 +4,7 @@
  * new incarnation with the data in a directory. The members begin it at their next start, unless they hear from the old
  * cluster. See docs/internals/recovery.md#incarnations.
  */
+import { withFields } from '@aeron/core/internal';
 import { addressOf, memberWith } from '../config/cluster-members.ts';
 import type { MemberConfiguration } from '../consensus/addresses.ts';
 import { quorumSize } from '../consensus/quorum.ts';
@@ -104,9 +105,9 @@ export function describeIncarnation(
     addresses.length === 1
       ? 'when its only voter starts'
       : `when ${quorumSize(addresses.length)} of its ${addresses.length} voters run with this backup`;
-  print(`A new incarnation begins ${start}: voters=${addresses.join(' ')}`);
+  print(withFields`A new incarnation begins ${start}: voters=${addresses.join(' ')}`);
   print(
-    `Calls that were answered after logPosition=${logPosition} may be lost. Calls that were never answered may take effect.`,
+    withFields`Calls that were answered after logPosition=${logPosition} may be lost. Calls that were never answered may take effect.`,
   );
   if (mayBeTyped) {
     print('In a typed service, consumers that have read lost events get INCARNATION_CHANGED.');

@@ -10,6 +10,7 @@ import {
   EXIT_SUCCESS,
   NS_PER_MS,
   parseDurationNs,
+  withFields,
 } from '@aeron/core/internal';
 import { memberAt } from '../config/cluster-members.ts';
 import { type MemberRequest, memberRequestFields } from '../protocol/member-request.ts';
@@ -78,7 +79,7 @@ async function warnIfUnresolved(call: ClusterToolCall, address: string): Promise
   await waitFor(call, LOOKUP_TIMEOUT_MS, () => (lookup.state === 'pending' ? undefined : true));
   if (lookup.state !== 'resolved') {
     call.print(
-      `warning: the name does not resolve on this machine: host=${host}. If it is mistyped, remove or move that member`,
+      withFields`warning: the name does not resolve on this machine: host=${host}. If it is mistyped, remove or move that member`,
     );
   }
 }
@@ -134,7 +135,7 @@ async function request<Name extends 'TransferLeadershipRequest' | 'PurgeRequest'
 export async function backupQuery(call: ClusterToolCall, [delay]: readonly string[]): Promise<number> {
   const delayNs = parseDurationNs(delay ?? '0');
   if (delayNs === undefined) {
-    throw new AeronError('INVALID_ARGUMENT', `expected 0, or ${DURATION_FORMS}: delay=${delay}`);
+    throw new AeronError('INVALID_ARGUMENT', withFields`expected 0, or ${DURATION_FORMS}: delay=${delay}`);
   }
   if (readMark(call).header.componentType !== ClusterComponentType.BACKUP) {
     return fail(call, 'not a cluster backup node');

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands `list-points` and `prune-points`, and what all commands on restore points share. */
 import { delay } from '@aeron/client/internal';
-import { ConfigurationError, EXIT_SUCCESS, Progress, type Task } from '@aeron/core/internal';
+import { ConfigurationError, EXIT_SUCCESS, Progress, type Task, withFields } from '@aeron/core/internal';
 import { DISK_STEP } from '../files/file-block-reader.ts';
 import { BackupDirectory, isMirror } from '../points/backup-directory.ts';
 import { choosePoint, earlierIncarnations, expiredIds, type RestoreTarget } from '../points/choose-points.ts';
@@ -58,7 +58,7 @@ export async function prunePoints(call: ClusterToolCall): Promise<number> {
   try {
     const ids = expiredIds(settings.isDryRun ? backup : backup.lockToWrite(), settings);
     if (settings.isDryRun) {
-      print(`would delete points: count=${ids.length} ids=[${ids}]`);
+      print(withFields`would delete points: count=${ids.length} ids=[${ids}]`);
       return EXIT_SUCCESS;
     }
     const newest = backup.points.at(-1);
@@ -73,7 +73,7 @@ export async function prunePoints(call: ClusterToolCall): Promise<number> {
       );
     }
     await runPointTask(call, prune(call, backup));
-    print(`kept points: count=${backup.points.length}`);
+    print(withFields`kept points: count=${backup.points.length}`);
     return reportMissingProof(call, backup);
   } finally {
     backup.close();
@@ -96,7 +96,9 @@ export function* prune(
   backup.remove(ids);
   const freed = yield* backup.sweep(isInUse);
   if (ids.length > 0) {
-    print(`deleted points: count=${ids.length} ids=[${ids}] freedBytes=${typeof freed === 'number' ? freed : 0}`);
+    print(
+      withFields`deleted points: count=${ids.length} ids=[${ids}] freedBytes=${typeof freed === 'number' ? freed : 0}`,
+    );
   }
   const earlier = earlierIncarnations(backup.points);
   if (earlier.length > 0 && (settings.keepLast ?? settings.keepWithinMs) !== undefined) {
@@ -160,7 +162,7 @@ export async function withBackup<Result>(
  */
 export function refuseArchiveDirectory(directory: string, settings: ClusterToolCall['settings']): void {
   if (settings.archiveDirectoryName !== undefined) {
-    throw new ConfigurationError(`only a member or a mirror has an --archive-dir: directory=${directory}`);
+    throw new ConfigurationError(withFields`only a member or a mirror has an --archive-dir: directory=${directory}`);
   }
 }
 

@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The command line of cluster-tool. Its commands are in commands.ts. */
-import { AeronError, type CommandInfo, findCommand, nodePlatform, type SettingsTable } from '@aeron/core/internal';
+import {
+  AeronError,
+  type CommandInfo,
+  findCommand,
+  nodePlatform,
+  type SettingsTable,
+  withFields,
+} from '@aeron/core/internal';
 import type { Program, ProgramCall } from '@aeron/core/internal-program';
 import { clusterBackupSettings } from '../backup/backup-options.ts';
 import { ClusterTool } from './cluster-tool.ts';
@@ -45,7 +52,7 @@ export function readToolArguments<Table extends SettingsTable>(
   const { files } = nodePlatform();
   const path = files.canonical(directory);
   if (files.kind(path) === 'none' && command !== 'backup') {
-    throw new AeronError('FILE_ACCESS', `there is no such cluster directory: path=${path}`);
+    throw new AeronError('FILE_ACCESS', withFields`there is no such cluster directory: path=${path}`);
   }
   const options = {
     ...call.resolve(),

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands that print or change recording.log. */
-import { AeronError, EXIT_FAILURE, EXIT_SUCCESS, syncFile, withOpenFile } from '@aeron/core/internal';
+import { AeronError, EXIT_FAILURE, EXIT_SUCCESS, syncFile, withFields, withOpenFile } from '@aeron/core/internal';
 import { COPY_NAMES } from '../files/member-record.ts';
 import {
   type IndexedEntry,
@@ -93,7 +93,7 @@ export async function printRecoveryPlan(
   [serviceCount = '']: readonly string[],
 ): Promise<number> {
   if (!/^\d{1,3}$/.test(serviceCount)) {
-    throw new AeronError('INVALID_ARGUMENT', `expected the number of services: serviceCount=${serviceCount}`);
+    throw new AeronError('INVALID_ARGUMENT', withFields`expected the number of services: serviceCount=${serviceCount}`);
   }
   const entries = readRecordingLog(call.platform.files, call.directory);
   const snapshots: readonly RecordingLogEntry[] = snapshotSets(entries, Number(serviceCount)).at(-1) ?? [];
@@ -120,7 +120,7 @@ export async function printRecoveryPlan(
 async function describeLog(call: ClusterToolCall, term: RecordingLogEntry, snapshot: RecordingLogEntry | undefined) {
   const recording = await withNodeArchive(call, (archive) => archive.listRecording(term.recordingId));
   if (recording === undefined) {
-    throw new AeronError('ARCHIVE', `the archive does not have the log: recordingId=${term.recordingId}`);
+    throw new AeronError('ARCHIVE', withFields`the archive does not have the log: recordingId=${term.recordingId}`);
   }
   const { timestamp: _, serviceId: __, ...fields } = commonFields(term);
   const { stopPosition, initialTermId, termBufferLength, mtuLength, sessionId } = recording;
@@ -171,7 +171,7 @@ export async function reconfigure(call: ClusterToolCall): Promise<number> {
     );
   }
   await seedRecordingLog(call);
-  call.print(`the member is prepared for a new log: snapshotPosition=${snapshot.logPosition}`);
+  call.print(withFields`the member is prepared for a new log: snapshotPosition=${snapshot.logPosition}`);
   call.print('When all members have printed this position, start them with the new aeron.cluster.log.channel.');
   return EXIT_SUCCESS;
 }

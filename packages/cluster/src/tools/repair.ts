@@ -6,7 +6,7 @@
 
 import { CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { AeronError, EXIT_SUCCESS, Progress, type Task } from '@aeron/core/internal';
+import { AeronError, EXIT_SUCCESS, Progress, type Task, withFields } from '@aeron/core/internal';
 import { incarnationText, NO_INCARNATION } from '../consensus/plan-rejoin.ts';
 import { type ByteRange, lengthOfRanges, partsOutside, rangesText } from '../files/byte-ranges.ts';
 import { readCopies } from '../files/member-record.ts';
@@ -114,7 +114,10 @@ function* repairFile(
 function sourceGroups({ directory, platform: { clock, files } }: ClusterToolCall, backup: string): SourceGroup[] {
   const sources = files.kind(backup) === 'directory' ? backupFileSources(files, backup) : [];
   if (sources.length === 0) {
-    throw new AeronError('INVALID_ARGUMENT', `no backup with files of a service was found: directory=${backup}`);
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      withFields`no backup with files of a service was found: directory=${backup}`,
+    );
   }
   const incarnationId =
     readCopies(files, directory).find((record) => record !== undefined)?.incarnationId ?? NO_INCARNATION;
@@ -136,15 +139,18 @@ function sourceGroups({ directory, platform: { clock, files } }: ClusterToolCall
 function newestFileLists({ directory, platform: { files }, settings }: ClusterToolCall): FileLists {
   if (files.kind(`${directory}/${RECORDING_LOG_NAME}`) !== 'file') {
     const problem = `expected the cluster directory of a member, which has the file ${RECORDING_LOG_NAME}`;
-    throw new AeronError('INVALID_ARGUMENT', `${problem}: directory=${directory}`);
+    throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: directory=${directory}`);
   }
   const [, ...services] = latestSnapshots(readRecordingLog(files, directory)) ?? [];
   const recordings = recordingsOf(files, directory, settings.archiveDirectoryName);
   return services.map(({ recordingId }) => {
     const recording = recordings?.get(recordingId);
     if (recording === undefined) {
-      const problem = `the newest snapshot was not found: directory=${directory} recordingId=${recordingId}`;
-      throw new AeronError('INVALID_ARGUMENT', `${problem}. If its archive is elsewhere, name it with --archive-dir`);
+      const problem = withFields`the newest snapshot was not found: directory=${directory} recordingId=${recordingId}`;
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        withFields`${problem}. If its archive is elsewhere, name it with --archive-dir`,
+      );
     }
     const listed: ListedFile[] = [];
     const router = new SbeRouter(CLUSTER_SCHEMA, { ServiceFileList: ({ lines }) => parseFileList(lines, listed) });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The command `restore`: makes the directories of one member from a restore point. */
 import { crc32 } from 'node:zlib';
-import { AeronError, EXIT_SUCCESS } from '@aeron/core/internal';
+import { AeronError, EXIT_SUCCESS, withFields } from '@aeron/core/internal';
 import { boundEndpoints, type ClusterMember, memberAt, parseClusterMembers } from '../config/cluster-members.ts';
 import { initialMembersOf, type MemberConfiguration } from '../consensus/addresses.ts';
 import { awaitsIncarnation } from '../consensus/plan-start.ts';
@@ -48,8 +48,8 @@ export async function restore(call: ClusterToolCall, args: readonly string[]): P
     throw new AeronError(
       'FILE_ACCESS',
       record !== undefined && awaitsIncarnation(record) && record.configuration === undefined
-        ? `${REFUSALS.RESTORE_INCOMPLETE.problem}: path=${clusterDirectory}. ${REMEDIES.RESTORE_AGAIN}`
-        : `restore needs empty directories: found=${existing}; move the old files away`,
+        ? withFields`${REFUSALS.RESTORE_INCOMPLETE.problem}: path=${clusterDirectory}. ${REMEDIES.RESTORE_AGAIN}`
+        : withFields`restore needs empty directories: found=${existing}; move the old files away`,
     );
   }
   await withBackup(call, wanted, async (backup) => {
@@ -130,8 +130,8 @@ async function writeMember(
   } finally {
     memberFiles.close();
   }
-  const details = `point=${call.settings.pointId ?? point.id} lastEntryTime=${timeText(reader.timeMs)}`;
-  call.print(`member is restored: ${positionsText(point)} ${details}`);
+  const details = withFields`point=${call.settings.pointId ?? point.id} lastEntryTime=${timeText(reader.timeMs)}`;
+  call.print(withFields`member is restored: ${positionsText(point)} ${details}`);
   describeIncarnation(call, incarnation, reader.isTyped);
   if (reader.isTyped) {
     call.print('Grants and limits are those of that time too: repeat each later revoke, remove-caller and set-limit.');
@@ -157,13 +157,16 @@ function membersToRestore(
     const endpoints = members.flatMap(boundEndpoints);
     const shared = endpoints.find((endpoint, index) => endpoints.indexOf(endpoint) < index);
     if (shared !== undefined) {
-      throw new AeronError('INVALID_ARGUMENT', `two members have the same endpoint: endpoint=${shared}`);
+      throw new AeronError('INVALID_ARGUMENT', withFields`two members have the same endpoint: endpoint=${shared}`);
     }
     return initialMembersOf(members);
   }
   if (configuration === undefined) {
-    const problem = `the backup does not know its members, as with one that Java Aeron has made: path=${directory}`;
-    throw new AeronError('INVALID_ARGUMENT', `${problem}. Name the address of each member after the two directories`);
+    const problem = withFields`the backup does not know its members, as with one that Java Aeron has made: path=${directory}`;
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      withFields`${problem}. Name the address of each member after the two directories`,
+    );
   }
   return configuration;
 }

@@ -12,7 +12,7 @@ import {
   type StoredFrame,
   storedRecordings,
 } from '@aeron/archive/internal';
-import { AeronError, EXIT_SUCCESS, Progress, type Task } from '@aeron/core/internal';
+import { AeronError, EXIT_SUCCESS, type MessageText, Progress, type Task, withFields } from '@aeron/core/internal';
 import { votersOf } from '../consensus/configuration.ts';
 import { isSeed } from '../consensus/plan-recovery.ts';
 import { REMEDIES } from '../consensus/refusals.ts';
@@ -55,13 +55,13 @@ class Wreck {
     const elsewhere = 'If its archive is elsewhere, name it with --archive-dir';
     this.archiveDirectory =
       archiveDirectoryOf(files, directory, settings.archiveDirectoryName) ??
-      refuse(`the archive of the member was not found: path=${directory}. ${elsewhere}. ${NOTHING_LEFT}`);
+      refuse(withFields`the archive of the member was not found: path=${directory}. ${elsewhere}. ${NOTHING_LEFT}`);
     this.#recordings = storedRecordings(files, this.archiveDirectory) ?? new Map();
     this.entries = plausibleEntries(recordingLog) ?? [];
     const log = ownLogOf(this.#recordings, this.entries, logOrigin);
     if (log === undefined) {
       refuse(
-        `the archive does not have the log of this member: path=${this.archiveDirectory}. ${elsewhere}. ${NOTHING_LEFT}`,
+        withFields`the archive does not have the log of this member: path=${this.archiveDirectory}. ${elsewhere}. ${NOTHING_LEFT}`,
       );
     }
     // A recording without its commit file is refused, because it can't be verified. Copying it would give valid
@@ -72,7 +72,9 @@ class Wreck {
         readCommitFile(files, this.archiveDirectory, id).record === undefined,
     );
     if (logOrigin !== undefined && unverified.length > 0) {
-      refuse(`a commit file is damaged: recordingIds=${unverified}. Start the member once, which writes it again`);
+      refuse(
+        withFields`a commit file is damaged: recordingIds=${unverified}. Start the member once, which writes it again`,
+      );
     }
     this.log = log;
     this.#progress = new Progress(clock, printProgress);
@@ -108,7 +110,10 @@ class Wreck {
   verifiedSnapshotOf(entry: RecordingLogEntry): Snapshot {
     const stored = this.#recordings.get(entry.recordingId);
     if (stored === undefined || stored.stopPosition < 0) {
-      throw new AeronError('SNAPSHOT_UNUSABLE', `the archive lacks one of them: recordingId=${entry.recordingId}`);
+      throw new AeronError(
+        'SNAPSHOT_UNUSABLE',
+        withFields`the archive lacks one of them: recordingId=${entry.recordingId}`,
+      );
     }
     for (const _ of this.framesOf(stored, 0, stored.stopPosition)) {
       // Reading a frame verifies it.
@@ -131,7 +136,7 @@ export function salvage(call: ClusterToolCall): Promise<number> {
     const record = readNewestCopy(platform.files, directory);
     const { configuration, memberId = -1 } = record ?? {};
     if (record === undefined || !configuration?.members.some(({ id }) => id === memberId)) {
-      refuse(`the directory has no intact record of a member: path=${directory}`);
+      refuse(withFields`the directory has no intact record of a member: path=${directory}`);
     }
     const wreck = new Wreck(call, record);
     const remains = await runDiskTask(call, findRemains(wreck));
@@ -214,10 +219,12 @@ function describeRemains(
     print('given up: nothing that this member knows of');
     return;
   }
-  print(`given up: lostBytes=${lostBytes} endPosition=${endPosition}`);
+  print(withFields`given up: lostBytes=${lostBytes} endPosition=${endPosition}`);
   const examples = ': commands, messages, progress of consumers, deletions and revoked grants';
   print(`That is each call after ${lastEntryTime}${reader.isTyped ? examples : ''}.`);
-  print(`A backup whose newest point is beyond logPosition=${logPosition} loses less. list-points shows that.`);
+  print(
+    withFields`A backup whose newest point is beyond logPosition=${logPosition} loses less. list-points shows that.`,
+  );
 }
 
 /**
@@ -246,9 +253,9 @@ function copyRemains(
   ];
   const neededBytes = copies.reduce((sum, { info }) => sum + info.stopPosition - info.startPosition, SPARE_LENGTH);
   if (files.usableSpace(path) < neededBytes) {
-    const details = `path=${path} neededBytes=${neededBytes} usableBytes=${files.usableSpace(path)}`;
+    const details = withFields`path=${path} neededBytes=${neededBytes} usableBytes=${files.usableSpace(path)}`;
     refuse(
-      `the disk has no room for a copy of what is kept: ${details}. Make room, or move the directories to a larger disk`,
+      withFields`the disk has no room for a copy of what is kept: ${details}. Make room, or move the directories to a larger disk`,
     );
   }
   return importRecordings(files, path, copies);
@@ -291,6 +298,6 @@ function refuseAll({ findings }: Wreck): never {
   );
 }
 
-function refuse(reason: string): never {
-  throw new AeronError('FILE_ACCESS', `nothing was changed, because ${reason}`);
+function refuse(reason: MessageText): never {
+  throw new AeronError('FILE_ACCESS', withFields`nothing was changed, because ${reason}`);
 }

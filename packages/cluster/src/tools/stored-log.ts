@@ -10,7 +10,7 @@ import {
   type StoredRecording,
   storedRecordings,
 } from '@aeron/archive/internal';
-import { AeronError, type Files, toError } from '@aeron/core/internal';
+import { AeronError, type Files, toError, withFields } from '@aeron/core/internal';
 import { type MemberRecord, readCopies } from '../files/member-record.ts';
 import { RECORDING_LOG_NAME, readRecordingLog } from '../files/recording-log.ts';
 import { type RecordingLogEntry, snapshotSets } from '../files/recording-log-entry.ts';
@@ -60,7 +60,7 @@ export class StoredLog {
     const directory = clusterPlacesOf(given).find((each) => files.kind(`${each}/${RECORDING_LOG_NAME}`) === 'file');
     if (directory === undefined) {
       const problem = `expected the directory of a backup, or of a member, which has the file ${RECORDING_LOG_NAME}`;
-      throw new AeronError('INVALID_ARGUMENT', `${problem}: directory=${given}`);
+      throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: directory=${given}`);
     }
     this.clusterDirectory = directory;
     // Leave out the record of a backup, which is recognised by having no member id.
@@ -73,7 +73,7 @@ export class StoredLog {
     const log = recordings?.get(entries.findLast(({ type, isValid }) => type === 'TERM' && isValid)?.recordingId ?? -1);
     if (recordings === undefined || log === undefined) {
       const advice = 'If its archive is elsewhere, name it with --archive-dir';
-      throw new AeronError('INVALID_ARGUMENT', `no log was found: directory=${directory}. ${advice}`);
+      throw new AeronError('INVALID_ARGUMENT', withFields`no log was found: directory=${directory}. ${advice}`);
     }
     const stopPosition = endOf(log);
     const snapshots = snapshotSets(entries, 1).flatMap(([{ logPosition, timestamp }, service]) => {
@@ -89,7 +89,7 @@ export class StoredLog {
     if (this.starts.length === 0) {
       throw new AeronError(
         'LOG_GAP',
-        `neither the start of the log nor a snapshot in it was found: directory=${directory}`,
+        withFields`neither the start of the log nor a snapshot in it was found: directory=${directory}`,
       );
     }
     const applied = this.starts.map(({ logPosition }) => logPosition);
@@ -105,8 +105,8 @@ export class StoredLog {
   startFor(logPosition: number): ReplayStart {
     const start = this.starts.findLast((each) => each.logPosition <= logPosition);
     if (start === undefined) {
-      const details = `position=${logPosition} oldestPosition=${this.starts[0]?.logPosition}`;
-      throw new AeronError('INVALID_ARGUMENT', `the position is no longer retained: ${details}`);
+      const details = withFields`position=${logPosition} oldestPosition=${this.starts[0]?.logPosition}`;
+      throw new AeronError('INVALID_ARGUMENT', withFields`the position is no longer retained: ${details}`);
     }
     return start;
   }

@@ -13,6 +13,7 @@ import {
   type Task,
   toError,
   until,
+  withFields,
   within,
 } from '@aeron/core/internal';
 import { type BackupPlan, planBackup } from '../backup/backup-options.ts';
@@ -178,8 +179,8 @@ class BackupRun {
       if (follows) {
         return await this.#follow(taker, point);
       }
-      const lengths = `restoredBytes=${restoredBytesOf(point)} addedBytes=${backup.parts.addedBytes}`;
-      call.print(`backup is complete: ${positionsText(point)} point=${point.id} ${lengths}`);
+      const lengths = withFields`restoredBytes=${restoredBytesOf(point)} addedBytes=${backup.parts.addedBytes}`;
+      call.print(withFields`backup is complete: ${positionsText(point)} point=${point.id} ${lengths}`);
     } finally {
       this.#lastEndpoint = taker.endpoint;
       taker.close();
@@ -196,7 +197,7 @@ class BackupRun {
     const { backup, config, platform } = this.#dependencies;
     const { clock } = platform;
     for (let point = first; ; point = await this.#run(taker, taker.takeNext(true))) {
-      call.print(`backup is up to date: logPosition=${point.log.stopPosition} point=${point.id}`);
+      call.print(withFields`backup is up to date: logPosition=${point.log.stopPosition} point=${point.id}`);
       await this.#run(taker, prune(call, backup, taker.isInUse));
       reportMissingProof(call, backup);
       const askAtNs = clock.nanoTime() + config.intervalNs;
@@ -209,7 +210,7 @@ class BackupRun {
         if (call.signal.aborted) {
           const storing = within(clock, LAST_STORE_LIMIT_NS, 'the member is silent:', taker.takeNext(false));
           point = await this.#run(taker, storing, unstoppable(call));
-          return call.print(`backup has stopped: logPosition=${point.log.stopPosition} point=${point.id}`);
+          return call.print(withFields`backup has stopped: logPosition=${point.log.stopPosition} point=${point.id}`);
         }
         point = await this.#run(taker, taker.takeNext(false));
       }

@@ -3,7 +3,7 @@
 import type { AeronArchive } from '@aeron/archive/low-level';
 import { addDescribedCounter } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError, assert, EXIT_SUCCESS, isAeronError } from '@aeron/core/internal';
+import { AeronError, assert, EXIT_SUCCESS, isAeronError, withFields } from '@aeron/core/internal';
 import { ROLES } from '../consensus/states.ts';
 import { ServiceAcks } from '../module/base/service-acks.ts';
 import { ServiceLink } from '../module/base/service-link.ts';
@@ -24,12 +24,12 @@ export async function verifyBackup(call: ClusterToolCall, serviceModules: readon
     return await withBackup(call, {}, async (backup) => {
       const pointCount = await readParts(call, backup);
       const open = await openPoint(call, backup, { pointId });
-      const details = `${positionsText(open.point)} points=${pointCount}`;
+      const details = withFields`${positionsText(open.point)} points=${pointCount}`;
       if (serviceModules.length === 0) {
-        call.print(`backup is readable: ${details}`);
+        call.print(withFields`backup is readable: ${details}`);
       } else {
         await replayPoint(call, open, serviceModules);
-        call.print(`backup is verified: ${details} services=${serviceModules.length}`);
+        call.print(withFields`backup is verified: ${details} services=${serviceModules.length}`);
       }
       return EXIT_SUCCESS;
     });
@@ -58,7 +58,7 @@ async function readParts(call: ClusterToolCall, backup: BackupDirectory): Promis
     backup.parts.mark(part, damaged.has(part.name));
   }
   for (const id of unreadableIds) {
-    call.print(`a manifest is damaged: path=${backup.manifestPath(id)}. Replace that file, or delete it`);
+    call.print(withFields`a manifest is damaged: path=${backup.manifestPath(id)}. Replace that file, or delete it`);
   }
   if (damaged.size + unreadableIds.length === 0) {
     return points.length;
@@ -79,8 +79,8 @@ async function replayPoint(call: ClusterToolCall, open: OpenPoint, serviceModule
   const { files } = call.platform;
   const { backup, point } = open;
   if (point.snapshots.length > 0 && point.snapshots.length - 1 !== serviceModules.length) {
-    const details = `serviceCount=${point.snapshots.length - 1} modules=${serviceModules.length}`;
-    throw new AeronError('INVALID_ARGUMENT', `name one module for each service: ${details}`);
+    const details = withFields`serviceCount=${point.snapshots.length - 1} modules=${serviceModules.length}`;
+    throw new AeronError('INVALID_ARGUMENT', withFields`name one module for each service: ${details}`);
   }
   const scratch = scratchDirectoryOf(call);
   const target = { files, clusterDirectory: scratch, archiveDirectory: `${scratch}/archive` };

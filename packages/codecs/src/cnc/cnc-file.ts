@@ -15,6 +15,7 @@ import {
   type Files,
   isAeronError,
   type MappedFile,
+  withFields,
 } from '@aeron/core/internal';
 import {
   type CncMetadata,
@@ -63,8 +64,8 @@ export class CncFile {
     const metadata = readCncMetadata(start);
     const sections = cncSections(metadata);
     if (sections.minFileLength > mapped.length) {
-      const lengths = `length=${mapped.length} required=${sections.minFileLength}`;
-      throw new AeronError('CNC_CORRUPT', `CnC file is truncated: ${lengths} path=${mapped.path}`);
+      const lengths = withFields`length=${mapped.length} required=${sections.minFileLength}`;
+      throw new AeronError('CNC_CORRUPT', withFields`CnC file is truncated: ${lengths} path=${mapped.path}`);
     }
     const cut = ({ offset, length }: CncSection) =>
       new AtomicBuffer(mapped.memory, mapped.memoryOffset + offset, length);
@@ -164,16 +165,16 @@ export function mapCncFile(
 ): CncFile {
   const length = existingLength(platform.files, path);
   if (length === undefined) {
-    throw new AeronError('CNC_NOT_READY', `no CnC file: path=${path}`);
+    throw new AeronError('CNC_NOT_READY', withFields`no CnC file: path=${path}`);
   }
   if (length <= CNC_BLOCK_LENGTH) {
-    throw new AeronError('CNC_NOT_READY', `CnC file is not initialised: path=${path} length=${length}`);
+    throw new AeronError('CNC_NOT_READY', withFields`CnC file is not initialised: path=${path} length=${length}`);
   }
   const mapped = platform.mapper.map(path, { access });
   try {
     const version = cncVersionVolatile(startOf(mapped));
     if (version === 0) {
-      throw new AeronError('CNC_NOT_READY', `CnC file is created but not initialised: path=${path}`);
+      throw new AeronError('CNC_NOT_READY', withFields`CnC file is created but not initialised: path=${path}`);
     }
     if (acceptOlder) {
       checkCncVersion(version);
@@ -221,8 +222,8 @@ export function existingLength(files: Files, path: string): number | undefined {
 }
 
 function namingFile(error: unknown, path: string): unknown {
-  return isAeronError(error) && !error.message.includes(path)
-    ? new AeronError(error.code, `${error.message} path=${path}`, { cause: error })
+  return isAeronError(error) && error.fields['path'] !== path
+    ? new AeronError(error.code, withFields`${error.message} path=${path}`, { cause: error })
     : error;
 }
 

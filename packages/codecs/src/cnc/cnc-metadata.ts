@@ -11,6 +11,7 @@ import {
   COUNTER_METADATA_LENGTH,
   isPowerOfTwo,
   RING_BUFFER_TRAILER_LENGTH,
+  withFields,
 } from '@aeron/core/internal';
 import { composeVersion, formatVersion, majorVersion, minorVersion } from '../base/semantic-version.ts';
 import { isPageSize } from '../logbuffer/log-buffer-descriptor.ts';
@@ -88,8 +89,8 @@ export function isCncVersionCompatible(fileVersion: number): boolean {
 /** @throws AeronError CNC_VERSION if this release can't read a CnC file of the given version. */
 export function checkCncVersion(fileVersion: number): void {
   if (!isCncVersionCompatible(fileVersion)) {
-    const versions = `app=${formatVersion(CNC_VERSION)} file=${formatVersion(fileVersion)}`;
-    throw new AeronError('CNC_VERSION', `CnC version not compatible: ${versions}`);
+    const versions = withFields`app=${formatVersion(CNC_VERSION)} file=${formatVersion(fileVersion)}`;
+    throw new AeronError('CNC_VERSION', withFields`CnC version not compatible: ${versions}`);
   }
 }
 
@@ -104,7 +105,7 @@ export function checkCncVersionForClient(fileVersion: number): void {
     const driver = formatVersion(fileVersion);
     throw new AeronError(
       'CNC_VERSION',
-      `driverVersion=${driver} insufficient for clientVersion=${formatVersion(CNC_VERSION)}`,
+      withFields`driverVersion=${driver} insufficient for clientVersion=${formatVersion(CNC_VERSION)}`,
     );
   }
 }
@@ -150,7 +151,10 @@ export function writeCncMetadata(buffer: AtomicBuffer, metadata: CncMetadata): v
  */
 export function readCncMetadata(buffer: AtomicBuffer): CncMetadata {
   if (buffer.capacity < CNC_BLOCK_LENGTH) {
-    throw new AeronError('CNC_CORRUPT', `CnC file too short: length=${buffer.capacity} required=${CNC_BLOCK_LENGTH}`);
+    throw new AeronError(
+      'CNC_CORRUPT',
+      withFields`CnC file too short: length=${buffer.capacity} required=${CNC_BLOCK_LENGTH}`,
+    );
   }
   const pageSize = buffer.getInt32(CNC_FILE_PAGE_SIZE_OFFSET);
   const metadata: CncMetadata = {

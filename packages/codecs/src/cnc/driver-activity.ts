@@ -11,6 +11,7 @@ import {
   ManyToOneRingBuffer,
   NS_PER_MS,
   type Platform,
+  withFields,
 } from '@aeron/core/internal';
 import { CommandId } from '../command/commands.ts';
 import { TerminateDriverFlyweight } from '../command/generated/terminate-driver.ts';
@@ -100,10 +101,10 @@ export async function mapExistingCncFile(
       return undefined;
     }
     if (isOverdue) {
-      const text = `CnC file is created but not initialised: path=${path} driverTimeoutMs=${driverTimeoutMs} pid=${pid}`;
+      const text = withFields`CnC file is created but not initialised: path=${path} driverTimeoutMs=${driverTimeoutMs} pid=${pid}`;
       throw new AeronError(
         'DRIVER_TIMEOUT',
-        `${text}: if process ${pid} is not a media driver, delete the directory ${aeronDirectory}`,
+        withFields`${text}: if process ${pid} is not a media driver, delete the directory ${aeronDirectory}`,
       );
     }
     await new Promise<void>((resolve) => platform.scheduler.after(POLL_INTERVAL_MS, resolve, true));

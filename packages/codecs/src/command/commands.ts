@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands from clients to the driver, one row each. */
+import { type MessageText, withFields } from '@aeron/core/internal';
 import type { MessageLayout } from '../base/flyweight.ts';
 import { composeVersion, formatVersion } from '../base/semantic-version.ts';
 import type { EventName } from './events.ts';
@@ -109,11 +110,11 @@ const COMMANDS_RENUMBERED: number = composeVersion(1, 47, 0);
  *
  * @returns the problem, or undefined.
  */
-export function renumberedCommandsProblem({ controlProtocol, aeron }: DriverVersions): string | undefined {
+export function renumberedCommandsProblem({ controlProtocol, aeron }: DriverVersions): MessageText | undefined {
   if (controlProtocol >= CONTROL_PROTOCOL_VERSION || aeron >= COMMANDS_RENUMBERED) {
     return undefined;
   }
-  return `needs a driver of version ${formatVersion(COMMANDS_RENUMBERED)} or later: driver=${formatVersion(aeron)}`;
+  return withFields`needs a driver of version ${formatVersion(COMMANDS_RENUMBERED)} or later: driver=${formatVersion(aeron)}`;
 }
 
 /** Means "none" in place of an id, a position or a tag. */

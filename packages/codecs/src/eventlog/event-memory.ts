@@ -9,7 +9,13 @@
  *
  * Every change of the enabled events increments the generation. Threads check this one value once per duty cycle.
  */
-import { AeronError, AtomicBuffer, ManyToOneRingBuffer, RING_BUFFER_TRAILER_LENGTH } from '@aeron/core/internal';
+import {
+  AeronError,
+  AtomicBuffer,
+  ManyToOneRingBuffer,
+  RING_BUFFER_TRAILER_LENGTH,
+  withFields,
+} from '@aeron/core/internal';
 import { MAX_EVENT_ID } from './event-table.ts';
 
 /** Name under which a process offers the memory to its threads. */
@@ -97,7 +103,7 @@ export class EventMemory {
     if (version !== VERSION) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        `the event memory of this process has another version: version=${version} expected=${VERSION} length=${shared.byteLength}`,
+        withFields`the event memory of this process has another version: version=${version} expected=${VERSION} length=${shared.byteLength}`,
       );
     }
     this.shared = shared;
@@ -255,7 +261,7 @@ export class EventMemory {
     }
     throw new AeronError(
       'INVALID_ARGUMENT',
-      `too many components with events: typeCode=${typeCode} max=${MAX_EVENT_COMPONENTS}`,
+      withFields`too many components with events: typeCode=${typeCode} max=${MAX_EVENT_COMPONENTS}`,
     );
   }
 }

@@ -10,7 +10,7 @@
  * @hot
  * @source aeron-client/ExclusivePublication
  */
-import { AeronError, type AtomicBuffer } from '@aeron/core/internal';
+import { AeronError, type AtomicBuffer, joinMessages, withFields } from '@aeron/core/internal';
 import {
   DATA_HEADER_BLOCK_LENGTH as DATA_HEADER_LENGTH,
   DATA_HEADER_SESSION_ID_OFFSET,
@@ -238,11 +238,13 @@ function checkBlock(log: PublicationLog, source: AtomicBuffer, offset: number, l
 function throwMisplacedBlock(log: PublicationLog, source: AtomicBuffer, offset: number): never {
   throw new AeronError(
     'INVALID_ARGUMENT',
-    'block does not continue the stream: ' +
-      `termOffset=${source.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET)} (expected=${log.termOffset}) ` +
-      `sessionId=${source.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET)} (expected=${log.sessionId}) ` +
-      `streamId=${source.getInt32(offset + DATA_HEADER_STREAM_ID_OFFSET)} (expected=${log.streamId}) ` +
-      `termId=${source.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET)} (expected=${log.termId}) ` +
-      `frameType=${source.getUint16(offset + DATA_HEADER_TYPE_OFFSET)} (expected=${DATA_FRAME_TYPE})`,
+    joinMessages([
+      'block does not continue the stream:',
+      withFields`termOffset=${source.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET)} (expected=${log.termOffset})`,
+      withFields`sessionId=${source.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET)} (expected=${log.sessionId})`,
+      withFields`streamId=${source.getInt32(offset + DATA_HEADER_STREAM_ID_OFFSET)} (expected=${log.streamId})`,
+      withFields`termId=${source.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET)} (expected=${log.termId})`,
+      withFields`frameType=${source.getUint16(offset + DATA_HEADER_TYPE_OFFSET)} (expected=${DATA_FRAME_TYPE})`,
+    ]),
   );
 }

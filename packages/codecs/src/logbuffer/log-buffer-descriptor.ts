@@ -3,7 +3,7 @@
  * Layout of a log buffer file: three terms, and 4096 bytes of metadata at the end of the file (see
  * generated/log-metadata.ts). If the page size exceeds 4 KiB, there is a gap between the last term and the metadata.
  */
-import { AeronError, isPowerOfTwo } from '@aeron/core/internal';
+import { AeronError, isPowerOfTwo, withFields } from '@aeron/core/internal';
 import { LOG_METADATA_BLOCK_LENGTH } from './generated/log-metadata.ts';
 
 /** Number of terms in a log. The stream rotates through them. */
@@ -45,7 +45,7 @@ export function checkTermLength(termLength: number): void {
   if (!isTermLength(termLength)) {
     throw new AeronError(
       'INVALID_ARGUMENT',
-      `term length must be a power of two from ${TERM_MIN_LENGTH} to ${TERM_MAX_LENGTH}: termLength=${termLength}`,
+      withFields`term length must be a power of two from ${TERM_MIN_LENGTH} to ${TERM_MAX_LENGTH}: termLength=${termLength}`,
     );
   }
 }

@@ -4,7 +4,7 @@
  *
  * @hot
  */
-import { AeronError, type AtomicBuffer } from '@aeron/core/internal';
+import { AeronError, type AtomicBuffer, withFields } from '@aeron/core/internal';
 import { checkMessageRange, copyPayload, type PayloadSource } from './payload-copy.ts';
 
 const MAX_INT32 = 0x7fffffff;
@@ -46,5 +46,5 @@ export function copyParts(target: AtomicBuffer, targetOffset: number, parts: rea
 }
 
 function throwOverflow(total: number): never {
-  throw new AeronError('INVALID_ARGUMENT', `the parts of the message are too long: length=${total}`);
+  throw new AeronError('INVALID_ARGUMENT', withFields`the parts of the message are too long: length=${total}`);
 }

@@ -8,7 +8,7 @@
  *
  * @hot
  */
-import { AeronError, AtomicBuffer, refuseArgument, refuseSecondCopy } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, refuseArgument, refuseSecondCopy, withFields } from '@aeron/core/internal';
 
 /** The types that can hold a message. */
 export type PayloadSource = AtomicBuffer | Uint8Array;
@@ -74,6 +74,6 @@ function throwRange(source: PayloadSource, offset: number, length: number): neve
   const available = source instanceof AtomicBuffer ? source.capacity : source.length;
   throw new AeronError(
     'INVALID_ARGUMENT',
-    `message outside of its buffer: offset=${offset} length=${length} available=${available}`,
+    withFields`message outside of its buffer: offset=${offset} length=${length} available=${available}`,
   );
 }

@@ -6,7 +6,7 @@
  *
  * @hot
  */
-import { AeronError, AtomicBuffer } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, withFields } from '@aeron/core/internal';
 import {
   DATA_HEADER_BLOCK_LENGTH as DATA_HEADER_LENGTH,
   DATA_HEADER_SESSION_ID_OFFSET,
@@ -91,7 +91,10 @@ export class PublicationLog {
     const termBuffer = terms[0];
     const mtu = mtuLength(metadata);
     if (termBuffer === undefined || terms.length !== PARTITION_COUNT || mtu <= DATA_HEADER_LENGTH) {
-      throw new AeronError('LOG_BUFFER_CORRUPT', `can't append to this log: terms=${terms.length} mtuLength=${mtu}`);
+      throw new AeronError(
+        'LOG_BUFFER_CORRUPT',
+        withFields`can't append to this log: terms=${terms.length} mtuLength=${mtu}`,
+      );
     }
     this.metadata = metadata;
     this.terms = terms;
@@ -169,5 +172,5 @@ export function checkPayloadLength(log: PublicationLog, length: number): void {
 
 /** Throws INVALID_ARGUMENT for a length. */
 export function throwLength(problem: string, length: number, limit: number): never {
-  throw new AeronError('INVALID_ARGUMENT', `${problem}: length=${length} limit=${limit}`);
+  throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: length=${length} limit=${limit}`);
 }

@@ -6,7 +6,7 @@
  */
 
 import { AeronError } from '@aeron/core';
-import { checkArgument, checkOptions, Expect, realTime } from '@aeron/core/internal';
+import { checkArgument, checkOptions, Expect, realTime, withFields } from '@aeron/core/internal';
 import { COUNTER_FAMILIES, type CounterFamily, type OwnMetric, ownFamilies } from './counter-families.ts';
 import {
   type CounterFilter,
@@ -134,7 +134,7 @@ function checkLabels(
         const advice = "give each driver its own labels, such as { driver: 'left' }";
         throw new AeronError(
           'INVALID_ARGUMENT',
-          `the registry has a driver with these labels: labels=${text}: ${advice}`,
+          withFields`the registry has a driver with these labels: labels=${text}: ${advice}`,
         );
       }
     }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Finds the fields of a mark file of archive or cluster, whichever release of Java Aeron wrote it. */
-import { type AtomicBuffer, SCHEMA_ID_OFFSET } from '@aeron/core/internal';
+import { type AtomicBuffer, type MessageText, SCHEMA_ID_OFFSET, withFields } from '@aeron/core/internal';
 import { formatVersion, majorVersion } from '../base/semantic-version.ts';
 import type { SbeFlyweight } from './flyweight.ts';
 
@@ -21,10 +21,10 @@ export function wrapMarkHeader<F extends SbeFlyweight>(message: F, schemaId: num
 export function markHeaderProblem(
   message: SbeFlyweight & { readonly version: number },
   ownVersion: number,
-): string | undefined {
+): MessageText | undefined {
   const problem = message.validate(message.buffer.capacity);
   if (problem === undefined && message.version > 0 && majorVersion(message.version) > majorVersion(ownVersion)) {
-    return `version=${formatVersion(message.version)} supported=${formatVersion(ownVersion)}`;
+    return withFields`version=${formatVersion(message.version)} supported=${formatVersion(ownVersion)}`;
   }
   return problem;
 }

@@ -4,7 +4,7 @@
  * schema version in their header. Instead, a message that older releases must not misread gets a new template id. See
  * docs/internals/typed-services.md#formats.
  */
-import { type AeronError, type AtomicBuffer, tooNew } from '@aeron/core/internal';
+import { type AeronError, type AtomicBuffer, tooNew, withFields } from '@aeron/core/internal';
 import type { SbeSchema } from './router.ts';
 
 const FIRST_OWN_TEMPLATE_ID = 1000;
@@ -26,7 +26,7 @@ export function newerMessage(
   const templateId = length < header.length ? 0 : header.templateId(buffer, offset);
   return templateId < FIRST_OWN_TEMPLATE_ID || header.schemaId(buffer, offset) !== id || idsOf(schema).has(templateId)
     ? undefined
-    : tooNew(`schemaId=${id} templateId=${templateId}`);
+    : tooNew(withFields`schemaId=${id} templateId=${templateId}`);
 }
 
 /** @throws AeronError FORMAT_TOO_NEW. */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Routes received messages of one schema to a handler per message, after checking them. */
+import { withFields } from '@aeron/core/internal';
 import { AeronError, type AtomicBuffer } from '@aeron/core/internal-portable';
 import type { SbeFlyweight } from './flyweight.ts';
 import { bufferOf } from './plain-objects.ts';
@@ -124,11 +125,11 @@ export class SbeRouter<M extends SbeMessages, Context = void, Result = void> {
   #templateIdOf(buffer: AtomicBuffer, offset: number, length: number): number {
     const { id, header } = this.#schema;
     if (length < header.length) {
-      throw new AeronError('INVALID_MESSAGE', `message is shorter than its header: length=${length}`);
+      throw new AeronError('INVALID_MESSAGE', withFields`message is shorter than its header: length=${length}`);
     }
     const schemaId = header.schemaId(buffer, offset);
     if (schemaId !== id) {
-      throw new AeronError('INVALID_MESSAGE', `expected schemaId=${id}, actual=${schemaId}`);
+      throw new AeronError('INVALID_MESSAGE', withFields`expected schemaId=${id}, actual=${schemaId}`);
     }
     return header.templateId(buffer, offset);
   }

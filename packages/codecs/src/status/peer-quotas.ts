@@ -3,6 +3,7 @@
  * Tracks the quota of each peer for one resource that has a row in `LIMITS`. Check the quota before the resource is
  * spent. See docs/internals/transport.md#limits-for-peers. docs/reference/LIMITS.md compares the three kinds of quotas.
  */
+import { type MessageText, withFields } from '@aeron/core/internal';
 import { LIMITS, type LimitName, type LimitRow, type LimitValue } from './limits.ts';
 
 /**
@@ -73,7 +74,7 @@ export class PeerQuotas {
   }
 
   /** @returns undefined if the amount was taken. Otherwise the reason, for the peer and the error log. */
-  tryTake(identity: string, amount = 1): string | undefined {
+  tryTake(identity: string, amount = 1): MessageText | undefined {
     const refusal = this.refusal(identity, this.heldBy(identity) + amount, this.#total + amount);
     if (refusal === undefined) {
       this.take(identity, amount);
@@ -92,7 +93,7 @@ export class PeerQuotas {
   }
 
   /** As `spend`. @returns undefined if the unit was taken. Otherwise the reason, for the peer and the error log. */
-  trySpend(identity: string, nowMs: number): string | undefined {
+  trySpend(identity: string, nowMs: number): MessageText | undefined {
     if (nowMs >= this.#periodEndMs) {
       this.#periodEndMs = nowMs + (this.#row.periodMs ?? 0);
       this.#held.clear();
@@ -108,7 +109,7 @@ export class PeerQuotas {
    * @param wanted the amount that the identity would hold afterwards.
    * @returns the text of the refusal; undefined if the limit allows the amounts.
    */
-  refusal(identity: string, wanted: number, wantedTotal = wanted): string | undefined {
+  refusal(identity: string, wanted: number, wantedTotal = wanted): MessageText | undefined {
     const isExempt = this.#exemptsLoopback && QUOTA_EXEMPT_ADDRESS.test(identity);
     const scope = wanted > this.each && !isExempt ? 'each' : wantedTotal > this.all ? 'all' : undefined;
     if (scope === undefined || isTrusted(identity)) {
@@ -118,7 +119,7 @@ export class PeerQuotas {
     const value = this.#row[scope];
     const whose = scope === 'each' ? 'one peer' : 'all peers together';
     const advice = typeof value === 'object' ? `: use less, or raise ${value.setting} at the other end` : '';
-    return `the limit on ${this.#row.what} for ${whose} is reached: limit=${this[scope]} identity=${identity}${advice}`;
+    return withFields`the limit on ${this.#row.what} for ${whose} is reached: limit=${this[scope]} identity=${identity}${advice}`;
   }
 
   /**

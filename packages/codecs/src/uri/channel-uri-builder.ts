@@ -3,7 +3,16 @@
  * Creates channel URIs from typed values, either with `channelUri({...})` or with a builder like Java Aeron's. Both
  * take their parameters from the table `URI_PARAMETERS`.
  */
-import { AeronError, checkArgument, Expect, ExpectObject, refuseSecondCopy, unknownOption } from '@aeron/core/internal';
+import {
+  AeronError,
+  checkArgument,
+  Expect,
+  ExpectObject,
+  type MessageText,
+  refuseSecondCopy,
+  unknownOption,
+  withFields,
+} from '@aeron/core/internal';
 import { FRAME_ALIGNMENT } from '../logbuffer/frame-descriptor.ts';
 import { checkTermLength } from '../logbuffer/log-buffer-descriptor.ts';
 import { computeTermIdFromPosition, computeTermOffsetFromPosition } from '../logbuffer/position.ts';
@@ -134,7 +143,7 @@ class Builder {
       return this.parameter('tags', given.length === 0 ? [] : [single]);
     }
     if (channelTag == null) {
-      throw invalidArgument(`an entity tag requires a channel tag: entityTag=${String(entityTag)}`);
+      throw invalidArgument(withFields`an entity tag requires a channel tag: entityTag=${String(entityTag)}`);
     }
     return this.parameter('tags', [`${String(channelTag)},${String(entityTag)}`]);
   }
@@ -189,7 +198,9 @@ class Builder {
     checkInitialPosition(position, initialTermId, termLength);
     checkTermLength(termLength);
     if (!(position >= 0 && position % FRAME_ALIGNMENT === 0)) {
-      throw invalidArgument(`initial position must be a multiple of ${FRAME_ALIGNMENT}: position=${position}`);
+      throw invalidArgument(
+        withFields`initial position must be a multiple of ${FRAME_ALIGNMENT}: position=${position}`,
+      );
     }
     this.parameter('initialTermId', [initialTermId]);
     this.parameter('termId', [computeTermIdFromPosition(position, termLength, initialTermId)]);
@@ -209,7 +220,7 @@ class Builder {
   validate(): this {
     const media = checkedMedia(this.#media);
     if (media === UDP_MEDIA && !this.#values.has('endpoint') && !this.#values.has('controlEndpoint')) {
-      throw invalidArgument(`UDP channels must have endpoint or control: uri=${this.build()}`);
+      throw invalidArgument(withFields`UDP channels must have endpoint or control: uri=${this.build()}`);
     }
     checkPosition(Object.fromEntries(this.#values) as ChannelParams);
     return this;
@@ -326,19 +337,19 @@ function checkPosition(params: ChannelParams): void {
 
 function checkedMedia(media: string | undefined): string {
   if (media !== UDP_MEDIA && media !== IPC_MEDIA) {
-    throw invalidArgument(`media must be udp or ipc: media=${media}`);
+    throw invalidArgument(withFields`media must be udp or ipc: media=${media}`);
   }
   return media;
 }
 
 function checkedPrefix(prefix: string): string {
   if (prefix !== '' && prefix !== SPY_QUALIFIER) {
-    throw invalidArgument(`prefix must be ${SPY_QUALIFIER} or empty: prefix=${prefix}`);
+    throw invalidArgument(withFields`prefix must be ${SPY_QUALIFIER} or empty: prefix=${prefix}`);
   }
   return prefix;
 }
 
-function invalidArgument(message: string): AeronError {
+function invalidArgument(message: MessageText): AeronError {
   return new AeronError('INVALID_ARGUMENT', message);
 }
 
@@ -415,7 +426,7 @@ type StartParams = { readonly [K in StartKey]?: number | undefined };
  *
  * @returns the problem, or undefined.
  */
-export function startPositionProblem(start: StartParams): string | undefined {
+export function startPositionProblem(start: StartParams): MessageText | undefined {
   const { initialTermId, termId, termOffset, termLength } = start;
   if (initialTermId === undefined && termId === undefined && termOffset === undefined) {
     return undefined;
@@ -425,10 +436,10 @@ export function startPositionProblem(start: StartParams): string | undefined {
   }
   // Term ids wrap around, so only their distance counts.
   if (((termId - initialTermId) | 0) < 0) {
-    return `term-id=${termId} must not be before init-term-id=${initialTermId}`;
+    return withFields`term-id=${termId} must not be before init-term-id=${initialTermId}`;
   }
   return termLength !== undefined && termOffset > termLength
-    ? `term-offset=${termOffset} must not exceed term-length=${termLength}`
+    ? withFields`term-offset=${termOffset} must not exceed term-length=${termLength}`
     : undefined;
 }
 

@@ -7,7 +7,7 @@
  * ```
  */
 
-import { checkArgument, Expect, ExpectObject, synchronous } from '@aeron/core/internal';
+import { checkArgument, Expect, ExpectObject, synchronous, withFields } from '@aeron/core/internal';
 import { MAX_POSITION } from '../base/field-types.ts';
 import { FRAME_ALIGNMENT } from '../logbuffer/frame-descriptor.ts';
 import { isTermLength } from '../logbuffer/log-buffer-descriptor.ts';
@@ -54,7 +54,10 @@ export class ChannelUri {
   static parse(uri: string): ChannelUri {
     checkArgument('channel', uri, Expect.text);
     if (uri.length > MAX_URI_LENGTH) {
-      throw invalidUri(uri, `channel URI must have at most ${MAX_URI_LENGTH} characters, length=${uri.length}`);
+      throw invalidUri(
+        uri,
+        withFields`channel URI must have at most ${MAX_URI_LENGTH} characters, length=${uri.length}`,
+      );
     }
     const prefix = uri.startsWith(SPY_PREFIX) ? SPY_QUALIFIER : '';
     const start = prefix === '' ? 0 : SPY_PREFIX.length;
@@ -129,7 +132,7 @@ export class ChannelUri {
     const text = value.slice(TAG_PREFIX.length);
     const tag = TAG_VALUE.test(text) ? BigInt(text.replace('+', '')) : undefined;
     if (tag === undefined || BigInt.asIntN(64, tag) !== tag) {
-      throw invalidUri(value, `tag must be a 64-bit number, tag=${text}`);
+      throw invalidUri(value, withFields`tag must be a 64-bit number, tag=${text}`);
     }
     return tag;
   }
@@ -173,7 +176,7 @@ export class ChannelUri {
   set prefix(prefix: string) {
     checkArgument('prefix', prefix, Expect.text);
     if (prefix !== '' && prefix !== SPY_QUALIFIER) {
-      throw invalidUri(this.toString(), `prefix must be ${SPY_QUALIFIER} or empty, prefix=${prefix}`);
+      throw invalidUri(this.toString(), withFields`prefix must be ${SPY_QUALIFIER} or empty, prefix=${prefix}`);
     }
     this.#prefix = prefix;
   }
@@ -249,14 +252,17 @@ export class ChannelUri {
     if (key === '' || /[|=]/.test(key) || value.includes('|')) {
       throw invalidUri(
         this.toString(),
-        `key must not be empty or contain '|' or '=', value must not contain '|', key=${key} value=${value}`,
+        withFields`key must not be empty or contain '|' or '=', value must not contain '|', key=${key} value=${value}`,
       );
     }
     const before = this.#parameters.get(key);
     const uri = this.toString();
     const length = uri.length + value.length + (before === undefined ? `|${key}=`.length : -before.length);
     if (length > MAX_URI_LENGTH) {
-      throw invalidUri(uri, `channel URI must have at most ${MAX_URI_LENGTH} characters, key=${key} length=${length}`);
+      throw invalidUri(
+        uri,
+        withFields`channel URI must have at most ${MAX_URI_LENGTH} characters, key=${key} length=${length}`,
+      );
     }
     this.#parameters.set(key, value);
     return before;
@@ -294,11 +300,11 @@ export class ChannelUri {
     if (!(position >= 0 && position % FRAME_ALIGNMENT === 0)) {
       throw invalidUri(
         this.toString(),
-        `initial position must be a multiple of ${FRAME_ALIGNMENT}, position=${position}`,
+        withFields`initial position must be a multiple of ${FRAME_ALIGNMENT}, position=${position}`,
       );
     }
     if (!isTermLength(termLength)) {
-      throw invalidUri(this.toString(), `invalid term length, term-length=${termLength}`);
+      throw invalidUri(this.toString(), withFields`invalid term length, term-length=${termLength}`);
     }
     this.put('init-term-id', String(initialTermId));
     this.put('term-id', String(computeTermIdFromPosition(position, termLength, initialTermId)));
@@ -316,7 +322,10 @@ export class ChannelUri {
     checkArgument('resolvedEndpoint', resolvedEndpoint, Expect.text);
     const portSeparator = resolvedEndpoint.lastIndexOf(':');
     if (portSeparator < 0 || resolvedEndpoint.endsWith(WILDCARD_PORT)) {
-      throw invalidUri(this.toString(), `resolved endpoint has no port, resolvedEndpoint=${resolvedEndpoint}`);
+      throw invalidUri(
+        this.toString(),
+        withFields`resolved endpoint has no port, resolvedEndpoint=${resolvedEndpoint}`,
+      );
     }
     const endpoint = this.get('endpoint');
     if (endpoint === undefined) {
@@ -367,11 +376,11 @@ function parseParameters(uri: string, start: number): Map<string, string> {
     if (barInKey >= 0) {
       throw invalidUri(
         uri,
-        `'|' ends a parameter without a value at index ${at + barInKey}, key=${keyText.slice(0, barInKey)}`,
+        withFields`'|' ends a parameter without a value at index ${at + barInKey}, key=${keyText.slice(0, barInKey)}`,
       );
     }
     if (keyEnd < 0) {
-      throw invalidUri(uri, `parameter without a value at index ${at}, key=${keyText}`);
+      throw invalidUri(uri, withFields`parameter without a value at index ${at}, key=${keyText}`);
     }
     if (keyText === '') {
       throw invalidUri(uri, `parameter without a key at index ${at}`);
@@ -394,6 +403,6 @@ export function checkInitialPosition(position: number, initialTermId: number, te
 
 function checkMedia(uri: string, media: string): void {
   if (media !== UDP_MEDIA && media !== IPC_MEDIA) {
-    throw invalidUri(uri, `unknown media, media=${media}`);
+    throw invalidUri(uri, withFields`unknown media, media=${media}`);
   }
 }

@@ -3,7 +3,16 @@
  * The kinds of values that channel parameters have. A kind parses text, accepts values from a program, checks bounds,
  * and formats values.
  */
-import { AeronError, formatDurationNs, formatSize, INT32_MAX, parseDurationNs, parseSize } from '@aeron/core/internal';
+import {
+  AeronError,
+  formatDurationNs,
+  formatSize,
+  INT32_MAX,
+  type MessageText,
+  parseDurationNs,
+  parseSize,
+  withFields,
+} from '@aeron/core/internal';
 
 /** Says why a value is invalid, such as `must be at least 1`. An error message puts this text after the value. */
 export class ParameterProblem {
@@ -230,7 +239,7 @@ function wholeNumber(given: string): number {
 const MAX_QUOTED_LENGTH = 256;
 
 /** An INVALID_URI error: the problem, then the URI. Long URIs are truncated. */
-export function invalidUri(uri: string, problem: string, cause?: unknown): AeronError {
+export function invalidUri(uri: string, problem: MessageText, cause?: unknown): AeronError {
   const quoted = uri.length > MAX_QUOTED_LENGTH ? `${uri.slice(0, MAX_QUOTED_LENGTH)}…` : uri;
-  return new AeronError('INVALID_URI', `${problem}: channel=${quoted}`, cause === undefined ? {} : { cause });
+  return new AeronError('INVALID_URI', withFields`${problem}: channel=${quoted}`, cause === undefined ? {} : { cause });
 }

@@ -7,7 +7,7 @@
  *     new ThreadLocalQueues<Queues>()                                    // all agents in one thread
  *     new RingQueues<Queues>(memory)                                     // in each thread, over the same memory
  */
-import { AeronError, assert } from '@aeron/base/internal';
+import { AeronError, assert, withFields } from '@aeron/base/internal';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { OneToOneRingBuffer } from '../concurrent/one-to-one-ring-buffer.ts';
 import { RING_BUFFER_TRAILER_LENGTH } from '../concurrent/ring-buffer-descriptor.ts';
@@ -145,7 +145,7 @@ export class RingQueueInbox<Command> implements AgentInbox<Command> {
   #drain(handler: (command: Command) => void, limit: number): number {
     return this.#ring.drain((typeId, buffer, offset, length) => {
       if (typeId !== COMMAND_TYPE_ID) {
-        throw new AeronError('AERON', `unknown agent command typeId=${typeId}`);
+        throw new AeronError('AERON', withFields`unknown agent command typeId=${typeId}`);
       }
       // No validation: both threads belong to this process, and RingQueueProxy wrote the bytes.
       handler(JSON.parse(buffer.getUtf8(offset, length), bigIntFromJson) as Command);

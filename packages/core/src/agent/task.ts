@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { AeronError, formatDurationNs, isAeronError } from '@aeron/base/internal';
+import { AeronError, formatDurationNs, isAeronError, type MessageText, withFields } from '@aeron/base/internal';
 import type { Clock } from '../platform/platform.ts';
 
 /**
@@ -44,7 +44,12 @@ export function* polling<Result>(source: { poll(): unknown }, task: Task<Result>
  * @param problem the start of the error message if the time runs out.
  * @throws AeronError TIMEOUT.
  */
-export function* within<Result>(clock: Clock, timeoutNs: number, problem: string, task: Task<Result>): Task<Result> {
+export function* within<Result>(
+  clock: Clock,
+  timeoutNs: number,
+  problem: MessageText,
+  task: Task<Result>,
+): Task<Result> {
   const deadlineNs = clock.nanoTime() + timeoutNs;
   try {
     for (let step = task.next(); ; step = task.next()) {
@@ -52,7 +57,10 @@ export function* within<Result>(clock: Clock, timeoutNs: number, problem: string
         return step.value;
       }
       if (clock.nanoTime() > deadlineNs) {
-        throw new AeronError('TIMEOUT', `${problem} step=${step.value} timeout=${formatDurationNs(timeoutNs)}`);
+        throw new AeronError(
+          'TIMEOUT',
+          withFields`${problem} step=${step.value} timeout=${formatDurationNs(timeoutNs)}`,
+        );
       }
       yield step.value;
     }
@@ -67,7 +75,7 @@ export function* within<Result>(clock: Clock, timeoutNs: number, problem: string
  * @returns a function to call repeatedly with the current position. It throws AeronError TIMEOUT if the position stays
  * the same for longer than `timeoutNs`.
  */
-export function watchProgress(clock: Clock, timeoutNs: number, problem: string): (position: number) => void {
+export function watchProgress(clock: Clock, timeoutNs: number, problem: MessageText): (position: number) => void {
   let lastPosition: number | undefined;
   let deadlineNs = 0;
   return (position) => {
@@ -75,7 +83,10 @@ export function watchProgress(clock: Clock, timeoutNs: number, problem: string):
       lastPosition = position;
       deadlineNs = clock.nanoTime() + timeoutNs;
     } else if (clock.nanoTime() > deadlineNs) {
-      throw new AeronError('TIMEOUT', `${problem} position=${position} timeout=${formatDurationNs(timeoutNs)}`);
+      throw new AeronError(
+        'TIMEOUT',
+        withFields`${problem} position=${position} timeout=${formatDurationNs(timeoutNs)}`,
+      );
     }
   };
 }

@@ -3,10 +3,13 @@
 import {
   AeronError,
   type AeronErrorCode,
+  CAUSE_DEPTH_LIMIT,
   describeThrown,
   type ErrorCategory,
   isAeronError,
+  type LogFields,
   shortened,
+  systemErrorOf,
 } from '@aeron/base/internal';
 
 export interface ErrorData {
@@ -15,11 +18,11 @@ export interface ErrorData {
   readonly stack?: string | undefined;
   readonly code?: AeronErrorCode | undefined;
   readonly category?: ErrorCategory | undefined;
+  readonly fields?: LogFields | undefined;
+  /** What an error of the operating system has. */
+  readonly system?: { readonly code: string; readonly path: string | undefined } | undefined;
   readonly cause?: ErrorData | undefined;
 }
-
-/** The maximum number of nested causes that are converted. A limit is needed, because a chain can be circular. */
-const CAUSE_DEPTH_LIMIT = 8;
 
 /** @param error any thrown value. */
 export function errorToData(error: unknown, depth = 0): ErrorData {
@@ -28,23 +31,26 @@ export function errorToData(error: unknown, depth = 0): ErrorData {
   }
   const { name, message, stack, cause } = error;
   const isCausePassed = cause !== undefined && depth < CAUSE_DEPTH_LIMIT;
+  const system = systemErrorOf(error);
   return {
     name,
     message,
     stack,
     code: isAeronError(error) ? error.code : undefined,
     category: isAeronError(error) ? error.category : undefined,
+    fields: isAeronError(error) ? error.fields : undefined,
+    system: system === error ? { code: system.code, path: system.path } : undefined,
     cause: isCausePassed ? errorToData(cause, depth + 1) : undefined,
   };
 }
 
 export function errorFromData(data: ErrorData): Error {
-  const { code, category, message, name, stack } = data;
+  const { code, category, message, name, stack, fields = {} } = data;
   const cause = data.cause === undefined ? undefined : errorFromData(data.cause);
   const error =
     code === undefined
-      ? new Error(message, cause === undefined ? undefined : { cause })
-      : new AeronError(code, message, { category, cause });
+      ? Object.assign(new Error(message, cause === undefined ? undefined : { cause }), data.system)
+      : new AeronError(code, { text: message, fields }, { category, cause });
   Object.defineProperty(error, 'name', { value: name, configurable: true, writable: true });
   if (stack !== undefined) {
     error.stack = stack;

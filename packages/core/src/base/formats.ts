@@ -8,7 +8,7 @@
  *
  * The checksum tells a newer version, which nothing may touch, from damage, which is repaired.
  */
-import { AeronError, FNV_OFFSET_BASIS, fnv1a } from '@aeron/base/internal';
+import { AeronError, FNV_OFFSET_BASIS, fnv1a, type MessageText, withFields } from '@aeron/base/internal';
 
 export interface Format {
   /** The text that identifies the format in a format header. Error messages use it as the name of the format. */
@@ -62,8 +62,11 @@ const MAGIC_LENGTH = 18;
 const CHECKED_LENGTH = 22;
 
 /** Creates a FORMAT_TOO_NEW error. @param details a text that names the format and says where it was found. */
-export function tooNew(details: string): AeronError {
-  return new AeronError('FORMAT_TOO_NEW', `a newer release has written this: ${details}. Install that release here`);
+export function tooNew(details: MessageText): AeronError {
+  return new AeronError(
+    'FORMAT_TOO_NEW',
+    withFields`a newer release has written this: ${details}. Install that release here`,
+  );
 }
 
 /**

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Asks user code for a permission, and refuses if that code fails. */
-import { AeronError, toError } from '@aeron/base/internal';
+import { AeronError, toError, withFields } from '@aeron/base/internal';
 
 /**
  * Returns true only if `ask` returns `true`. If `ask` throws, or returns a promise or anything else that is not a
@@ -17,7 +17,9 @@ export function isApproved(who: string, ask: () => unknown, onError: (error: Err
     // An unhandled rejection would end the process.
     Promise.resolve(answer).catch((error) => onError(toError(error)));
     const type = Object.prototype.toString.call(answer);
-    onError(new AeronError('INVALID_ARGUMENT', `request refused: ${who} must return true or false: result=${type}`));
+    onError(
+      new AeronError('INVALID_ARGUMENT', withFields`request refused: ${who} must return true or false: result=${type}`),
+    );
   } catch (error) {
     onError(toError(error));
   }

@@ -12,6 +12,7 @@ import {
   passRecord,
   realTime,
   toError,
+  withFields,
 } from '@aeron/base/internal';
 
 /** A client, a driver or anything else that {@link openOnce} can close. */
@@ -125,7 +126,7 @@ function checked(name: string, resource: OpenResource): OpenResource {
     const advice = resource instanceof Promise ? '; await the promise first' : '';
     throw new AeronError(
       'INVALID_ARGUMENT',
-      `the function use() of openOnce needs a client or a driver: name=${name} got=${resource}${advice}`,
+      withFields`the function use() of openOnce needs a client or a driver: name=${name} got=${resource}${advice}`,
     );
   }
   return resource;

@@ -6,7 +6,7 @@
  * @hot
  */
 
-import { AeronError } from '@aeron/base/internal';
+import { AeronError, withFields } from '@aeron/base/internal';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { fullFence } from '../buffer/memory-order.ts';
 import {
@@ -134,6 +134,6 @@ export class BroadcastReceiver {
 function throwCorrupt(offset: number, length: number, typeId: number): never {
   throw new AeronError(
     'BROADCAST_CORRUPT',
-    `invalid broadcast record: offset=${offset} length=${length} typeId=${typeId}`,
+    withFields`invalid broadcast record: offset=${offset} length=${length} typeId=${typeId}`,
   );
 }

@@ -6,7 +6,7 @@
  * @source agrona/CopyBroadcastReceiver
  */
 
-import { AeronError } from '@aeron/base/internal';
+import { AeronError, withFields } from '@aeron/base/internal';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import type { BroadcastReceiver } from './broadcast-receiver.ts';
 import type { MessageHandler } from './ring-buffer-descriptor.ts';
@@ -53,5 +53,5 @@ export class CopyBroadcastReceiver {
 }
 
 function throwLapped(lappedCount: number): never {
-  throw new AeronError('BROADCAST_LAPPED', `unable to keep up with broadcast: lappedCount=${lappedCount}`);
+  throw new AeronError('BROADCAST_LAPPED', withFields`unable to keep up with broadcast: lappedCount=${lappedCount}`);
 }

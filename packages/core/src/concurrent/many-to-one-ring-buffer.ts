@@ -8,7 +8,7 @@
  * @hot
  */
 
-import { AeronError } from '@aeron/base/internal';
+import { AeronError, withFields } from '@aeron/base/internal';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { fenceAfterRelease } from '../buffer/memory-order.ts';
 import type { MessageHandler } from './ring-buffer-descriptor.ts';
@@ -293,6 +293,6 @@ export class ManyToOneRingBuffer {
 function throwNoClaim(bodyOffset: number, length: number): never {
   throw new AeronError(
     'AERON',
-    `no such claim, it was committed, aborted or unblocked: offset=${bodyOffset} recordLength=${length}`,
+    withFields`no such claim, it was committed, aborted or unblocked: offset=${bodyOffset} recordLength=${length}`,
   );
 }

@@ -9,7 +9,7 @@
  * @source agrona/RingBufferDescriptor, agrona/RecordDescriptor
  */
 
-import { AeronError } from '@aeron/base/internal';
+import { AeronError, withFields } from '@aeron/base/internal';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 
 export const RECORD_HEADER_LENGTH = 8;
@@ -42,11 +42,14 @@ export function recordCapacity(buffer: AtomicBuffer, trailerLength: number): num
   if (capacity < RECORD_HEADER_LENGTH || (capacity & (capacity - 1)) !== 0) {
     throw new AeronError(
       'INVALID_ARGUMENT',
-      `length must be a power of two plus a trailer: length=${buffer.capacity} trailerLength=${trailerLength}`,
+      withFields`length must be a power of two plus a trailer: length=${buffer.capacity} trailerLength=${trailerLength}`,
     );
   }
   if (buffer.int32.length === 0) {
-    throw new AeronError('INVALID_ARGUMENT', `memory must start at a multiple of 8: length=${buffer.capacity}`);
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      withFields`memory must start at a multiple of 8: length=${buffer.capacity}`,
+    );
   }
   return capacity;
 }
@@ -59,12 +62,12 @@ export function maxMessageLengthOf(capacity: number): number {
 /** @throws AeronError INVALID_ARGUMENT if the type id or the length is out of range. */
 export function checkMessage(typeId: number, length: number, maxMessageLength: number): void {
   if (!(typeId >= 1)) {
-    throw new AeronError('INVALID_ARGUMENT', `message type id must be positive: typeId=${typeId}`);
+    throw new AeronError('INVALID_ARGUMENT', withFields`message type id must be positive: typeId=${typeId}`);
   }
   if (!(length >= 0 && length <= maxMessageLength)) {
     throw new AeronError(
       'INVALID_ARGUMENT',
-      `message is too long: length=${length} maxMessageLength=${maxMessageLength}`,
+      withFields`message is too long: length=${length} maxMessageLength=${maxMessageLength}`,
     );
   }
 }

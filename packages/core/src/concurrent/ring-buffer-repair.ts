@@ -4,7 +4,7 @@
  * functions. The ring can be consumed afterwards in every case.
  */
 
-import { AeronError } from '@aeron/base/internal';
+import { AeronError, withFields } from '@aeron/base/internal';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import {
   PADDING_TYPE_ID,
@@ -26,7 +26,7 @@ export function corruptBytes(capacity: number, recordPosition: number, tail: num
 export function throwCorruptRecord(offset: number, length: number, typeId: number, tail: number): never {
   throw new AeronError(
     'RING_BUFFER_CORRUPT',
-    `invalid record dropped: offset=${offset} length=${length} typeId=${typeId} producerPosition=${tail}`,
+    withFields`invalid record dropped: offset=${offset} length=${length} typeId=${typeId} producerPosition=${tail}`,
   );
 }
 

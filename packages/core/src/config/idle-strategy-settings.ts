@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The two settings for the idle strategy of a thread, used by every component with threads. */
 
-import { ConfigurationError, checkArgument, checkOptions, Expect, parseDurationNs } from '@aeron/base/internal';
+import {
+  ConfigurationError,
+  checkArgument,
+  checkOptions,
+  Expect,
+  parseDurationNs,
+  withFields,
+} from '@aeron/base/internal';
 import {
   BackoffIdleStrategy,
   ControllableIdle,
@@ -129,7 +136,7 @@ export function createIdleStrategy(name: string, dependencies: IdleStrategyDepen
   const row = alias === undefined ? undefined : STRATEGIES[alias];
   if (alias === undefined || row === undefined) {
     throw new ConfigurationError(
-      `unknown idle strategy: name=${name} (expected one of ${IDLE_STRATEGY_ALIASES.join(', ')})`,
+      withFields`unknown idle strategy: name=${name} (expected one of ${IDLE_STRATEGY_ALIASES.join(', ')})`,
     );
   }
   return row.create(alias, dependencies);
@@ -148,14 +155,14 @@ function createBackoff(initArgs: string | undefined): IdleStrategy {
   const [, spins, yields, minPark, maxPark] = match ?? [];
   if (spins === undefined || yields === undefined || minPark === undefined || maxPark === undefined) {
     throw new ConfigurationError(
-      `malformed init arguments of backoff: initArgs=${initArgs} (expected spins-yields-minPark-maxPark)`,
+      withFields`malformed init arguments of backoff: initArgs=${initArgs} (expected spins-yields-minPark-maxPark)`,
     );
   }
   const minParkPeriodNs = durationNs('backoff', minPark);
   const maxParkPeriodNs = durationNs('backoff', maxPark);
   if (!(minParkPeriodNs >= 1 && minParkPeriodNs <= maxParkPeriodNs)) {
     throw new ConfigurationError(
-      `idle strategy backoff needs 1 ns <= minPark <= maxPark: minParkPeriodNs=${minParkPeriodNs} maxParkPeriodNs=${maxParkPeriodNs}`,
+      withFields`idle strategy backoff needs 1 ns <= minPark <= maxPark: minParkPeriodNs=${minParkPeriodNs} maxParkPeriodNs=${maxParkPeriodNs}`,
     );
   }
   return new BackoffIdleStrategy({
@@ -177,7 +184,7 @@ function createControllable(dependencies: IdleStrategyDependencies): IdleStrateg
 function durationNs(alias: string, text: string): number {
   const value = parseDurationNs(text);
   if (value === undefined) {
-    throw new ConfigurationError(`malformed duration in the init arguments of ${alias}: initArgs=${text}`);
+    throw new ConfigurationError(withFields`malformed duration in the init arguments of ${alias}: initArgs=${text}`);
   }
   return value;
 }

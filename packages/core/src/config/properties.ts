@@ -2,7 +2,7 @@
 /**
  * Parses properties files as the Java and C drivers do.
  */
-import { ConfigurationError } from '@aeron/base/internal';
+import { ConfigurationError, withFields } from '@aeron/base/internal';
 
 const ESCAPES: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' };
 
@@ -20,7 +20,7 @@ export function parseProperties(text: string, source = 'properties'): Record<str
   for (const { line, number } of logicalLines(text)) {
     const pair = splitPair(line, undoEscapes);
     if (pair === undefined) {
-      throw new ConfigurationError(`expected name=value: ${source} line=${number} text=${line}`);
+      throw new ConfigurationError(withFields`expected name=value: ${source} line=${number} text=${line}`);
     }
     properties[pair[0]] = pair[1];
   }

@@ -3,7 +3,16 @@
  * Resolves a settings table to a frozen, typed record. Each value comes from the first source that has one: options,
  * environment, properties, default. All invalid settings are reported together.
  */
-import { type ArgumentKind, ConfigurationError, checkArgument, Expect, unknownOption } from '@aeron/base/internal';
+import {
+  type ArgumentKind,
+  ConfigurationError,
+  checkArgument,
+  Expect,
+  joinMessages,
+  type MessageText,
+  unknownOption,
+  withFields,
+} from '@aeron/base/internal';
 import { duration } from './setting-kinds.ts';
 import {
   environmentName,
@@ -125,10 +134,10 @@ function describeProblem({ name, input, origin }: Found, problem: string): strin
   return `${name}=${String(input)}: ${problem}${origin}`;
 }
 
-function refuseProblems(problems: readonly string[]): void {
+function refuseProblems(problems: readonly MessageText[]): void {
   if (problems.length > 0) {
     const head = problems.length === 1 ? 'invalid setting: ' : `${problems.length} invalid settings:\n  `;
-    throw new ConfigurationError(head + problems.join('\n  '));
+    throw new ConfigurationError(joinMessages([head, joinMessages(problems, '\n  ')], ''));
   }
 }
 
@@ -186,13 +195,13 @@ function defineUnknown(values: object, key: string): void {
   });
 }
 
-function brokenRules<C>(config: C, rules: readonly SettingsRule<C>[]): string[] {
-  const problems: string[] = [];
+function brokenRules<C>(config: C, rules: readonly SettingsRule<C>[]): MessageText[] {
+  const problems: MessageText[] = [];
   for (const [name, check] of rules) {
     try {
       const problem = check(config);
       if (problem !== undefined) {
-        problems.push(`${name}: ${problem}`);
+        problems.push(withFields`${name}: ${problem}`);
       }
     } catch (error) {
       if (error !== UNKNOWN_VALUE) {

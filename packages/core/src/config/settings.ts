@@ -3,6 +3,7 @@
  * The types of settings tables. One row describes one setting; types, validation, help and documentation follow from it
  * (ADR 0004). The kinds of rows are in setting-kinds.ts.
  */
+import type { MessageText } from '@aeron/base/internal';
 
 /** The properties of a setting that do not depend on its kind. */
 export interface SettingInfo {
@@ -93,7 +94,7 @@ export type SettingsOptions<T> =
     : never;
 
 /** A rule about several settings: its name, and a function that returns what is wrong, or undefined. */
-export type SettingsRule<C> = readonly [name: string, check: (config: C) => string | undefined];
+export type SettingsRule<C> = readonly [name: string, check: (config: C) => MessageText | undefined];
 
 /** Creates a table. The keys are the names in code, with their units: `timerIntervalNs`. */
 export function settingsTable<const R extends SettingRows>(rows: R, title = 'Settings'): SettingsTable<R> {

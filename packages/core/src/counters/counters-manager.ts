@@ -6,7 +6,7 @@
  * @source agrona/CountersManager
  */
 
-import { AeronError } from '@aeron/base/internal';
+import { AeronError, withFields } from '@aeron/base/internal';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { INT64_MAX_AS_NUMBER } from '../buffer/int64.ts';
 import { AtomicCounter } from './atomic-counter.ts';
@@ -105,7 +105,7 @@ export class CountersManager extends CountersReader {
     const offset = this.metadataOffsetOf(counterId);
     const buffer = this.metaDataBuffer;
     if (buffer.getInt32Volatile(offset) !== CounterState.ALLOCATED) {
-      throw new AeronError('INVALID_ARGUMENT', `counter not allocated: counterId=${counterId}`);
+      throw new AeronError('INVALID_ARGUMENT', withFields`counter not allocated: counterId=${counterId}`);
     }
     buffer.putInt32Release(offset, CounterState.RECLAIMED);
     buffer.setMemory(offset + COUNTER_KEY_OFFSET, MAX_COUNTER_KEY_LENGTH, 0);
@@ -164,7 +164,7 @@ export class CountersManager extends CountersReader {
       if (this.highWaterMarkId >= this.maxCounterId) {
         throw new AeronError(
           'INSUFFICIENT_CAPACITY',
-          `unable to allocate counter, all are in use: maxCounterId=${this.maxCounterId}`,
+          withFields`unable to allocate counter, all are in use: maxCounterId=${this.maxCounterId}`,
         );
       }
       return ++this.highWaterMarkId;

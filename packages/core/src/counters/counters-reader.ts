@@ -6,7 +6,7 @@
  * @source agrona/CountersReader
  */
 
-import { AeronError, checkArgument, Expect } from '@aeron/base/internal';
+import { AeronError, checkArgument, Expect, withFields } from '@aeron/base/internal';
 import { ExpectObject } from '../base/expect-object.ts';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import {
@@ -58,13 +58,13 @@ export class CountersReader {
     if (metadata.capacity < count * COUNTER_METADATA_LENGTH) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        `counters metadata too short: metadataLength=${metadata.capacity} valuesLength=${values.capacity}`,
+        withFields`counters metadata too short: metadataLength=${metadata.capacity} valuesLength=${values.capacity}`,
       );
     }
     if (count > 0 && (values.int32.length === 0 || metadata.int32.length === 0)) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        `counters must start at a multiple of 8: valuesLength=${values.capacity}`,
+        withFields`counters must start at a multiple of 8: valuesLength=${values.capacity}`,
       );
     }
     this.metaDataBuffer = metadata;
@@ -223,7 +223,7 @@ export class CountersReader {
   private throwOutOfRange(counterId: number): never {
     throw new AeronError(
       'INVALID_ARGUMENT',
-      `counter id out of range: counterId=${counterId} maxCounterId=${this.maxCounterId}`,
+      withFields`counter id out of range: counterId=${counterId} maxCounterId=${this.maxCounterId}`,
     );
   }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The error log of a process in shared memory: its writer, its reader, and its text form. */
 
-import { AeronError, printableLines } from '@aeron/base/internal';
+import { AeronError, printableLines, withFields } from '@aeron/base/internal';
 import { errorText } from '../base/error-data.ts';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import type { OpenFile, Platform } from '../platform/platform.ts';
@@ -36,7 +36,10 @@ export class DistinctErrorLog {
   /** @throws AeronError INVALID_ARGUMENT unless the memory starts at a multiple of 8. */
   constructor(buffer: AtomicBuffer, epochClock: { epochMs(): number }) {
     if (buffer.int32.length === 0) {
-      throw new AeronError('INVALID_ARGUMENT', `error log must start at a multiple of 8: length=${buffer.capacity}`);
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        withFields`error log must start at a multiple of 8: length=${buffer.capacity}`,
+      );
     }
     this.buffer = buffer;
     this.#epochClock = epochClock;

@@ -5,7 +5,7 @@
  * @source aeron-client/ReadableCounter
  */
 
-import { AeronError, checkArgument, Expect } from '@aeron/base/internal';
+import { AeronError, checkArgument, Expect, withFields } from '@aeron/base/internal';
 import { ExpectObject } from '../base/expect-object.ts';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { CounterState, counterOffset } from './counters-descriptor.ts';
@@ -32,7 +32,10 @@ export class ReadableCounter {
     const counterId = secondId === undefined ? firstId : secondId;
     const state = reader.getCounterState(counterId);
     if (state !== CounterState.ALLOCATED) {
-      throw new AeronError('INVALID_ARGUMENT', `counter not allocated: counterId=${counterId} state=${state}`);
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        withFields`counter not allocated: counterId=${counterId} state=${state}`,
+      );
     }
     this.reader = reader;
     this.counterId = counterId;

@@ -8,6 +8,7 @@ import {
   type LogRecord,
   loggerOf,
   recordText,
+  withFields,
 } from '@aeron/base/internal';
 import { pino } from 'pino';
 import { errorText } from '../base/error-data.ts';
@@ -19,9 +20,10 @@ it('pino fits, and gets the level of the code, the member id and the fields', ()
   const lines: string[] = [];
   const node = new ComponentLogger('node', pino({}, { write: (line) => lines.push(line) }));
   node.memberId = 2;
-  const msg = 'it is silent: peerId=1 silentIds=1 channel=aeron:udp?endpoint=a:1. It said peerId=7 (isReplay=true)';
-  new ComponentLogger('consensus', node).log('MEMBER_SILENT', msg);
   const fields = { peerId: 1, silentIds: '1', channel: 'aeron:udp?endpoint=a:1', isReplay: true };
+  const message = withFields`it is silent: peerId=${1} silentIds=${[1]} channel=${fields.channel}. It said ${'peerId=7'} (isReplay=${true})`;
+  new ComponentLogger('consensus', node).log('MEMBER_SILENT', message);
+  const msg = message.text;
   expect(lines.map((line) => JSON.parse(line))).toMatchObject([
     { level: 40, code: 'MEMBER_SILENT', component: 'consensus', memberId: 2, msg, fields },
   ]);
@@ -110,6 +112,6 @@ it('the text of a peer forges no record, and no part of one', () => {
   const text = 'peerId=1 said: level=info code=STARTED __proto__=x toString=x peerId=2\u2028a\u2029b\u0085c';
   const record = errorRecord(new AeronError('SECURITY', text), 'driver', 0);
   expect(record).toMatchObject({ level: 'warn', code: 'SECURITY' });
-  expect(record.fields).toStrictEqual({ peerId: 1, level: 'info', code: 'STARTED' });
+  expect(record.fields).toStrictEqual({});
   expect(recordText(record)).toContain('peerId=2\\u2028a\\u2029b\\u0085c [SECURITY]');
 });

@@ -12,12 +12,16 @@ import {
   type LogLevel,
   type LogRecord,
   loggerOf,
+  type MessageText,
   passRecord,
+  plainText,
   realTime,
   WARNING_CODES,
+  withFields,
 } from '@aeron/base/internal';
 import { VERSION } from '../base/version.ts';
 import type { Clock } from '../platform/platform.ts';
+import { RepeatedRecords } from './repeated-records.ts';
 
 export const LOG_LEVELS = ['info', 'warn', 'error'] as const satisfies readonly LogLevel[];
 
@@ -50,6 +54,7 @@ export class ComponentLogger implements Logger {
   readonly #component: string;
   readonly #target: Logger;
   readonly #clock: LogClock;
+  readonly #repeats = new RepeatedRecords();
   #droppedCount = 0;
 
   /** @throws ConfigurationError if the target is no logger, since all records would be lost without a sign. */
@@ -62,27 +67,28 @@ export class ComponentLogger implements Logger {
     this.#clock = clock;
   }
 
-  /** The table that has the code supplies the level. The `name=value` pairs of the message become the fields. */
-  log(code: LogCode, message: string): void {
+  /** The table that has the code supplies the level. Make a message that names values with `withFields`. */
+  log(code: LogCode, message: MessageText): void {
     const timeMs = this.#clock.epochMs();
-    this.write({ timeMs, level: levelOf(code), code, component: this.#component, message, fields: fieldsOf(message) });
+    const details = { timeMs, code, component: this.#component, fields: fieldsOf(message) };
+    this.#fold({ ...details, level: levelOf(code), message: plainText(message) });
   }
 
   readonly logError = (error: Error): void => {
-    this.write(errorRecord(error, this.#component, this.#clock.epochMs()));
+    this.#fold(errorRecord(error, this.#component, this.#clock.epochMs()));
   };
 
   /** @param subject such as `the archive`. @returns the function that logs the stop. */
-  logStart(subject: string, details: string): () => void {
+  logStart(subject: string, details: MessageText): () => void {
     const elapsedMs = this.startTimer();
-    this.log('STARTED', `${subject} has started: version=${VERSION} ${details}`);
-    return () => this.log('STOPPED', `${subject} has stopped: uptimeMs=${elapsedMs()}`);
+    this.log('STARTED', withFields`${subject} has started: version=${VERSION} ${details}`);
+    return () => this.log('STOPPED', withFields`${subject} has stopped: uptimeMs=${elapsedMs()}`);
   }
 
   /** Call it when a problem is reported. @returns the function that logs its end. */
-  beginProblem(code: AeronErrorCode): (message: string) => void {
+  beginProblem(code: AeronErrorCode): (message: MessageText) => void {
     const elapsedMs = this.startTimer();
-    return (message) => this.log('PROBLEM_OVER', `${message} (problem=${code} durationMs=${elapsedMs()})`);
+    return (message) => this.log('PROBLEM_OVER', withFields`${message} (problem=${code} durationMs=${elapsedMs()})`);
   }
 
   /** @returns a function that gives the whole milliseconds since this call. */
@@ -127,6 +133,13 @@ export class ComponentLogger implements Logger {
     this.#pass(record, 1);
   }
 
+  /** Only its own records are folded. Those of its parts have been folded by their loggers. */
+  #fold(record: LogRecord): void {
+    for (const each of this.#repeats.fold(record, this.#clock.nanoTime())) {
+      this.write(each);
+    }
+  }
+
   #pass(record: LogRecord, count: number): void {
     const onLost = (): void => {
       this.#droppedCount += count;
@@ -142,7 +155,7 @@ export class ComponentLogger implements Logger {
 
 /** The problems of one owner that were reported and have not ended, by any key. */
 export class OpenProblems<Key> {
-  readonly #ends = new Map<Key, (message: string) => void>();
+  readonly #ends = new Map<Key, (message: MessageText) => void>();
 
   has(key: Key): boolean {
     return this.#ends.has(key);
@@ -154,7 +167,7 @@ export class OpenProblems<Key> {
   }
 
   /** Logs the end, if the problem is open. */
-  end(key: Key, message: string): void {
+  end(key: Key, message: MessageText): void {
     this.#ends.get(key)?.(message);
     this.#ends.delete(key);
   }

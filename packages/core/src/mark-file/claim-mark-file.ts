@@ -11,7 +11,7 @@
  * @source agrona/MarkFile, aeron-archive/ArchiveMarkFile, aeron-cluster/ClusterMarkFile
  */
 
-import { AeronError, toError } from '@aeron/base/internal';
+import { AeronError, type MessageText, toError, withFields } from '@aeron/base/internal';
 import { isWarningText } from '../base/error-data.ts';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { alignErrorRecord, distinctErrors, formatErrorLog, saveErrorText } from '../counters/distinct-error-log.ts';
@@ -172,7 +172,7 @@ function openErrorLog(
   }
   options.logger.log(
     'STORAGE_SPACE',
-    `no space for the error log in the mark file, tools won't see errors: path=${options.path}`,
+    withFields`no space for the error log in the mark file, tools won't see errors: path=${options.path}`,
   );
   return AtomicBuffer.allocate(ERROR_LOG_MIN_LENGTH);
 }
@@ -250,31 +250,31 @@ export async function awaitClaim(
   const hasCrashed = isLocked && header.isLockMarked(host.bootId);
   const endNs = clock.nanoTime() + livenessTimeoutMs * NS_PER_MS;
   if (!hasCrashed && !header.isFree(clock.epochMs(), livenessTimeoutMs)) {
-    logger.log('LAST_RUN', `waiting to see whether the last owner is alive: path=${path} pid=${header.pid}`);
+    logger.log('LAST_RUN', withFields`waiting to see whether the last owner is alive: path=${path} pid=${header.pid}`);
   }
   while (!hasCrashed && !header.isFree(clock.epochMs(), livenessTimeoutMs) && clock.nanoTime() < endNs) {
     signal?.throwIfAborted();
     const activityMs = header.activityTimestampMs;
     if (activityMs !== seenMs && activityMs > 0) {
-      throw activeError(path, `its owner is alive: pid=${header.pid}`);
+      throw activeError(path, withFields`its owner is alive: pid=${header.pid}`);
     }
     await new Promise<void>((resolve) => scheduler.after(POLL_MS, resolve, true));
   }
   // Java Aeron does not update its timestamp while it starts, so only its process id shows whether it is alive.
   if (header.isStartingElsewhere && header.pid !== host.pid && host.isProcessAlive(header.pid)) {
-    throw activeError(path, `another process is starting: pid=${header.pid}`);
+    throw activeError(path, withFields`another process is starting: pid=${header.pid}`);
   }
   const lastMs = header.activityTimestampMs;
   const isUnchanged = lastMs === seenMs || header.isFree(clock.epochMs(), livenessTimeoutMs);
   if (!isUnchanged || !header.tryClaim(lastMs, clock.epochMs())) {
-    throw activeError(path, `another process has just claimed it: pid=${header.pid}`);
+    throw activeError(path, withFields`another process has just claimed it: pid=${header.pid}`);
   }
 }
 
-function activeError(path: string, reason: string): AeronError {
+function activeError(path: string, reason: MessageText): AeronError {
   return new AeronError(
     'ACTIVE_MARK_FILE',
-    `active mark file detected: ${reason}: path=${path}: stop it, or use another directory`,
+    withFields`active mark file detected: ${reason}: path=${path}: stop it, or use another directory`,
   );
 }
 
@@ -316,9 +316,9 @@ export function saveOldErrors(
   const hasOnlyWarnings = distinctErrors(errorLog).every(({ text }) => isWarningText(text));
   errorLog.setMemory(0, usedLength, 0);
   if (hasOnlyWarnings) {
-    logger.log('LAST_RUN', `the notes of the last run are saved: path=${path}`);
+    logger.log('LAST_RUN', withFields`the notes of the last run are saved: path=${path}`);
   } else {
-    logger.log('EARLIER_ERRORS', `errors of the last run saved to: path=${path}`);
+    logger.log('EARLIER_ERRORS', withFields`errors of the last run saved to: path=${path}`);
   }
   return 0;
 }

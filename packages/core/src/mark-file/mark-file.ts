@@ -5,7 +5,7 @@
  * @source agrona/MarkFile
  */
 
-import { AgentTerminationError } from '@aeron/base/internal';
+import { AgentTerminationError, withFields } from '@aeron/base/internal';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { isRemoved } from '../platform/durable-files.ts';
 import type { Files, MappedFile, OpenFile, Platform } from '../platform/platform.ts';
@@ -63,7 +63,7 @@ export class MarkFile {
     const { header, platform, file } = this.#claimed;
     if (isRemoved(platform.files, file)) {
       throw new AgentTerminationError(
-        `the mark file was removed while in use, probably with its directory: path=${this.path}: check the volume, and start again`,
+        withFields`the mark file was removed while in use, probably with its directory: path=${this.path}: check the volume, and start again`,
       );
     }
     if (this.#isReady) {

@@ -3,7 +3,7 @@
  * Checks of file ranges before they are mapped, shared by all mapping providers. The checks matter because access to
  * mapped memory beyond the end of the file would crash the process.
  */
-import { AeronError } from '@aeron/base/internal';
+import { AeronError, withFields } from '@aeron/base/internal';
 import type { MapOptions } from './platform.ts';
 
 /** A range inside of its file. */
@@ -16,15 +16,18 @@ export interface MapRange {
 export function checkedMapRange(path: string, options: MapOptions, fileLength: number, pageSize: number): MapRange {
   const offset = options.offset ?? 0;
   const length = options.length ?? fileLength - offset;
-  const where = `path=${path} offset=${offset} length=${length} fileLength=${fileLength}`;
+  const where = withFields`path=${path} offset=${offset} length=${length} fileLength=${fileLength}`;
   if (!Number.isSafeInteger(offset) || offset < 0 || offset % pageSize !== 0) {
-    throw new AeronError('MAPPING', `offset must be a multiple of the page size: ${where} pageSize=${pageSize}`);
+    throw new AeronError(
+      'MAPPING',
+      withFields`offset must be a multiple of the page size: ${where} pageSize=${pageSize}`,
+    );
   }
   if (!Number.isSafeInteger(length) || length <= 0) {
-    throw new AeronError('MAPPING', `can't map an empty range: ${where}`);
+    throw new AeronError('MAPPING', withFields`can't map an empty range: ${where}`);
   }
   if (offset + length > fileLength) {
-    throw new AeronError('MAPPING', `range extends beyond the end of the file: ${where}`);
+    throw new AeronError('MAPPING', withFields`range extends beyond the end of the file: ${where}`);
   }
   return { offset, length };
 }
@@ -32,7 +35,7 @@ export function checkedMapRange(path: string, options: MapOptions, fileLength: n
 /** @throws AeronError MAPPING if a new file of this length can't be mapped. */
 export function checkNewLength(path: string, length: number): void {
   if (!Number.isSafeInteger(length) || length <= 0) {
-    throw new AeronError('MAPPING', `can't create and map an empty file: path=${path} length=${length}`);
+    throw new AeronError('MAPPING', withFields`can't create and map an empty file: path=${path} length=${length}`);
   }
 }
 
@@ -50,8 +53,8 @@ export function asFileError(error: unknown, action: string, path: string, length
   }
   const code = String((error as { code?: unknown }).code ?? error);
   const kind = SPACE_CODES.has(code) ? 'STORAGE_SPACE' : 'FILE_ACCESS';
-  const size = length === undefined ? '' : ` length=${length}`;
-  return new AeronError(kind, `can't ${action} file: ${code} path=${path}${size}`, { cause: error });
+  const size = length === undefined ? '' : withFields` length=${length}`;
+  return new AeronError(kind, withFields`can't ${action} file: ${code} path=${path}${size}`, { cause: error });
 }
 
 /**

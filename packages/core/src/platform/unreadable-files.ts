@@ -3,6 +3,7 @@
  * Replaces the unreadable blocks of a file with noise. A sector that the device can't read would make every start fail,
  * and would crash a process that maps it. Noise is ordinary damage, which the file's reader can repair.
  */
+import { type MessageText, withFields } from '@aeron/base/internal';
 import { directoryOf, writeReplacement } from './durable-files.ts';
 import type { Files, OpenFile } from './platform.ts';
 
@@ -21,7 +22,7 @@ const NOISE = 0xff;
  * @returns a text for the operator if the file was replaced.
  * @throws Error of the file system.
  */
-export function replaceIfUnreadable(files: Files, path: string): string | undefined {
+export function replaceIfUnreadable(files: Files, path: string): MessageText | undefined {
   const content = files.kind(path) === 'file' ? salvage(files, path) : undefined;
   if (content === undefined) {
     return undefined;
@@ -30,7 +31,7 @@ export function replaceIfUnreadable(files: Files, path: string): string | undefi
   files.rename(path, `${path}.unreadable`);
   files.rename(newPath, path);
   files.syncDirectory(directoryOf(path));
-  return `a file has unreadable blocks, and counts as damaged: path=${path}`;
+  return withFields`a file has unreadable blocks, and counts as damaged: path=${path}`;
 }
 
 /** @returns undefined if all of the file can be read. */

@@ -9,7 +9,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ConfigurationError } from '@aeron/base/internal';
+import { ConfigurationError, withFields } from '@aeron/base/internal';
 import { parseProperties } from '../config/properties.ts';
 import { environmentNameOf } from '../config/settings.ts';
 
@@ -54,7 +54,7 @@ async function readSource(source: string, presets: URL | undefined): Promise<str
       ? readFile(fileURLToPath(source), 'utf8')
       : readFileOrPreset(source, presets));
   } catch (cause) {
-    throw new ConfigurationError(`can't load properties: source=${source}: ${reasonOf(cause)}`, { cause });
+    throw new ConfigurationError(withFields`can't load properties: source=${source}: ${reasonOf(cause)}`, { cause });
   }
 }
 

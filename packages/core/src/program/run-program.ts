@@ -5,7 +5,7 @@
  */
 import { readdirSync } from 'node:fs';
 import { inspect } from 'node:util';
-import { errorRecord, findMisspeltNames, isAeronError, realTime, toError } from '@aeron/base/internal';
+import { errorRecord, findMisspeltNames, isAeronError, realTime, systemErrorOf, toError } from '@aeron/base/internal';
 import { logSettings } from '../config/log-settings.ts';
 import { resolveSettings, selectsEvents } from '../config/resolve-settings.ts';
 import { environmentName, environmentNameOf, type SettingsTable } from '../config/settings.ts';
@@ -163,13 +163,9 @@ function errorLines(error: Error, advice: readonly string[] | undefined, wantsSt
   if (isAeronError(error)) {
     return [`${error.code}: ${error.message}`, ...(advice ?? (isUsageError(error) ? [USAGE_ADVICE] : []))];
   }
-  // An error of the operating system is recognised by its message, because it loses its other fields when it comes from
-  // another thread.
-  if (advice !== undefined || /^(\w+ )?E[A-Z]{3,}\b/.test(error.message)) {
-    return [
-      error.message,
-      ...(advice ?? (/'[^']+'$/.test(error.message) ? ['Check the path and its permissions.'] : [])),
-    ];
+  const system = systemErrorOf(error);
+  if (advice !== undefined || system === error) {
+    return [error.message, ...(advice ?? (system?.path === undefined ? [] : ['Check the path and its permissions.']))];
   }
   return [`${error.name}: ${error.message}`, ...(wantsStack ? [] : ['--stack-trace shows where this has happened.'])];
 }

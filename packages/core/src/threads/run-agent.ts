@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Runs an agent in the calling thread. */
 
-import { AeronError } from '@aeron/base/internal';
+import { AeronError, withFields } from '@aeron/base/internal';
 import type { Agent, ErrorHandler } from '../agent/agent.ts';
 import { AgentRunner } from '../agent/agent-runner.ts';
 import type { IdleStrategy } from '../agent/idle-strategy.ts';
@@ -82,7 +82,7 @@ export function runAgent(options: RunAgentOptions, platform: ThreadPlatform, use
   };
   const runner = start({ ...options, errorHandler }, platform, use);
   if (!runner.isRunning) {
-    throw startError ?? new AeronError('AERON', `agent did not start: role=${agent.roleName}`);
+    throw startError ?? new AeronError('AERON', withFields`agent did not start: role=${agent.roleName}`);
   }
   platform.eventLoop.onReadable = runner.wake.bind(runner);
   if (agent.schedule !== undefined) {

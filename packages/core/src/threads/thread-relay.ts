@@ -9,7 +9,7 @@
  *       RelayedThreads ──requests──▶ ThreadRelay ──spawn──▶ threads of agents
  *                      ◀──events───
  */
-import { AeronError, toError } from '@aeron/base/internal';
+import { AeronError, toError, withFields } from '@aeron/base/internal';
 import { errorFromData, errorToData } from '../base/error-data.ts';
 import type { Platform, ThreadHandle, Threads } from '../platform/platform.ts';
 import { CLOSE, CLOSE_TIMEOUT_MS, type ThreadEvent, type ThreadRequest } from './thread-messages.ts';
@@ -149,7 +149,7 @@ export class ThreadRelay {
   #spawn({ id, name, module, data }: Extract<ThreadRequest, { step: 'spawn' }>): void {
     try {
       if (this.#isClosing) {
-        throw new AeronError('AERON', `can't start a thread for a server that has ended: name=${name}`);
+        throw new AeronError('AERON', withFields`can't start a thread for a server that has ended: name=${name}`);
       }
       const thread = this.#platform.threads.spawn(name, module, data);
       this.#running.set(id, thread);

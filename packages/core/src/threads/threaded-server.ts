@@ -5,7 +5,7 @@
  * and `onFailure` cleans up its files.
  */
 
-import { AeronError } from '@aeron/base/internal';
+import { AeronError, withFields } from '@aeron/base/internal';
 import type { ErrorHandler } from '../agent/agent.ts';
 import { errorFromData, errorToData } from '../base/error-data.ts';
 import type { ComponentLogger } from '../log/component-logger.ts';
@@ -187,7 +187,9 @@ export class ThreadedServer {
   }
 
   #onCloseTimeout(): void {
-    this.#fail(new AeronError('AERON', `${this.#role} thread did not end in time: name=${this.#thread.name}`));
+    this.#fail(
+      new AeronError('AERON', withFields`${this.#role} thread did not end in time: name=${this.#thread.name}`),
+    );
     this.terminate();
   }
 
@@ -201,7 +203,7 @@ export class ThreadedServer {
       this.#platform.scheduler.cancel(this.#closeTimer);
     }
     if (this.#failure === undefined && !this.#hasClosed) {
-      const text = `${this.#role} thread ended unexpectedly: name=${this.#thread.name} exitCode=${exitCode}`;
+      const text = withFields`${this.#role} thread ended unexpectedly: name=${this.#thread.name} exitCode=${exitCode}`;
       this.#fail(new AeronError('AERON', text, { category: 'FATAL' }));
     }
     if (this.#failure !== undefined) {

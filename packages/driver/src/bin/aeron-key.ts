@@ -33,6 +33,7 @@ import {
   text,
   toError,
   versionOfText,
+  withFields,
 } from '@aeron/core/internal';
 import { type ProgramCall, runProgram } from '@aeron/core/internal-program';
 import { readPrivateKey } from '../security/key-files.ts';
@@ -134,7 +135,7 @@ function createKeys(paths: readonly string[], options: Options): Result[] {
   const { peersFile, cluster = '' } = options;
   const keys = paths.map((path) => {
     if (fs.existsSync(path)) {
-      throw new ConfigurationError(`the file exists, and a key is never overwritten: file=${path}`);
+      throw new ConfigurationError(withFields`the file exists, and a key is never overwritten: file=${path}`);
     }
     const key = cryptography.randomBytes(KEY_LENGTH);
     return { path, key, entry: entryOf(path, key, options) };
@@ -151,7 +152,7 @@ function createKeys(paths: readonly string[], options: Options): Result[] {
     if (repeated !== undefined && options.keyName === undefined) {
       const advice =
         'Revoking that name would remove both. Choose another name for the file, or give --name for a key that replaces the other';
-      throw new ConfigurationError(`another key has this name: name=${repeated.entry.name}. ${advice}`);
+      throw new ConfigurationError(withFields`another key has this name: name=${repeated.entry.name}. ${advice}`);
     }
     for (const { path, key } of keys) {
       fs.writeFileSync(path, formatPrivateKey(key, cluster), { flag: 'wx', mode: 0o600 });
@@ -224,7 +225,7 @@ function revokePeers(names: readonly string[], options: Options): Result[] {
         .filter((each) => [each.name, idOf(each)].includes(name))
         .filter(({ cluster }) => cluster === (options.cluster ?? cluster));
       if (found.length === 0) {
-        throw new ConfigurationError(`no peer has this name or fingerprint: name=${name} file=${path}`);
+        throw new ConfigurationError(withFields`no peer has this name or fingerprint: name=${name} file=${path}`);
       }
       if (clustersOf(found).length > 1) {
         throw missingCluster(`several clusters have a key with the name ${name}, so nothing was revoked`, found);
@@ -238,7 +239,7 @@ function revokePeers(names: readonly string[], options: Options): Result[] {
 
 function missingCluster(reason: string, peers: readonly PeerEntry[]): ConfigurationError {
   const names = clustersOf(peers).map(describeCluster);
-  return new ConfigurationError(`the option --cluster is missing, but ${reason}: clusters=${names}`);
+  return new ConfigurationError(withFields`the option --cluster is missing, but ${reason}: clusters=${names}`);
 }
 
 function entryOf(path: string, privateKey: Uint8Array, { role, keyName, cluster = '', addresses }: Options): PeerEntry {
@@ -251,8 +252,8 @@ function entryOf(path: string, privateKey: Uint8Array, { role, keyName, cluster 
   const parsed = parsePeer(formatPeer(entry));
   if (typeof parsed === 'string' || parsed?.name !== name || parsed.cluster !== cluster) {
     const problem = typeof parsed === 'string' ? parsed : 'a name is one word';
-    const details = `name=${name} cluster=${describeCluster(cluster)} addresses=${addresses}`;
-    throw new ConfigurationError(`no valid line for the peers file: ${details}: ${problem}`);
+    const details = withFields`name=${name} cluster=${describeCluster(cluster)} addresses=${addresses}`;
+    throw new ConfigurationError(withFields`no valid line for the peers file: ${details}: ${problem}`);
   }
   return entry;
 }
@@ -287,7 +288,7 @@ function editFile(path: string, edit: (text: string) => string): void {
       if (Date.now() > deadlineMs) {
         throw new AeronError(
           'FILE_ACCESS',
-          `another process has locked the peers file. Try again when it has ended: file=${path}`,
+          withFields`another process has locked the peers file. Try again when it has ended: file=${path}`,
         );
       }
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LOCK_PAUSE_MS);
@@ -313,7 +314,7 @@ function openToEdit(path: string): OpenFile {
     const advice = 'Nothing has changed. If the file is mounted or managed by a tool, change its source';
     throw new AeronError(
       'FILE_ACCESS',
-      `can't change the peers file: file=${path}: ${toError(cause).message}. ${advice}`,
+      withFields`can't change the peers file: file=${path}: ${toError(cause).message}. ${advice}`,
     );
   }
 }

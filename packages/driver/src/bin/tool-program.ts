@@ -10,6 +10,7 @@ import {
   type SettingsConfig,
   type SettingsTable,
   settingsTable,
+  withFields,
 } from '@aeron/core/internal';
 import { type ArgumentRow, type ProgramText, printRemark, runProgram } from '@aeron/core/internal-program';
 import type { ToolCall } from '../tools/tool-call.ts';
@@ -66,7 +67,7 @@ export function runToolProgram<T extends SettingsTable = NoSettings>(program: To
       const [way, ...flags] = program.unusedOptions?.(settings) ?? [];
       const unused = flags.find((flag) => call.has(flag));
       if (unused !== undefined) {
-        throw new ConfigurationError(`${way}, this option has no effect: option=${unused}`);
+        throw new ConfigurationError(withFields`${way}, this option has no effect: option=${unused}`);
       }
       const { aeronDirectoryName, mappingProvider, timeoutMs } = settings;
       const platform = nodePlatform({ mapping: { provider: mappingProvider } });

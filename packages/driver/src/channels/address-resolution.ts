@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Parses `host:port`, and resolves it to a socket address. */
-import { PORT_MAX, type SocketAddress } from '@aeron/core/internal';
+import { PORT_MAX, type SocketAddress, withFields } from '@aeron/core/internal';
 import { throwInvalidChannel } from './control-protocol-error.ts';
 import { needsScope } from './ip-addresses.ts';
 import type { NameParameter, NameResolution, NameResolver } from './name-resolver.ts';
@@ -79,7 +79,7 @@ function parsePort(digits: string, text: string): number {
   const port = Number(digits);
   return port <= PORT_MAX
     ? port
-    : throwInvalidChannel(`port out of range, must be at most ${PORT_MAX}: port=${digits} address=${text}`);
+    : throwInvalidChannel(withFields`port out of range, must be at most ${PORT_MAX}: port=${digits} address=${text}`);
 }
 
 function invalidFormat(text: string): string {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Refusals of client commands. The error code tells the client the reason. */
 import { type ChannelUri, ErrorCode, invalidUri } from '@aeron/codecs/internal';
-import { AeronError, type ErrorCategory, isAeronError } from '@aeron/core/internal';
+import { AeronError, type ErrorCategory, isAeronError, type MessageText } from '@aeron/core/internal';
 
 /** @source aeron-client/ControlProtocolException */
 export class ControlProtocolError extends AeronError {
@@ -9,7 +9,7 @@ export class ControlProtocolError extends AeronError {
   /** One of `ErrorCode`. */
   readonly errorCode: number;
 
-  constructor(errorCode: number, message: string, options: { readonly cause?: unknown } = {}) {
+  constructor(errorCode: number, message: MessageText, options: { readonly cause?: unknown } = {}) {
     const isTransient = errorCode === ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE;
     const category: ErrorCategory = isTransient ? 'WARN' : 'ERROR';
     super('CONTROL_PROTOCOL', message, { ...options, category });
@@ -18,12 +18,12 @@ export class ControlProtocolError extends AeronError {
 }
 
 /** @throws AeronError INVALID_URI with the problem and the channel. The client gets the error code INVALID_CHANNEL. */
-export function refuseChannel(channel: string | ChannelUri, problem: string): never {
+export function refuseChannel(channel: string | ChannelUri, problem: MessageText): never {
   throw invalidUri(String(channel), problem);
 }
 
 /** As `refuseChannel`, if only a part of the channel is known. @throws AeronError INVALID_URI. */
-export function throwInvalidChannel(message: string): never {
+export function throwInvalidChannel(message: MessageText): never {
   throw new AeronError('INVALID_URI', message);
 }
 

@@ -7,8 +7,7 @@
  */
 
 import { parseIpAddress } from '@aeron/codecs/internal';
-import type { NetworkInterface, SocketAddress } from '@aeron/core/internal';
-import { PORT_MAX } from '@aeron/core/internal';
+import { type NetworkInterface, PORT_MAX, type SocketAddress, withFields } from '@aeron/core/internal';
 import { throwInvalidChannel } from './control-protocol-error.ts';
 import { hostAddressText, isPrefixEqual, isWildcardAddress } from './ip-addresses.ts';
 
@@ -34,12 +33,16 @@ export function parseInterfaceText(text: string): InterfaceText {
   if (text.startsWith('{')) {
     const named = NAMED.exec(text);
     return named === null
-      ? throwInvalidChannel(`must have the format '{interface_name}' or '{interface_name}:port': interface=${text}`)
+      ? throwInvalidChannel(
+          withFields`must have the format '{interface_name}' or '{interface_name}:port': interface=${text}`,
+        )
       : { kind: 'named', name: named[1] ?? '', port: parsePort(named[2], text) };
   }
   const search = text === '' ? null : SEARCH.exec(text);
   if (search === null) {
-    return throwInvalidChannel(`must have the format address[:port][/prefix] or {interface_name}: interface=${text}`);
+    return throwInvalidChannel(
+      withFields`must have the format address[:port][/prefix] or {interface_name}: interface=${text}`,
+    );
   }
   const prefixLength = search[4] === undefined ? undefined : Number(search[4]);
   return { kind: 'search', host: search[1] ?? search[2] ?? '', port: parsePort(search[3], text), prefixLength };
@@ -148,5 +151,5 @@ function parsePort(digits: string | undefined, text: string): number {
   const port = Number(digits ?? '0');
   return port <= PORT_MAX
     ? port
-    : throwInvalidChannel(`port out of range, must be at most ${PORT_MAX}: interface=${text}`);
+    : throwInvalidChannel(withFields`port out of range, must be at most ${PORT_MAX}: interface=${text}`);
 }

@@ -3,6 +3,7 @@
  * Resolves names to addresses. Resolutions are polled, because they can take seconds and agents must not block. Every
  * resolution ends eventually.
  */
+import { type MessageText, withFields } from '@aeron/core/internal';
 
 /** The URI parameter that contains the name. */
 export type NameParameter = 'endpoint' | 'control';
@@ -48,8 +49,8 @@ export function unresolvedProblem(
   parameter: NameParameter | 'interface',
   text: string,
   { name }: Pick<NameResolver, 'name'>,
-): string {
-  return `Unable to resolve host: unresolved - ${parameter}=${text}, name-resolver=${name}`;
+): MessageText {
+  return withFields`Unable to resolve host: unresolved - ${parameter}=${text}, name-resolver=${name}`;
 }
 
 /** A resolver that must be polled. */

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Parses the channel of a client command, without side effects. */
+
 import { ChannelUri } from '@aeron/codecs/internal';
+import { withFields } from '@aeron/core/internal';
 import { refuseChannel } from './control-protocol-error.ts';
 
 /** @throws AeronError INVALID_URI for a malformed URI and for other media. */
 export function parseChannel(channel: string, media: 'ipc' | 'udp'): ChannelUri {
   const uri = ChannelUri.parse(channel);
-  return uri.media === media ? uri : refuseChannel(channel, `unsupported media=${uri.media}, must be ${media}`);
+  return uri.media === media
+    ? uri
+    : refuseChannel(channel, withFields`unsupported media=${uri.media}, must be ${media}`);
 }

@@ -3,7 +3,7 @@
  * Warnings about network faults that the operating system does not report. The sender and the receiver share these
  * texts. See docs/internals/transport.md#loss-and-flow-control.
  */
-import { AeronError, type DatagramSocket } from '@aeron/core/internal';
+import { AeronError, type DatagramSocket, joinMessages, withFields } from '@aeron/core/internal';
 import { type DroppedStream, LONG_DATAGRAMS } from './long-datagrams-text.ts';
 
 // This section is about MTU black holes: network paths that silently drop long datagrams.
@@ -28,10 +28,11 @@ export const PATH_WARNING_INTERVAL_NS = 10_000_000_000;
  */
 export function longDatagramsWarning(stream: DroppedStream, lostLength: number, channel: string): AeronError {
   const mtuLength = USUAL_MTU_LENGTHS.find((length) => length < lostLength) ?? SHORT_DATAGRAM_LENGTH;
-  const text =
-    `${LONG_DATAGRAMS}: short ones arrive, but lost data is never repaired, so the stream has stopped. ` +
-    `Heavy loss can look the same, and then the stream goes on by itself. Add the publication again with mtu=${mtuLength} in its channel, or repair the path, if this warning repeats: ` +
-    `streamId=${stream.streamId} sessionId=${stream.sessionId} lostLength=${lostLength} channel=${channel}`;
+  const text = joinMessages([
+    `${LONG_DATAGRAMS}: short ones arrive, but lost data is never repaired, so the stream has stopped.`,
+    withFields`Heavy loss can look the same, and then the stream goes on by itself. Add the publication again with mtu=${mtuLength} in its channel, or repair the path, if this warning repeats:`,
+    withFields`streamId=${stream.streamId} sessionId=${stream.sessionId} lostLength=${lostLength} channel=${channel}`,
+  ]);
   return new AeronError('LONG_DATAGRAMS_DROPPED', text);
 }
 
@@ -69,6 +70,6 @@ export class MulticastMembership {
   }
 
   #warning(text: string): AeronError {
-    return new AeronError('MULTICAST_INTERFACE', `${text}: channel=${this.#channel}`);
+    return new AeronError('MULTICAST_INTERFACE', withFields`${text}: channel=${this.#channel}`);
   }
 }

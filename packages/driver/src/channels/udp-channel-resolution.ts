@@ -13,7 +13,7 @@ import {
   uriParameter,
   uriTag,
 } from '@aeron/codecs/internal';
-import type { NetworkInterface, SocketAddress } from '@aeron/core/internal';
+import { type NetworkInterface, type SocketAddress, withFields } from '@aeron/core/internal';
 import { AddressResolution } from './address-resolution.ts';
 import { refuseChannel, throwInvalidChannel } from './control-protocol-error.ts';
 import {
@@ -67,7 +67,7 @@ export class UdpChannelResolution {
     this.#parameters = udpChannelParameters(uri);
     const { security = 'off' } = this.#parameters;
     if (security !== 'off' && dependencies.hasKeys !== true) {
-      refuseChannel(uri, `security=${security} needs a driver with aeron.security.key.file`);
+      refuseChannel(uri, withFields`security=${security} needs a driver with aeron.security.key.file`);
     }
     this.#endpoint = this.#startAddress(this.#parameters.endpointText, 'endpoint');
     this.#control = this.#startAddress(this.#parameters.controlText, 'control');
@@ -247,7 +247,7 @@ export function multicastControlAddress(data: SocketAddress): SocketAddress {
   const last = bytes.length - 1;
   if ((bytes[last] ?? 0) % 2 === 0) {
     throwInvalidChannel(
-      `multicast data address must be odd: address=${data.address}, because the next one is used for control frames`,
+      withFields`multicast data address must be odd: address=${data.address}, because the next one is used for control frames`,
     );
   }
   // Wraps from 255 to 0 without a carry, as in Java Aeron.
@@ -339,7 +339,7 @@ function refuseTransportSecurity(uri: ChannelUri): void {
   if (text !== 'false') {
     refuseChannel(
       uri,
-      `ats=${text} is not supported by this driver, which has its own transport security: see aeron.security.key.file`,
+      withFields`ats=${text} is not supported by this driver, which has its own transport security: see aeron.security.key.file`,
     );
   }
 }

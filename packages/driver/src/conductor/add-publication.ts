@@ -2,7 +2,7 @@
 /** The steps of ADD_PUBLICATION that are the same for IPC and the network. Conductor only. */
 
 import type { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, withFields } from '@aeron/core/internal';
 import { refuseChannel } from '../channels/control-protocol-error.ts';
 import {
   type PublicationParams,
@@ -79,7 +79,10 @@ export function newSession(
   const { sessionIds } = dependencies;
   const sessionId = params.sessionId ?? sessionIds.nextAvailable(streamId, canonicalChannel);
   if (sessionIds.isActive(sessionId, streamId, canonicalChannel)) {
-    refuseChannel(channel, `existing publication has clashing sessionId=${sessionId} for streamId=${streamId}`);
+    refuseChannel(
+      channel,
+      withFields`existing publication has clashing sessionId=${sessionId} for streamId=${streamId}`,
+    );
   }
   const initialTermId = dependencies.randomInt32();
   return { sessionId, start: params.position ?? { initialTermId, termId: initialTermId, termOffset: 0 } };

@@ -6,7 +6,7 @@
  * @source aeron-driver/DriverConductorProxy, aeron-driver/DriverConductor (drainCommandQueue)
  */
 import { IPV4_ADDRESS_LENGTH, parseIpAddress } from '@aeron/codecs/internal';
-import { AeronError, type AgentInbox, errorFromData, toError } from '@aeron/core/internal';
+import { AeronError, type AgentInbox, errorFromData, joinMessages, toError, withFields } from '@aeron/core/internal';
 import { isSameSocketAddress } from '../channels/ip-addresses.ts';
 import { withSocketAdvice } from '../channels/socket-problem.ts';
 import { type ConductorCommand, ENDPOINT_ITSELF } from '../shared/agent-commands.ts';
@@ -145,10 +145,11 @@ export class AgentEvents {
     if (owner !== undefined && !this.#dependencies.budgets.mayWarn(owner)) {
       return;
     }
-    const text =
-      `onPublicationError: registrationId=${registrationId}, destinationRegistrationId=${destinationId}, ` +
-      `sessionId=${sessionId}, streamId=${streamId}, receiverId=${receiverId}, groupId=${groupTag}, ` +
-      `errorCode=${errorCode}, errorMessage=${event.message}`;
+    const text = joinMessages([
+      withFields`onPublicationError: registrationId=${registrationId}, destinationRegistrationId=${destinationId},`,
+      withFields`sessionId=${sessionId}, streamId=${streamId}, receiverId=${receiverId}, groupId=${groupTag},`,
+      withFields`errorCode=${errorCode}, errorMessage=${event.message}`,
+    ]);
     this.#dependencies.onError(new AeronError('IMAGE_REJECTED', text));
     this.#dependencies.clientProxy.onPublicationError({
       registrationId,

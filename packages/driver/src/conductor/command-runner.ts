@@ -8,7 +8,15 @@
  */
 
 import { commandById, ErrorCode } from '@aeron/codecs/internal';
-import { AeronError, AtomicBuffer, assert, type MessageHandler, NS_PER_MS, toError } from '@aeron/core/internal';
+import {
+  AeronError,
+  AtomicBuffer,
+  assert,
+  type MessageHandler,
+  NS_PER_MS,
+  toError,
+  withFields,
+} from '@aeron/core/internal';
 import { ControlProtocolError, clientErrorText, errorAnswer } from '../channels/control-protocol-error.ts';
 import { COMMAND_DRAIN_LIMIT } from '../shared/agent-commands.ts';
 import { logClientMessage } from '../status/driver-events.ts';
@@ -130,12 +138,12 @@ export class CommandRunner {
   #accept(typeId: number, correlationId: number, buffer: AtomicBuffer, offset: number, length: number): void {
     const row = commandById(typeId);
     if (row === undefined) {
-      throw new ControlProtocolError(ErrorCode.UNKNOWN_COMMAND_TYPE_ID, `command typeId=${typeId}`);
+      throw new ControlProtocolError(ErrorCode.UNKNOWN_COMMAND_TYPE_ID, withFields`command typeId=${typeId}`);
     }
     const handler = this.#handlers[row.name];
     const problem = handler.flyweight.wrap(buffer, offset).validate(length);
     if (problem !== undefined) {
-      throw new ControlProtocolError(ErrorCode.MALFORMED_COMMAND, `command=${typeId} ${problem}`);
+      throw new ControlProtocolError(ErrorCode.MALFORMED_COMMAND, withFields`command=${typeId} ${problem}`);
     }
     const subject = subjectOf(row.name, correlationId, handler.flyweight);
     if (row.name === 'CLIENT_CLOSE') {
@@ -252,7 +260,9 @@ export class CommandRunner {
       command.isReported = true;
       const problem =
         'the name server is slow, so a command waits for the address of its host while other commands go on';
-      this.#dependencies.onError(new AeronError('NAME_SERVER_SLOW', `${problem}: channel=${command.channel}`));
+      this.#dependencies.onError(
+        new AeronError('NAME_SERVER_SLOW', withFields`${problem}: channel=${command.channel}`),
+      );
     }
   }
 

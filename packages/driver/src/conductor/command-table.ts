@@ -21,7 +21,14 @@ import {
   SubscriptionMessageFlyweight,
   TerminateDriverFlyweight,
 } from '@aeron/codecs/internal';
-import { isApproved, MAX_COUNTER_KEY_LENGTH, NULL_COUNTER_ID, STATIC_COUNTER_OWNER_ID } from '@aeron/core/internal';
+import {
+  isApproved,
+  joinMessages,
+  MAX_COUNTER_KEY_LENGTH,
+  NULL_COUNTER_ID,
+  STATIC_COUNTER_OWNER_ID,
+  withFields,
+} from '@aeron/core/internal';
 import { ControlProtocolError } from '../channels/control-protocol-error.ts';
 import { addIpcPublication } from './add-ipc-publication.ts';
 import { addNetworkPublication } from './add-network-publication.ts';
@@ -230,7 +237,7 @@ function checkKey(key: Uint8Array): void {
   if (key.length > MAX_COUNTER_KEY_LENGTH) {
     throw new ControlProtocolError(
       ErrorCode.GENERIC_ERROR,
-      `counter key too long: length=${key.length} max=${MAX_COUNTER_KEY_LENGTH}`,
+      withFields`counter key too long: length=${key.length} max=${MAX_COUNTER_KEY_LENGTH}`,
     );
   }
 }
@@ -246,8 +253,10 @@ function findStaticCounter(
   if (counters.getCounterOwnerId(counterId) !== STATIC_COUNTER_OWNER_ID) {
     throw new ControlProtocolError(
       ErrorCode.GENERIC_ERROR,
-      `cannot add static counter, because a non-static counter exists (counterId=${counterId}) for ` +
-        `typeId=${typeId} and registrationId=${registrationId}`,
+      joinMessages([
+        withFields`cannot add static counter, because a non-static counter exists (counterId=${counterId}) for`,
+        withFields`typeId=${typeId} and registrationId=${registrationId}`,
+      ]),
     );
   }
   return counterId;

@@ -12,7 +12,15 @@ import {
   putIdentity,
   SharedBooking,
 } from '@aeron/codecs/internal';
-import { AeronError, type AtomicCounter, type Clock, isAeronError, toError } from '@aeron/core/internal';
+import {
+  AeronError,
+  type AtomicCounter,
+  type Clock,
+  isAeronError,
+  type MessageText,
+  toError,
+  withFields,
+} from '@aeron/core/internal';
 import { parseChannel } from '../channels/parse-channel.ts';
 import { type SubscriptionParams, subscriptionParams } from '../rules/subscription-params.ts';
 import type { ImageRefusal, ImageSetup, ReceiverImageSpec } from '../shared/agent-commands.ts';
@@ -139,15 +147,15 @@ function checkRequest(request: ImageSetup, { receiverWindowLength }: Subscriptio
     refuse(request, problem);
   }
   if (mtuLength > receiverWindowLength) {
-    refuse(request, `mtu=${mtuLength} must not exceed the receiver window=${receiverWindowLength}`);
+    refuse(request, withFields`mtu=${mtuLength} must not exceed the receiver window=${receiverWindowLength}`);
   }
 }
 
-function refuse({ streamId, sessionId, sourceAddress }: ImageSetup, problem: string): never {
+function refuse({ streamId, sessionId, sourceAddress }: ImageSetup, problem: MessageText): never {
   const source = `${sourceAddress.address}:${sourceAddress.port}`;
   throw new AeronError(
     'INVALID_ARGUMENT',
-    `can't create image: ${problem}: streamId=${streamId} sessionId=${sessionId} source=${source}`,
+    withFields`can't create image: ${problem}: streamId=${streamId} sessionId=${sessionId} source=${source}`,
   );
 }
 

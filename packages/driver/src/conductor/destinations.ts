@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands that add and remove the destinations of publications and of subscriptions. Conductor only. */
+
 import { type DestinationByIdMessageFlyweight, ErrorCode } from '@aeron/codecs/internal';
+import { withFields } from '@aeron/core/internal';
 import { parseHostAndPort } from '../channels/address-resolution.ts';
 import { ControlProtocolError, refuseChannel } from '../channels/control-protocol-error.ts';
 import { parseChannel } from '../channels/parse-channel.ts';
@@ -125,7 +127,10 @@ function tryChangePath(
   parseHostAndPort(target);
   const endpoint = subscriptionLinks.find((link) => link.registrationId === registrationId)?.endpoint;
   if (endpoint?.channel.path === undefined) {
-    return refuseChannel(channel, `path-to needs a subscription with path-id: registrationId=${registrationId}`);
+    return refuseChannel(
+      channel,
+      withFields`path-to needs a subscription with path-id: registrationId=${registrationId}`,
+    );
   }
   receiver.send({ kind: 'change-path', endpointId: endpoint.endpointId, target, isAdded });
   clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });

@@ -11,10 +11,12 @@ import {
   AgentTerminationError,
   type Clock,
   type CycleTime,
+  joinMessages,
   type ManyToOneRingBuffer,
   NS_PER_MS,
   namedWaitQueue,
   type Schedule,
+  withFields,
 } from '@aeron/core/internal';
 import type { DriverQueues } from '../shared/driver-queues.ts';
 import type { DriverResources } from '../shared/driver-resources.ts';
@@ -207,8 +209,10 @@ export class DriverConductor implements Agent {
     const { resources, config } = this.#dependencies;
     if (resources.isDirectoryRemoved?.()) {
       throw new AgentTerminationError(
-        `the directory of the media driver was removed, so no client can reach it: aeron.dir=${config.aeronDirectoryName}: ` +
+        joinMessages([
+          withFields`the directory of the media driver was removed, so no client can reach it: aeron.dir=${config.aeronDirectoryName}:`,
           'start the driver again. If systemd has removed it at a logout, set RemoveIPC=no or use a system user',
+        ]),
       );
     }
     const nowMs = this.#dependencies.clock.epochMs();

@@ -5,6 +5,7 @@
  */
 
 import { ErrorCode, formatAddressAndPort } from '@aeron/codecs/internal';
+import { withFields } from '@aeron/core/internal';
 import { ControlProtocolError, refuseChannel } from '../channels/control-protocol-error.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import { checkSameSecurity } from '../rules/channel-security.ts';
@@ -64,7 +65,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
     if (endpoint.status.state === 'CLOSING') {
       throw new ControlProtocolError(
         ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE,
-        `${this.#name} found in CLOSING state, please retry: channel=${endpoint.channel.uri}`,
+        withFields`${this.#name} found in CLOSING state, please retry: channel=${endpoint.channel.uri}`,
       );
     }
   }
@@ -126,7 +127,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   protected warnOfExposure(channel: UdpChannel, security = channel.security): void {
     const address = this.listeningAddress(channel);
     if (address !== undefined) {
-      this.dependencies.exposure.onListening(address, security, `channel=${channel.uri}`);
+      this.dependencies.exposure.onListening(address, security, withFields`channel=${channel.uri}`);
     }
   }
 

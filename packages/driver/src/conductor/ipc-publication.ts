@@ -2,7 +2,7 @@
 /** A publication whose subscribers read its log in shared memory. Conductor only. */
 
 import { ErrorCode, NO_CHANNEL_STATUS_ID, NULL_VALUE } from '@aeron/codecs/internal';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, joinMessages, withFields } from '@aeron/core/internal';
 import { IpcFlow } from './ipc-flow.ts';
 import { linkSubscriptions, notifyAllUnavailable, unlinkSubscriptions } from './link-subscriptions.ts';
 import { Publication, type PublicationFields, publisherFlowFields } from './publication.ts';
@@ -98,9 +98,10 @@ export class IpcPublication extends Publication<IpcFlow> {
 
   #notifyPublisher(reason: string): void {
     const { registrationId, sessionId, streamId, dependencies } = this;
-    const text =
-      `image rejected: registrationId=${registrationId} sessionId=${sessionId} streamId=${streamId} ` +
-      `errorCode=${ErrorCode.IMAGE_REJECTED} errorMessage=${reason}`;
+    const text = joinMessages([
+      withFields`image rejected: registrationId=${registrationId} sessionId=${sessionId} streamId=${streamId}`,
+      withFields`errorCode=${ErrorCode.IMAGE_REJECTED} errorMessage=${reason}`,
+    ]);
     dependencies.onError(new AeronError('IMAGE_REJECTED', text));
     dependencies.clientProxy.onPublicationError({
       registrationId,

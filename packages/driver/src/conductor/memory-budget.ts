@@ -4,7 +4,7 @@
  * once that log has written it. See docs/internals/transport.md#memory-of-logs. Conductor only.
  */
 import { allowedSpace } from '@aeron/codecs/internal';
-import { type Clock, formatSize, NS_PER_MS, NS_PER_SECOND } from '@aeron/core/internal';
+import { type Clock, formatSize, type MessageText, NS_PER_MS, NS_PER_SECOND, withFields } from '@aeron/core/internal';
 import { cncFileLength } from '../config/driver-config.ts';
 import type { DriverResources } from '../shared/driver-resources.ts';
 
@@ -125,11 +125,11 @@ export class MemoryBudget {
   }
 
   /** @returns why a new log that needs `length` bytes is refused, or undefined if it fits. */
-  refusal(length: number, purpose: Purpose): string | undefined {
+  refusal(length: number, purpose: Purpose): MessageText | undefined {
     this.measure();
     return this.fits(length, purpose)
       ? undefined
-      : `insufficient usable storage for new log of length=${length}, because ${this.shortage}`;
+      : withFields`insufficient usable storage for new log of length=${length}, because ${this.shortage}`;
   }
 
   /** Replaces the lengths of one log. */
@@ -160,15 +160,15 @@ export class MemoryBudget {
   /**
    * Names what limits the budget. It has no values that keep changing, because the error log stores each distinct text.
    */
-  get shortage(): string {
+  get shortage(): MessageText {
     const { config, platform } = this.#resources;
     const directory = config.aeronDirectoryName;
     const totalLength = platform.files.totalSpace(directory);
     const limit = platform.files.memoryLimit(directory);
     const advice = 'close unused publications and subscriptions';
     return limit !== undefined && limit.freeBytes <= platform.files.usableSpace(directory)
-      ? `the memory limit of the media driver's container (cgroup) allows no more shared memory: memoryLimit=${formatSize(limit.limitBytes)}: ${advice}, or raise that limit`
-      : `the file system is full: size=${formatSize(totalLength)} directory=${directory}: ${advice}, or increase the file system`;
+      ? withFields`the memory limit of the media driver's container (cgroup) allows no more shared memory: memoryLimit=${formatSize(limit.limitBytes)}: ${advice}, or raise that limit`
+      : withFields`the file system is full: size=${formatSize(totalLength)} directory=${directory}: ${advice}, or increase the file system`;
   }
 
   #levelOf(purpose: Purpose): number {

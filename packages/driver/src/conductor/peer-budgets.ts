@@ -13,7 +13,7 @@ import {
   streamWeight,
   TERM_MIN_LENGTH,
 } from '@aeron/codecs/internal';
-import { AeronError, type Clock, NS_PER_MS } from '@aeron/core/internal';
+import { AeronError, type Clock, type MessageText, NS_PER_MS, withFields } from '@aeron/core/internal';
 import { ControlProtocolError } from '../channels/control-protocol-error.ts';
 import type { SubscriptionParams } from '../rules/subscription-params.ts';
 import type { LogKind } from '../shared/agent-commands.ts';
@@ -183,8 +183,8 @@ export class PeerBudgets {
     };
   }
 
-  #warnOfWait(code: 'STORAGE_SPACE' | 'LIMIT_REACHED', reason: string): void {
-    const message = `a publisher waits for the memory of a long message, because ${reason}`;
+  #warnOfWait(code: 'STORAGE_SPACE' | 'LIMIT_REACHED', reason: MessageText): void {
+    const message = withFields`a publisher waits for the memory of a long message, because ${reason}`;
     this.#resources.onError(new AeronError(code, message, { category: 'WARN' }));
   }
 
@@ -216,7 +216,7 @@ export class PeerBudgets {
    * Throws LIMIT_REACHED if there is a refusal. The error object is reused, because a peer repeats a refused request,
    * and capturing a new stack each time would cost more than the rest of the handling.
    */
-  #refuseIf(refusal: string | undefined): void {
+  #refuseIf(refusal: MessageText | undefined): void {
     if (refusal !== undefined) {
       if (this.#lastRefusal?.message !== refusal) {
         this.#lastRefusal = new AeronError('LIMIT_REACHED', refusal);

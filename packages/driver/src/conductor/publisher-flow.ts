@@ -8,7 +8,7 @@
  */
 
 import { indexByPosition, ProducerPosition, scanTermBlock, TermCleaner } from '@aeron/codecs/internal';
-import { AeronError, type AtomicBuffer, type AtomicCounter, Int64Cell } from '@aeron/core/internal';
+import { AeronError, type AtomicBuffer, type AtomicCounter, Int64Cell, withFields } from '@aeron/core/internal';
 import type { MappedLog } from '../resources/mapped-log.ts';
 import type { LogBooking } from './log-booking.ts';
 import type { LogUse } from './log-memory.ts';
@@ -132,10 +132,10 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
         return false;
       }
       if (log.discard(start, end) && this.samplePublisherPosition() > start) {
-        const details = `path=${log.path} position=${this.producers.value} start=${start}`;
+        const details = withFields`path=${log.path} position=${this.producers.value} start=${start}`;
         throw new AeronError(
           'LOG_BUFFER_CORRUPT',
-          `a message was written while its pages were given back: ${details}: add the publication again, or use sparse=false`,
+          withFields`a message was written while its pages were given back: ${details}: add the publication again, or use sparse=false`,
         );
       }
       return true;

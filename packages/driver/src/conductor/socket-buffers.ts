@@ -4,7 +4,7 @@
  * buffer. Pure.
  */
 
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, type MessageText, withFields } from '@aeron/core/internal';
 import { refuseChannel } from '../channels/control-protocol-error.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import type { SocketBufferLengths } from '../shared/agent-commands.ts';
@@ -35,7 +35,7 @@ export function checkMtuFitsSendBuffer(
   if (limit > 0 && mtuLength > limit) {
     const note = socketSendBufferLength === 0 ? ' (OS default)' : '';
     throwConflict(
-      `MTU greater than SO_SNDBUF for channel: mtu=${mtuLength} so-sndbuf=${limit}${note}`,
+      withFields`MTU greater than SO_SNDBUF for channel: mtu=${mtuLength} so-sndbuf=${limit}${note}`,
       'reduce the mtu, or increase so-sndbuf (aeron.socket.so_sndbuf) and the limit of the system (net.core.wmem_max)',
       channels,
     );
@@ -56,7 +56,7 @@ export function checkWindowFitsReceiveBuffer(
   if (limit > 0 && windowLength > limit) {
     const note = socketReceiveBufferLength === 0 ? ' (OS default)' : '';
     throwConflict(
-      `Initial window greater than SO_RCVBUF for channel: rcv-wnd=${windowLength} so-rcvbuf=${limit}${note}`,
+      withFields`Initial window greater than SO_RCVBUF for channel: rcv-wnd=${windowLength} so-rcvbuf=${limit}${note}`,
       'reduce rcv-wnd, or increase so-rcvbuf (aeron.socket.so_rcvbuf) and the limit of the system (net.core.rmem_max)',
       channels,
     );
@@ -78,12 +78,12 @@ export function checkSameSocketBuffers(channel: UdpChannel, existing: UdpChannel
     const [name, wants, has] = clash;
     refuseChannel(
       channel.uri,
-      `${name}=${wants} does not match existing value of ${has === 0 ? 'OS default' : has}: existingChannel=${existing.uri}`,
+      withFields`${name}=${wants} does not match existing value of ${has === 0 ? 'OS default' : has}: existingChannel=${existing.uri}`,
     );
   }
 }
 
-function throwConflict(problem: string, advice: string, { channel, existing }: ChannelPair): never {
-  const existingText = existing === undefined ? '' : ` existingChannel=${existing.uri}`;
-  throw new AeronError('AERON', `${problem}${existingText} channel=${channel.uri}: ${advice}`);
+function throwConflict(problem: MessageText, advice: string, { channel, existing }: ChannelPair): never {
+  const existingText = existing === undefined ? '' : withFields` existingChannel=${existing.uri}`;
+  throw new AeronError('AERON', withFields`${problem}${existingText} channel=${channel.uri}: ${advice}`);
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Client commands on existing publications, subscriptions and images of any medium. */
+
 import {
   ErrorCode,
   NO_CHANNEL_STATUS_ID,
@@ -7,6 +8,7 @@ import {
   type RemovePublicationFlyweight,
   type RemoveSubscriptionFlyweight,
 } from '@aeron/codecs/internal';
+import { withFields } from '@aeron/core/internal';
 import { ControlProtocolError } from '../channels/control-protocol-error.ts';
 import { parseChannel } from '../channels/parse-channel.ts';
 import { subscriptionParams } from '../rules/subscription-params.ts';
@@ -94,7 +96,7 @@ export function rejectImage(
   if (reason.length > REASON_MAX_LENGTH) {
     throw new ControlProtocolError(
       ErrorCode.GENERIC_ERROR,
-      `Invalidation reason must be ${REASON_MAX_LENGTH} bytes or less: length=${reason.length}`,
+      withFields`Invalidation reason must be ${REASON_MAX_LENGTH} bytes or less: length=${reason.length}`,
     );
   }
   const ipcPublication = dependencies.ipcPublications.byId(imageCorrelationId);
@@ -105,7 +107,7 @@ export function rejectImage(
   } else {
     throw new ControlProtocolError(
       ErrorCode.GENERIC_ERROR,
-      `Unable to resolve image for correlationId=${imageCorrelationId}`,
+      withFields`Unable to resolve image for correlationId=${imageCorrelationId}`,
     );
   }
   dependencies.increment('IMAGES_REJECTED');

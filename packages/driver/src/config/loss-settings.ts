@@ -10,6 +10,7 @@ import {
   type SettingsConfig,
   settingsTable,
   text,
+  withFields,
 } from '@aeron/core/internal';
 import {
   type EndpointLoss,
@@ -172,7 +173,7 @@ function interceptor(name: string, config: LossConfig, randomInt32: RandomInt32)
     }
     default:
       throw new ConfigurationError(
-        `unknown interceptor: name=${name} (loss, fixed-loss or multi-gap-loss is expected)`,
+        withFields`unknown interceptor: name=${name} (loss, fixed-loss or multi-gap-loss is expected)`,
       );
   }
 }

@@ -9,8 +9,11 @@ import {
   type Datagrams,
   formatSize,
   type Host,
+  joinMessages,
+  type MessageText,
   type SocketBufferLimits,
   settableLimits,
+  withFields,
 } from '@aeron/core/internal';
 import type { DriverConfig } from './driver-config.ts';
 
@@ -43,13 +46,13 @@ export async function probeSocketBuffers(
   }
   const problems = socketBufferProblems(config, limits);
   if (problems.length > 0) {
-    throw new ConfigurationError(problems.join('; '));
+    throw new ConfigurationError(joinMessages(problems, '; '));
   }
   return limits;
 }
 
 /** Warnings about buffers that will be smaller than in the settings. */
-export function socketBufferWarnings(config: SocketBufferConfig, limits: SocketBufferLimits): readonly string[] {
+export function socketBufferWarnings(config: SocketBufferConfig, limits: SocketBufferLimits): readonly MessageText[] {
   const asked: readonly [option: string, property: string, asked: number, max: number][] = [
     ['SO_SNDBUF', 'aeron.socket.so_sndbuf', config.socketSendBufferLength, limits.maxSend],
     ['SO_RCVBUF', 'aeron.socket.so_rcvbuf', config.socketReceiveBufferLength, limits.maxReceive],
@@ -58,25 +61,29 @@ export function socketBufferWarnings(config: SocketBufferConfig, limits: SocketB
     .filter(([, , length, max]) => max > 0 && length > max)
     .map(
       ([option, property, length, max]) =>
-        `Could not set desired ${option}, adjust OS to allow ${property} attempted=${length}, actual=${max}`,
+        withFields`Could not set desired ${option}, adjust OS to allow ${property} attempted=${length}, actual=${max}`,
     );
 }
 
-export function socketBufferProblems(config: SocketBufferConfig, limits: SocketBufferLimits): readonly string[] {
+export function socketBufferProblems(config: SocketBufferConfig, limits: SocketBufferLimits): readonly MessageText[] {
   const { mtuLength, initialWindowLength, socketSendBufferLength, socketReceiveBufferLength } = config;
   const sendLength = socketSendBufferLength || limits.defaultSend;
   const receiveLength = socketReceiveBufferLength || limits.defaultReceive;
-  const problems: string[] = [];
+  const problems: MessageText[] = [];
   if (sendLength > 0 && mtuLength > sendLength) {
     problems.push(
-      `aeron.mtu.length=${formatSize(mtuLength)} must not exceed SO_SNDBUF=${formatSize(sendLength)}: ` +
+      joinMessages([
+        withFields`aeron.mtu.length=${formatSize(mtuLength)} must not exceed SO_SNDBUF=${formatSize(sendLength)}:`,
         'increase aeron.socket.so_sndbuf',
+      ]),
     );
   }
   if (receiveLength > 0 && initialWindowLength > receiveLength) {
     problems.push(
-      `aeron.rcv.initial.window.length=${formatSize(initialWindowLength)} must not exceed ` +
-        `SO_RCVBUF=${formatSize(receiveLength)}: increase aeron.socket.so_rcvbuf`,
+      joinMessages([
+        withFields`aeron.rcv.initial.window.length=${formatSize(initialWindowLength)} must not exceed`,
+        withFields`SO_RCVBUF=${formatSize(receiveLength)}: increase aeron.socket.so_rcvbuf`,
+      ]),
     );
   }
   return problems;

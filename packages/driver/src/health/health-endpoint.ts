@@ -16,6 +16,7 @@ import {
   settingsTable,
   text,
   toError,
+  withFields,
 } from '@aeron/core/internal';
 import { HealthReader, type HealthSubject, unhealthy } from './health-reader.ts';
 import { type HealthServer, serveHealth } from './health-server.ts';
@@ -66,7 +67,7 @@ export async function answerProbes<Info>(
   if (!isModulePresent(module)) {
     logger.log(
       'THREAD_MODULE_MISSING',
-      `the health endpoint runs in this event loop, because a bundle lacks the module of its thread: module=${module}`,
+      withFields`the health endpoint runs in this event loop, because a bundle lacks the module of its thread: module=${module}`,
     );
     const server = await serveSubject(plan, subjectOf(plan.info));
     return { close: async () => server.close() };

@@ -6,7 +6,7 @@
  */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
-import { ConfigurationError, toError } from '@aeron/core/internal';
+import { ConfigurationError, toError, withFields } from '@aeron/core/internal';
 import type { Health } from './health-reader.ts';
 
 const PROBES = new Map<string, (health: Health) => boolean>([
@@ -72,7 +72,7 @@ interface Answer {
 export async function serveHealth(endpoint: string, source: HealthSource): Promise<HealthServer> {
   const [, host, port] = ENDPOINT.exec(endpoint) ?? [];
   if (host === undefined) {
-    throw new ConfigurationError(`expected host:port: healthEndpoint=${endpoint}`);
+    throw new ConfigurationError(withFields`expected host:port: healthEndpoint=${endpoint}`);
   }
   const connections = new Connections();
   const answers = new Answers(source);
@@ -92,7 +92,9 @@ export async function serveHealth(endpoint: string, source: HealthSource): Promi
   try {
     await once(server.listen({ port: Number(port), host, backlog: BACKLOG }), 'listening');
   } catch (error) {
-    throw new ConfigurationError(`can't listen for probes: healthEndpoint=${endpoint}: ${toError(error).message}`);
+    throw new ConfigurationError(
+      withFields`can't listen for probes: healthEndpoint=${endpoint}: ${toError(error).message}`,
+    );
   }
   // After the start, an error is one connection that could not be accepted. Its prober sees that, and asks again.
   server.on('error', () => undefined).unref();

@@ -18,7 +18,15 @@ import {
   putEndOfStreamPosition,
   Receipts,
 } from '@aeron/codecs/internal';
-import { AeronError, CountersReader, NS_PER_MS, type Platform, readCounters, WakeFile } from '@aeron/core/internal';
+import {
+  AeronError,
+  CountersReader,
+  NS_PER_MS,
+  type Platform,
+  readCounters,
+  WakeFile,
+  withFields,
+} from '@aeron/core/internal';
 import type { DriverConfig } from '../config/driver-config.ts';
 
 const POLL_INTERVAL_MS = 2;
@@ -65,10 +73,10 @@ export async function deliverAtClose(
       }
     }
     return Array.from(late, ([{ registrationId, position }, problem]) => {
-      const details = `registrationId=${registrationId} position=${position} closeTimeoutMs=${config.closeTimeoutNs / NS_PER_MS}`;
+      const details = withFields`registrationId=${registrationId} position=${position} closeTimeoutMs=${config.closeTimeoutNs / NS_PER_MS}`;
       return new AeronError(
         'NOT_DELIVERED',
-        `the driver closes although ${problem}: ${details}. Raise closeTimeoutNs to wait longer`,
+        withFields`the driver closes although ${problem}: ${details}. Raise closeTimeoutNs to wait longer`,
       );
     });
   } finally {

@@ -20,6 +20,7 @@ import {
   splitOptions,
   standardOptionsOf,
   type ThreadUse,
+  withFields,
 } from '@aeron/core/internal';
 import { adjustSettings } from '../config/adjusted-settings.ts';
 import {
@@ -155,7 +156,9 @@ function mustBeGuest(config: DriverConfig, { callingThread }: DriverDependencies
     return false;
   }
   if (hasAgentThreads(config)) {
-    throw new ConfigurationError(`the driver can't have threadingMode=${config.threadingMode}, because ${BUNDLED}`);
+    throw new ConfigurationError(
+      withFields`the driver can't have threadingMode=${config.threadingMode}, because ${BUNDLED}`,
+    );
   }
   return true;
 }
@@ -177,7 +180,7 @@ function refuseUnusable(config: DriverConfig, dependencies: DriverDependencies):
   if (unusable !== undefined) {
     const advice = 'set callingThread and threadingMode=SHARED, or threadingMode=INVOKER';
     throw new ConfigurationError(
-      `${unusable} can't be handed to the threads of threadingMode=${threadingMode}: ${advice}`,
+      withFields`${unusable} can't be handed to the threads of threadingMode=${threadingMode}: ${advice}`,
     );
   }
 }

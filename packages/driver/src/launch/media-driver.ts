@@ -12,7 +12,14 @@
  * @source aeron-driver/MediaDriver
  */
 import { defaultAeronDirectory, randomAeronDirectory } from '@aeron/codecs/internal';
-import { type AgentInvoker, ConfigurationError, describeSettings, type ThreadUse, toError } from '@aeron/core/internal';
+import {
+  type AgentInvoker,
+  ConfigurationError,
+  describeSettings,
+  type ThreadUse,
+  toError,
+  withFields,
+} from '@aeron/core/internal';
 import { type DriverConfig, driverSettings } from '../config/driver-config.ts';
 import { probeSocketBuffers } from '../config/socket-buffer-limits.ts';
 import { checkKeyFiles } from '../resources/driver-security.ts';
@@ -85,7 +92,7 @@ export class MediaDriver implements AsyncDisposable {
     driver = new MediaDriver(setup, await startIn(directory, setup, plan.dependencies.callingThread));
     await closeIfAborted(driver, signal);
     diagnostics.onLaunch(driver.closed);
-    const details = `pid=${platform.host.pid} aeronDirectory=${config.aeronDirectoryName} threadingMode=${config.threadingMode}`;
+    const details = withFields`pid=${platform.host.pid} aeronDirectory=${config.aeronDirectoryName} threadingMode=${config.threadingMode}`;
     const logStop = logger.logStart('the media driver', details);
     driver.closed.then(logStop, logStop);
     if (config.printConfiguration) {
@@ -144,7 +151,9 @@ export class MediaDriver implements AsyncDisposable {
     const { invoker } = this.#running;
     if (invoker === undefined) {
       const { threadingMode } = this.config;
-      throw new ConfigurationError(`only threadingMode=INVOKER has an invoker: threadingMode=${threadingMode}`);
+      throw new ConfigurationError(
+        withFields`only threadingMode=INVOKER has an invoker: threadingMode=${threadingMode}`,
+      );
     }
     return invoker;
   }
@@ -233,8 +242,8 @@ async function startIn(
     } catch (error) {
       // Windows can't delete a file while a client maps it. The driver has ended successfully all the same, so this is
       // only a warning.
-      const details = `aeron.dir=${setup.config.aeronDirectoryName}`;
-      setup.hooks.logger.log('CLEANUP_FAILED', `can't delete: ${details}: ${toError(error).message}`);
+      const details = withFields`aeron.dir=${setup.config.aeronDirectoryName}`;
+      setup.hooks.logger.log('CLEANUP_FAILED', withFields`can't delete: ${details}: ${toError(error).message}`);
     }
   };
   const cancelOnExit = setup.platform.host.onExit(() => release(true));

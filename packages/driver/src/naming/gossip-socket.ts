@@ -20,6 +20,7 @@ import {
   type DatagramSocket,
   type SocketAddress,
   toError,
+  withFields,
 } from '@aeron/core/internal';
 import { type InterfaceText, parseInterfaceText } from '../channels/interface-search.ts';
 import type { NameResolution } from '../channels/name-resolver.ts';
@@ -106,7 +107,8 @@ export class GossipSocket {
         this.#dependencies.status.onShortSend();
       }
     } catch (error) {
-      const message = `can't send names: target=${target.address}:${target.port} ${toError(error).message}`;
+      const endpoint = `${target.address}:${target.port}`;
+      const message = withFields`can't send names: target=${endpoint} ${toError(error).message}`;
       this.#dependencies.onError(new AeronError('SEND_FAILED', message, { cause: error }));
     }
   }
@@ -140,7 +142,7 @@ export class GossipSocket {
 
   #fail(problem: string, cause?: unknown): never {
     throw new AgentTerminationError(
-      `can't open the socket of the name resolver: aeron.driver.resolver.interface=${this.#config.resolverInterface}: ${problem}`,
+      withFields`can't open the socket of the name resolver: aeron.driver.resolver.interface=${this.#config.resolverInterface}: ${problem}`,
       { cause },
     );
   }

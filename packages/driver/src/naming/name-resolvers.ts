@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The name resolvers that need no other driver. */
-import { type AtomicCounter, ConfigurationError, type NameLookup, type Platform } from '@aeron/core/internal';
+import {
+  type AtomicCounter,
+  ConfigurationError,
+  type NameLookup,
+  type Platform,
+  withFields,
+} from '@aeron/core/internal';
 import {
   type NameParameter,
   type NameResolution,
@@ -101,7 +107,7 @@ export function parseCsvTable(text: string): readonly CsvRow[] {
     const [name = '', initialHost = '', reResolutionHost = ''] = columns;
     if (columns.length !== COLUMN_COUNT || columns.includes('')) {
       throw new ConfigurationError(
-        `a row of the name table must have the format name,host,hostOnReResolution: row=${row}`,
+        withFields`a row of the name table must have the format name,host,hostOnReResolution: row=${row}`,
       );
     }
     return { name, initialHost, reResolutionHost };

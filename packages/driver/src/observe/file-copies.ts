@@ -3,7 +3,7 @@
  * Copies parts of files that other processes write. They are never mapped: reading a mapped file that was truncated
  * raises SIGBUS.
  */
-import { AeronError, AtomicBuffer, type Files, type OpenFile } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, type Files, type OpenFile, withFields } from '@aeron/core/internal';
 
 /**
  * This many zeros in a row mark the end of a table's used part. The used part itself never contains that many zeros in
@@ -14,7 +14,7 @@ const FIRST_GUESS = 8 * PROBE_LENGTH;
 
 export function withFile<T>(files: Files, path: string, read: (file: OpenFile) => T): T {
   if (files.kind(path) !== 'file') {
-    throw new AeronError('FILE_ACCESS', `no such file: path=${path}`);
+    throw new AeronError('FILE_ACCESS', withFields`no such file: path=${path}`);
   }
   const file = files.open(path, 'read');
   try {

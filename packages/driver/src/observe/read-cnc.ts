@@ -21,6 +21,7 @@ import {
   type OpenFile,
   type Platform,
   RING_BUFFER_TRAILER_LENGTH,
+  withFields,
 } from '@aeron/core/internal';
 import { CounterTable } from './counter-table.ts';
 import { copyRange, copyUsed } from './file-copies.ts';
@@ -48,7 +49,10 @@ export function readCncHeader({ clock, host }: ObserverPlatform, file: OpenFile)
   const metadata = readCncMetadata(header);
   const { toClients, minFileLength } = cncSections(metadata);
   if (file.length() < minFileLength) {
-    throw new AeronError('CNC_CORRUPT', `CnC file too short: length=${file.length()} required=${minFileLength}`);
+    throw new AeronError(
+      'CNC_CORRUPT',
+      withFields`CnC file too short: length=${file.length()} required=${minFileLength}`,
+    );
   }
   const trailer = copyRange(file, toClients.offset - RING_BUFFER_TRAILER_LENGTH, RING_BUFFER_TRAILER_LENGTH);
   const ageMs = clock.epochMs() - trailer.getInt64(CONSUMER_HEARTBEAT_OFFSET);

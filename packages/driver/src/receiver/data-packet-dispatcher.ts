@@ -18,7 +18,7 @@ import {
   RTT_MEASUREMENT_STREAM_ID_OFFSET,
   type SetupFlyweight,
 } from '@aeron/codecs/internal';
-import { AeronError, type CycleTime } from '@aeron/core/internal';
+import { AeronError, type CycleTime, withFields } from '@aeron/core/internal';
 import type { ReceivedDatagram } from './received-datagram.ts';
 import { type DispatchedImage, SESSION_ACTIONS } from './session-states.ts';
 import { StreamInterest } from './stream-interest.ts';
@@ -120,7 +120,10 @@ export class DataPacketDispatcher {
   removeInterest(streamId: number, sessionId: number | undefined): void {
     const interest = this.#interests.get(streamId);
     if (interest === undefined) {
-      throw new AeronError('AERON', `no subscription for stream: streamId=${streamId} sessionId=${sessionId}`);
+      throw new AeronError(
+        'AERON',
+        withFields`no subscription for stream: streamId=${streamId} sessionId=${sessionId}`,
+      );
     }
     for (const image of interest.remove(sessionId)) {
       image.deactivate();
@@ -277,7 +280,7 @@ export class DataPacketDispatcher {
       const { sourceAddress, sourcePort } = datagram;
       throw new AeronError(
         'INSUFFICIENT_CAPACITY',
-        `exceeded session limit, streamId=${streamId} sourceAddress=${sourceAddress}:${sourcePort}`,
+        withFields`exceeded session limit, streamId=${streamId} sourceAddress=${`${sourceAddress}:${sourcePort}`}`,
         { category: 'WARN' },
       );
     }

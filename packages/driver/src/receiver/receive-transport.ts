@@ -10,6 +10,7 @@ import {
   type DatagramSocket,
   isLoopback,
   type SocketAddress,
+  withFields,
 } from '@aeron/core/internal';
 import { wildcardAddress } from '../channels/ip-addresses.ts';
 import { MulticastMembership } from '../channels/path-problems.ts';
@@ -209,7 +210,7 @@ export class TransportTable implements TransportSlots {
     const free = this.all.indexOf(undefined);
     const index = free < 0 ? this.all.length : free;
     if (index >= MAX_RECEIVE_DESTINATIONS) {
-      throw new AeronError('INSUFFICIENT_CAPACITY', `too many destinations: max=${MAX_RECEIVE_DESTINATIONS}`);
+      throw new AeronError('INSUFFICIENT_CAPACITY', withFields`too many destinations: max=${MAX_RECEIVE_DESTINATIONS}`);
     }
     const { datagrams, security, time } = this.#dependencies;
     const sockets = security?.sockets(channel.security ?? this.#command.channel.security, false) ?? datagrams;

@@ -2,7 +2,7 @@
 /** Creates the native-resource agent. Must run in the thread of the agent. */
 
 import { SystemCounterId } from '@aeron/codecs/internal';
-import { AgentTerminationError, AtomicCounter, Schedule } from '@aeron/core/internal';
+import { AgentTerminationError, AtomicCounter, Schedule, withFields } from '@aeron/core/internal';
 import { timerSlackNs } from '../config/thread-settings.ts';
 import { createNameResolver } from '../naming/create-name-resolver.ts';
 import { DefaultNameResolver } from '../naming/name-resolvers.ts';
@@ -83,12 +83,12 @@ function createChannelDependencies(
 /** Opens unencrypted sockets for the name resolver of a driver without security keys. */
 function plainSockets({ platform, config, logger }: AgentResources): SocketSource {
   const exposure = new ExposureGuard(config, logger);
-  const subject = `aeron.driver.resolver.interface=${config.resolverInterface}`;
+  const subject = withFields`aeron.driver.resolver.interface=${config.resolverInterface}`;
   return {
     open: (options) => {
       const refusal = exposure.refusal(options.bind.address, undefined);
       if (refusal !== undefined) {
-        throw new AgentTerminationError(`can't open the socket of the name resolver: ${subject}: ${refusal}`);
+        throw new AgentTerminationError(withFields`can't open the socket of the name resolver: ${subject}: ${refusal}`);
       }
       exposure.onListening(options.bind.address, undefined, subject);
       return platform.datagrams.open(options);

@@ -10,6 +10,7 @@ import {
   formatSize,
   type OpenFile,
   type Platform,
+  withFields,
 } from '@aeron/core/internal';
 import type { DriverConfig } from '../config/driver-config.ts';
 import type { LogId, LogKind } from '../shared/agent-commands.ts';
@@ -62,7 +63,7 @@ export class LogFileStore {
     this.#warnOfLowSpace();
     const path = logFilePath(this.#settings.aeronDirectoryName, log);
     if (this.#files.kind(path) !== 'none') {
-      throw new AeronError('FILE_ACCESS', `log buffer file already exists: path=${path}`);
+      throw new AeronError('FILE_ACCESS', withFields`log buffer file already exists: path=${path}`);
     }
     const file = this.#files.open(path, 'create');
     let isComplete = false;
@@ -111,8 +112,8 @@ export class LogFileStore {
     const usable = this.#files.usableSpace(aeronDirectory);
     if (usable <= threshold) {
       const limit = this.#files.memoryLimit(aeronDirectory);
-      const cause = limit === undefined ? '' : ` with memoryLimit=${formatSize(limit.limitBytes)}`;
-      const message = `space is running low: threshold=${threshold} usable=${usable} in ${aeronDirectory}${cause}`;
+      const cause = limit === undefined ? '' : withFields` with memoryLimit=${formatSize(limit.limitBytes)}`;
+      const message = withFields`space is running low: threshold=${threshold} usable=${usable} in ${aeronDirectory}${cause}`;
       this.#onError(new AeronError('STORAGE_SPACE', message, { category: 'WARN' }));
     }
   }

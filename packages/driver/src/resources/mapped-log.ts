@@ -2,7 +2,7 @@
 /** A mapped log buffer: three terms and the metadata. Each thread has its own mapping. */
 
 import { computeLogLength, wrapMetadata, wrapTerms } from '@aeron/codecs/internal';
-import { AeronError, type AtomicBuffer, type FileMapper, type MappedFile } from '@aeron/core/internal';
+import { AeronError, type AtomicBuffer, type FileMapper, type MappedFile, withFields } from '@aeron/core/internal';
 
 /** @source aeron-driver/MappedRawLog */
 export class MappedLog {
@@ -34,7 +34,7 @@ export class MappedLog {
       file.unmap();
       throw new AeronError(
         'LOG_BUFFER_CORRUPT',
-        `unexpected length of log buffer file: path=${path} length=${file.length} expected=${expected}`,
+        withFields`unexpected length of log buffer file: path=${path} length=${file.length} expected=${expected}`,
       );
     }
     return new MappedLog(file, termLength);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Rules for the destinations and the tags of channels. Pure. */
 import type { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError, type SocketAddress } from '@aeron/core/internal';
+import { AeronError, type SocketAddress, withFields } from '@aeron/core/internal';
 import { refuseChannel } from '../channels/control-protocol-error.ts';
 import { isSameSocketAddress, isWildcardAddress } from '../channels/ip-addresses.ts';
 import { parseChannel } from '../channels/parse-channel.ts';
@@ -80,12 +80,15 @@ export function isTagMatch(requested: UdpChannel, existing: UdpChannel, current:
   }
   const channels = `${requested.uri} <> ${existing.uri}`;
   if (requested.controlMode !== 'none' && requested.controlMode !== existing.controlMode) {
-    throw new AeronError('INVALID_ARGUMENT', `matching tag=${requested.tag} has mismatched control-mode: ${channels}`);
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      withFields`matching tag=${requested.tag} has mismatched control-mode: ${channels}`,
+    );
   }
   if (!isWildcard(requested) && !hasAddresses(requested, current)) {
     throw new AeronError(
       'INVALID_ARGUMENT',
-      `matching tag=${requested.tag} has mismatched endpoint or control: ${channels}`,
+      withFields`matching tag=${requested.tag} has mismatched endpoint or control: ${channels}`,
     );
   }
   return true;

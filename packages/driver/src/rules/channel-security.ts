@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What transport security requires of channels. Pure. */
 import { FRAME_ALIGNMENT, MAX_UDP_PAYLOAD_LENGTH, uriParameter } from '@aeron/codecs/internal';
-import type { SocketAddress } from '@aeron/core/internal';
+import { type SocketAddress, withFields } from '@aeron/core/internal';
 import { refuseChannel } from '../channels/control-protocol-error.ts';
 import { isMulticastAddress } from '../channels/ip-addresses.ts';
 import { parseChannel } from '../channels/parse-channel.ts';
@@ -34,7 +34,7 @@ export function securedMtuLength(mtuLength: number): number {
 export function checkSecuredMtu(channel: UdpChannel, mtuLength: number, config: Config): void {
   const limit = securedMtuLength(MAX_UDP_PAYLOAD_LENGTH);
   if (mtuLength > limit && securityOf(channel, config) !== 'off') {
-    refuseChannel(channel.uri, `mtu=${mtuLength} must be at most ${limit} with transport security`);
+    refuseChannel(channel.uri, withFields`mtu=${mtuLength} must be at most ${limit} with transport security`);
   }
 }
 
@@ -46,7 +46,10 @@ export function checkSameSecurity(channel: UdpChannel, existing: UdpChannel, con
   const wanted = securityOf(channel, config);
   const actual = securityOf(existing, config);
   if (wanted !== actual && !(hasOnlyTag && channel.security === undefined)) {
-    refuseChannel(channel.uri, `security=${wanted} does not match security=${actual} of channel=${existing.uri}`);
+    refuseChannel(
+      channel.uri,
+      withFields`security=${wanted} does not match security=${actual} of channel=${existing.uri}`,
+    );
   }
 }
 
@@ -62,7 +65,7 @@ export function checkDestinationSecurity(
   const actual = securityOf(channel, config);
   const wanted = uriParameter(parseChannel(uri, 'udp'), 'security') ?? actual;
   if (wanted !== actual) {
-    refuseChannel(uri, `security=${wanted} does not match security=${actual} of the publication`);
+    refuseChannel(uri, withFields`security=${wanted} does not match security=${actual} of the publication`);
   }
   if (actual !== 'off' && address !== undefined && isMulticastAddress(address.address)) {
     refuseChannel(uri, MULTICAST_PROBLEM);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Requirements for UDP channels of publications, also with regard to existing streams. Pure. */
 import { type ChannelUri, computeMaxMessageLength, TERM_MIN_LENGTH } from '@aeron/codecs/internal';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, joinMessages, type MessageText, withFields } from '@aeron/core/internal';
 import { refuseChannel } from '../channels/control-protocol-error.ts';
 import { hasGroupSemantics, isMultiDestination, type UdpChannel } from '../channels/udp-channel.ts';
 import { parseFlowControl } from '../strategies/create-flow-control.ts';
@@ -19,14 +19,14 @@ import {
  */
 export function checkPublicationChannel(channel: UdpChannel): void {
   if (!isMultiDestination(channel) && channel.hasExplicitEndpoint && channel.remoteData.port === 0) {
-    refuse(`endpoint has port=0 for publication, must be the port of the receiver: channel=${channel.uri}`);
+    refuse(withFields`endpoint has port=0 for publication, must be the port of the receiver: channel=${channel.uri}`);
   }
   if (channel.controlMode === 'dynamic' && !channel.hasExplicitControl) {
-    refuse(`'control-mode=dynamic' requires that 'control' parameter is set, channel=${channel.uri}`);
+    refuse(withFields`'control-mode=dynamic' requires that 'control' parameter is set, channel=${channel.uri}`);
   }
   if (channel.hasExplicitControl && !channel.hasExplicitEndpoint && channel.controlMode === 'none') {
     refuse(
-      `'control' parameter requires that either 'endpoint' or 'control-mode' is specified, channel=${channel.uri}`,
+      withFields`'control' parameter requires that either 'endpoint' or 'control-mode' is specified, channel=${channel.uri}`,
     );
   }
 }
@@ -43,7 +43,7 @@ export function flowControlParameter(uri: ChannelUri, channel: UdpChannel): stri
   if (text !== undefined) {
     if (!hasGroupSemantics(channel)) {
       refuse(
-        `unsupported unicast flow control strategy: fc=${text}, use it with multicast or control: channel=${channel.uri}`,
+        withFields`unsupported unicast flow control strategy: fc=${text}, use it with multicast or control: channel=${channel.uri}`,
       );
     }
     parseFlowControl(text);
@@ -62,7 +62,7 @@ export function checkSendTimestampOffset(channel: UdpChannel, existing: UdpChann
     const offset = channel.sendTimestampOffset ?? -1;
     refuseChannel(
       channel.uri,
-      `option conflicts with existing publication: channel-snd-ts-offset=${offset} existingChannel=${existing.uri}`,
+      withFields`option conflicts with existing publication: channel-snd-ts-offset=${offset} existingChannel=${existing.uri}`,
     );
   }
 }
@@ -84,8 +84,10 @@ export function checkSpiesSimulateConnection(
   if (requested !== params.spiesSimulateConnection) {
     throw new AeronError(
       'AERON',
-      `existing publication has different spiesSimulateConnection: existing=${params.spiesSimulateConnection} ` +
-        `requested=${requested} existingChannel=${existingChannel} channel=${channel}`,
+      joinMessages([
+        withFields`existing publication has different spiesSimulateConnection: existing=${params.spiesSimulateConnection}`,
+        withFields`requested=${requested} existingChannel=${existingChannel} channel=${channel}`,
+      ]),
     );
   }
 }
@@ -105,7 +107,7 @@ export function checkResponseSubscription(
 ): void {
   const isRequest = !isResponse && responseCorrelationId !== NO_RESPONSE_CORRELATION_ID;
   if (isRequest && findSubscription(responseCorrelationId) === undefined) {
-    refuse(`unable to find response subscription for response-correlation-id=${responseCorrelationId}`);
+    refuse(withFields`unable to find response subscription for response-correlation-id=${responseCorrelationId}`);
   }
 }
 
@@ -129,10 +131,11 @@ export function responseImage<Image extends { readonly isResponseRequested: bool
       'control-mode=response was specified, but no response-correlation-id set: use the correlation id of the image',
     );
   }
-  const image = findImage(responseCorrelationId) ?? refuse(`image.correlationId=${responseCorrelationId} not found`);
+  const image =
+    findImage(responseCorrelationId) ?? refuse(withFields`image.correlationId=${responseCorrelationId} not found`);
   return image.isResponseRequested
     ? image
-    : refuse(`image.correlationId=${responseCorrelationId} did not request a response channel`);
+    : refuse(withFields`image.correlationId=${responseCorrelationId} did not request a response channel`);
 }
 
 /**
@@ -151,6 +154,6 @@ export function newPublicationParams(params: PublicationParams): PublicationPara
     : params;
 }
 
-function refuse(problem: string): never {
+function refuse(problem: MessageText): never {
   throw new AeronError('INVALID_ARGUMENT', problem);
 }

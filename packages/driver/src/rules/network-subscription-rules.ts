@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Requirements for UDP channels of subscriptions, also with regard to existing streams. Pure. */
 import type { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, withFields } from '@aeron/core/internal';
 import { refuseChannel } from '../channels/control-protocol-error.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import type { SubscriptionParams } from './subscription-params.ts';
@@ -15,7 +15,7 @@ export function checkSubscriptionChannel(uri: ChannelUri, channel: UdpChannel): 
   if (channel.hasExplicitControl && channel.localControl.port === 0) {
     throw new AeronError(
       'INVALID_ARGUMENT',
-      `control has port=0 for subscription, must be the port of the publication: channel=${channel.uri}`,
+      withFields`control has port=0 for subscription, must be the port of the publication: channel=${channel.uri}`,
     );
   }
   if (uri.get('media-rcv-ts-offset') !== undefined) {
@@ -49,7 +49,7 @@ export function congestionControlName(
   }
   throw new AeronError(
     'INVALID_ARGUMENT',
-    `unsupported congestion control: cc=${text}, must be static or cubic: channel=${uri.toString()}`,
+    withFields`unsupported congestion control: cc=${text}, must be static or cubic: channel=${uri.toString()}`,
   );
 }
 
@@ -64,7 +64,7 @@ export function checkReceiveTimestampOffset(channel: UdpChannel, existing: UdpCh
     const offset = channel.receiveTimestampOffset ?? -1;
     refuseChannel(
       channel.uri,
-      `option conflicts with existing subscription: channel-rcv-ts-offset=${offset} existingChannel=${existing.uri}`,
+      withFields`option conflicts with existing subscription: channel-rcv-ts-offset=${offset} existingChannel=${existing.uri}`,
     );
   }
 }
@@ -92,7 +92,7 @@ export function checkSubscriptionOptions(
   if (clash !== undefined) {
     refuseChannel(
       channel,
-      `option conflicts with existing subscription: ${clash[0]}=${clash[1]} existingChannel=${existing.channel}`,
+      withFields`option conflicts with existing subscription: ${clash[0]}=${clash[1]} existingChannel=${existing.channel}`,
     );
   }
 }

@@ -5,7 +5,9 @@
  *
  * To add a URI parameter: add a row to `URI_PARAMETERS` in codecs, a field here, and use it.
  */
+
 import { type ChannelUri, computeMaxMessageLength, uriFlag, uriParameter, uriTag } from '@aeron/codecs/internal';
+import { joinMessages, type MessageText, withFields } from '@aeron/core/internal';
 import { refuseChannel } from '../channels/control-protocol-error.ts';
 import type { DriverConfig } from '../config/driver-config.ts';
 import { type StreamPosition, streamPosition } from './stream-position.ts';
@@ -128,7 +130,7 @@ function remoteOwner(uri: ChannelUri): string | undefined {
 function checkStreamId(uri: ChannelUri, streamId: number): void {
   const stated = uriParameter(uri, 'streamId');
   if (stated !== undefined && stated !== streamId) {
-    refuseChannel(uri, `stream-id=${stated} does not match provided streamId=${streamId}`);
+    refuseChannel(uri, withFields`stream-id=${stated} does not match provided streamId=${streamId}`);
   }
 }
 
@@ -143,7 +145,7 @@ function newEntityTag(uri: ChannelUri, info: PublicationInfo): bigint {
   const existing = info.findByTag(tag);
   return existing === undefined
     ? tag
-    : refuseChannel(uri, `${tag} entityTag already in use: existingChannel=${existing.channel}`);
+    : refuseChannel(uri, withFields`${tag} entityTag already in use: existingChannel=${existing.channel}`);
 }
 
 const TAG_PREFIX = 'tag:';
@@ -153,7 +155,10 @@ function taggedPublication(uri: ChannelUri, sessionId: string, info: Publication
   const existing = tag === NO_ENTITY_TAG ? undefined : info.findByTagInMedium(tag);
   return (
     existing ??
-    refuseChannel(uri, `no publication has the tag of session-id=${sessionId}, it must exist and have the same medium`)
+    refuseChannel(
+      uri,
+      withFields`no publication has the tag of session-id=${sessionId}, it must exist and have the same medium`,
+    )
   );
 }
 
@@ -178,7 +183,7 @@ function checkMtu(uri: ChannelUri, mtuLength: number, termLength: number): void 
   if (mtuLength > limit) {
     refuseChannel(
       uri,
-      `MTU greater than max message length for term length: mtu=${mtuLength} maxMessageLength=${limit} termLength=${termLength}, use a larger term-length`,
+      withFields`MTU greater than max message length for term length: mtu=${mtuLength} maxMessageLength=${limit} termLength=${termLength}, use a larger term-length`,
     );
   }
 }
@@ -190,10 +195,10 @@ function windowLength(uri: ChannelUri, configuredLength: number, termLength: num
     return configuredLength === 0 ? termLength / 2 : Math.min(configuredLength, termLength / 2);
   }
   if (length < mtuLength) {
-    refuseChannel(uri, `pub-wnd=${length} cannot be less than the mtu=${mtuLength}`);
+    refuseChannel(uri, withFields`pub-wnd=${length} cannot be less than the mtu=${mtuLength}`);
   }
   if (length > termLength / 2) {
-    refuseChannel(uri, `pub-wnd=${length} must not exceed half the term-length=${termLength}`);
+    refuseChannel(uri, withFields`pub-wnd=${length} must not exceed half the term-length=${termLength}`);
   }
   return length;
 }
@@ -213,7 +218,7 @@ export function sharedPublicationMismatch(
   uri: ChannelUri,
   requested: PublicationParams,
   existing: SharedPublication,
-): string | undefined {
+): MessageText | undefined {
   const candidates: readonly [name: string, existing: number, requested: number | undefined][] = [
     ['mtu', existing.params.mtuLength, requested.mtuLength],
     ['term-length', existing.params.termLength, requested.termLength],
@@ -225,6 +230,8 @@ export function sharedPublicationMismatch(
   const mismatch = candidates.find(([name, has, wants]) => uri.get(name) !== undefined && has !== wants);
   return mismatch === undefined
     ? undefined
-    : `existing publication has different '${mismatch[0]}': existing=${mismatch[1]} requested=${mismatch[2]} ` +
-        `existingChannel=${existing.channel} channel=${uri.toString()}`;
+    : joinMessages([
+        withFields`existing publication has different '${mismatch[0]}': existing=${mismatch[1]} requested=${mismatch[2]}`,
+        withFields`existingChannel=${existing.channel} channel=${uri.toString()}`,
+      ]);
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Parameters of a new subscription: what its URI sets, else the driver's settings. Pure. */
+
 import { type ChannelUri, uriFlag, uriParameter } from '@aeron/codecs/internal';
+import { withFields } from '@aeron/core/internal';
 import { refuseChannel } from '../channels/control-protocol-error.ts';
 import type { DriverConfig } from '../config/driver-config.ts';
 import { type StreamPosition, streamPosition } from './stream-position.ts';
@@ -90,7 +92,9 @@ export function receiverWindowLength(termLength: number, configuredLength: numbe
 
 function sessionId(uri: ChannelUri): number | undefined {
   const value = uriParameter(uri, 'sessionId');
-  return typeof value === 'string' ? refuseChannel(uri, `invalid session-id=${value}, must be a 32-bit number`) : value;
+  return typeof value === 'string'
+    ? refuseChannel(uri, withFields`invalid session-id=${value}, must be a 32-bit number`)
+    : value;
 }
 
 /** Reads the parameter `group`. As in Java Aeron, any value other than `true` or `infer` counts as `false`. */

@@ -3,7 +3,7 @@
  * Writes the reasons for dropped datagrams to the error log. Strangers cause these entries, so their number and rate
  * are bounded.
  */
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, type MessageText, plainText, withFields } from '@aeron/core/internal';
 
 /**
  * The minimum time before a message is logged again. It is shorter than the time for which aeron-view shows an error,
@@ -64,15 +64,15 @@ export class Explanations {
    * @param details `name=value` pairs. They must omit the UDP ports of peers, which change and would make each text
    * distinct.
    */
-  explain(subject: Subject, nowMs: number, details: string): void {
+  explain(subject: Subject, nowMs: number, details: MessageText): void {
     const state = this.#subjects.get(subject) ?? { lastMs: Number.NEGATIVE_INFINITY, texts: new Map<string, number>() };
     this.#subjects.set(subject, state);
-    const text = state.texts.has(details) || state.texts.size < TEXTS_MAX ? details : 'further peers';
-    const lastMs = state.texts.get(text);
+    const text = state.texts.has(plainText(details)) || state.texts.size < TEXTS_MAX ? details : 'further peers';
+    const lastMs = state.texts.get(plainText(text));
     if (lastMs === undefined || (nowMs - lastMs >= REPEAT_MS && nowMs - state.lastMs >= PAUSE_MS)) {
       state.lastMs = nowMs;
-      state.texts.set(text, nowMs);
-      this.#onError(new AeronError(subject, `${SUBJECTS[subject]}: ${text}`));
+      state.texts.set(plainText(text), nowMs);
+      this.#onError(new AeronError(subject, withFields`${SUBJECTS[subject]}: ${text}`));
     }
   }
 
@@ -106,7 +106,7 @@ export class Explanations {
       if (nowMs - firstMs >= SUSPICION_MS) {
         this.#watchedPeers.delete(name);
         if (!isCleared && count >= MIN_SUSPICIOUS_COUNT && lastMs - firstMs >= SUSPICION_MS / 2) {
-          this.explain('SECURITY_OTHER_KEY', nowMs, `address=${address} ownKey=${own}`);
+          this.explain('SECURITY_OTHER_KEY', nowMs, withFields`address=${address} ownKey=${own}`);
         }
       }
     }

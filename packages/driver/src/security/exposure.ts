@@ -4,8 +4,7 @@
  * such a socket or refuses to open it.
  */
 
-import type { ComponentLogger } from '@aeron/core/internal';
-import { isLoopback } from '@aeron/core/internal';
+import { type ComponentLogger, isLoopback, joinMessages, type MessageText, withFields } from '@aeron/core/internal';
 import { isMulticastAddress, isPrivateAddress } from '../channels/ip-addresses.ts';
 import type { ChannelSecurity } from '../channels/udp-channel.ts';
 
@@ -30,13 +29,13 @@ export class ExposureGuard {
    * @param security the channel's `security` parameter.
    * @returns the reason why a socket must not listen at the address, or undefined if it may.
    */
-  refusal(address: string, security: ChannelSecurity | undefined): string | undefined {
+  refusal(address: string, security: ChannelSecurity | undefined): MessageText | undefined {
     const { securityKeyFile, securityRequired } = this.#config;
     if (!securityRequired || (securityKeyFile !== undefined && security !== 'off') || isLoopback(address)) {
       return undefined;
     }
     const advice = security === 'off' ? 'Remove security=off' : KEYS_ADVICE;
-    return `aeron.security.required=true forbids listening without keys: address=${address}. ${advice}, or use a loopback address`;
+    return withFields`aeron.security.required=true forbids listening without keys: address=${address}. ${advice}, or use a loopback address`;
   }
 
   /**
@@ -46,7 +45,7 @@ export class ExposureGuard {
    *
    * @param subject `name=value` of the channel or setting.
    */
-  onListening(address: string, security: ChannelSecurity | undefined, subject: string): void {
+  onListening(address: string, security: ChannelSecurity | undefined, subject: MessageText): void {
     const isIntended = this.#config.securityKeyFile !== undefined || security === 'off' || isMulticastAddress(address);
     if (this.#hasWarned || isIntended || isLoopback(address) || isPrivateAddress(address)) {
       return;
@@ -54,8 +53,10 @@ export class ExposureGuard {
     this.#hasWarned = true;
     this.#logger.log(
       'PUBLIC_WITHOUT_KEYS',
-      `the driver listens on a public address without keys, so anybody who reaches it can read and forge messages: address=${address} ${subject}. ` +
+      joinMessages([
+        withFields`the driver listens on a public address without keys, so anybody who reaches it can read and forge messages: address=${address} ${subject}.`,
         `${KEYS_ADVICE}, or use a private address. aeron.security.required=true makes this an error`,
+      ]),
     );
   }
 }

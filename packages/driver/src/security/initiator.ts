@@ -7,6 +7,7 @@
  * A silent peer may just be slow, and new initiations would add to its work. So a retry resends the earlier
  * initiations, and a response to any of them is accepted.
  */
+import { withFields } from '@aeron/core/internal';
 import { hasMac, putMac, readCookie } from './handshake-macs.ts';
 import type { OwnKey, Peer } from './keyring.ts';
 import {
@@ -129,7 +130,7 @@ export class Initiator {
     const hosts = [link.host, hostOf(address)];
     const refusal = dependencies.keyring.refusal(peer, table.policy, hosts, answer.sendsForClients);
     if (refusal !== undefined) {
-      dependencies.refuse('SECURITY_REFUSED', `${refusal}: key=${peer} address=${address}`);
+      dependencies.refuse('SECURITY_REFUSED', withFields`${refusal}: key=${peer} address=${address}`);
       return;
     }
     const info = {
@@ -235,7 +236,7 @@ export class Initiator {
     });
     const noise = initiate(dependencies.crypto, own.pair, peer.publicKey, prologueOf(start, own.cluster), offer);
     if (noise === undefined) {
-      dependencies.explain('SECURITY_REFUSED', `its line in the peers file has no usable key: key=${peer}`);
+      dependencies.explain('SECURITY_REFUSED', withFields`its line in the peers file has no usable key: key=${peer}`);
       return;
     }
     const datagram = joined(start, noise.message, new Uint8Array(2 * MAC_LENGTH));

@@ -17,11 +17,14 @@ import {
   ConfigurationError,
   type Files,
   FORMATS,
+  type MessageText,
   type OpenFile,
   type Platform,
+  plainText,
   refuseNewer,
   toError,
   versionOfText,
+  withFields,
 } from '@aeron/core/internal';
 
 /** Room for about 15,000 keys. */
@@ -63,7 +66,9 @@ export function readPrivateKey(files: Files, path: string): KeyFile {
   refuseNewer(FORMATS.privateKey, versionOfText(FORMATS.privateKey, text), `path=${path}`);
   const key = parsePrivateKey(text);
   if (key === undefined) {
-    throw new ConfigurationError(`aeron.security.key.file=${path}: this is no private key from \`aeron-key new\``);
+    throw new ConfigurationError(
+      withFields`aeron.security.key.file=${path}: this is no private key from \`aeron-key new\``,
+    );
   }
   return key;
 }
@@ -101,7 +106,7 @@ export class KeyFileWatch {
     const { securityKeyFile, securityPeersFile } = this.#paths;
     const { files } = this.#platform;
     const before = this.#keys;
-    const problems: string[] = [];
+    const problems: MessageText[] = [];
     const attempt = (read: () => string): string | undefined => {
       try {
         return read();
@@ -125,7 +130,7 @@ export class KeyFileWatch {
       this.#logChanges(before.peers, peers);
       this.#hasWrongLines = parsed.problems.length > 0;
       if (this.#hasWrongLines) {
-        problems.push(`${peersProblem(securityPeersFile, parsed.problems)}. These keys are not trusted.`);
+        problems.push(withFields`${peersProblem(securityPeersFile, parsed.problems)}. These keys are not trusted.`);
       }
     }
     this.#report(problems);
@@ -133,12 +138,12 @@ export class KeyFileWatch {
     return privateKey === before.privateKey && peers === before.peers ? undefined : this.#keys;
   }
 
-  #report(problems: readonly string[]): void {
-    for (const problem of problems.filter((each) => !this.#lastProblems.includes(each))) {
+  #report(problems: readonly MessageText[]): void {
+    for (const problem of problems.filter((each) => !this.#lastProblems.includes(plainText(each)))) {
       this.#endProblem ??= this.#hooks.logger.beginProblem('SECURITY');
       this.#hooks.onError(new AeronError('SECURITY', problem, { category: 'ERROR' }));
     }
-    this.#lastProblems = problems;
+    this.#lastProblems = problems.map(plainText);
     if (problems.length === 0 && !this.#hasWrongLines) {
       this.#endProblem?.('the key file and the peers file are valid again');
       this.#endProblem = undefined;
@@ -150,8 +155,10 @@ export class KeyFileWatch {
     const path = this.#paths.securityKeyFile;
     const { privateKey, cluster } = readPrivateKey(this.#platform.files, path);
     if (cluster !== this.#keys.cluster) {
-      const details = `cluster=${describeCluster(cluster)} expected=${describeCluster(this.#keys.cluster)}`;
-      throw new ConfigurationError(`aeron.security.key.file=${path}: the new key is for another cluster: ${details}`);
+      const details = withFields`cluster=${describeCluster(cluster)} expected=${describeCluster(this.#keys.cluster)}`;
+      throw new ConfigurationError(
+        withFields`aeron.security.key.file=${path}: the new key is for another cluster: ${details}`,
+      );
     }
     return privateKey;
   }
@@ -202,8 +209,8 @@ function readPeersText(files: Files, path: string): string {
   return text;
 }
 
-function peersProblem(path: string, problems: readonly string[]): string {
-  return `aeron.security.peers.file=${path}: ${problems.slice(0, 5).join('; ')}`;
+function peersProblem(path: string, problems: readonly string[]): MessageText {
+  return withFields`aeron.security.peers.file=${path}: ${problems.slice(0, 5).join('; ')}`;
 }
 
 function readText(files: Files, setting: string, path: string, forbiddenBits: number, advice: string): string {

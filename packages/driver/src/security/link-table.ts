@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The links and sessions of one socket: how they begin, and when they end. */
-import { type DatagramSocket, type SocketAddress, toError } from '@aeron/core/internal';
+import { type DatagramSocket, type SocketAddress, toError, withFields } from '@aeron/core/internal';
 import type { SocketPolicy } from './keyring.ts';
 import { HANDSHAKE_TIMEOUT_MS, KEEPALIVE_MS, REJECT_AFTER_MS, SESSIONS_PER_LINK, SILENCE_MS } from './limits.ts';
 import { Link, linkName, NEVER, Session, type SessionInfo } from './link.ts';
@@ -176,7 +176,7 @@ export class LinkTable {
     } catch (error) {
       const { code = toError(error).message } = error as { code?: string };
       if (!mayFail) {
-        this.dependencies.explain('SECURITY_SEND_FAILED', `address=${target.address} cause=${code}`);
+        this.dependencies.explain('SECURITY_SEND_FAILED', withFields`address=${target.address} cause=${code}`);
       }
     }
   }

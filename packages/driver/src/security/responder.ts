@@ -5,6 +5,7 @@
  */
 
 import { fingerprintOf } from '@aeron/codecs/internal';
+import { withFields } from '@aeron/core/internal';
 import { hasMac, putMac } from './handshake-macs.ts';
 import type { Initiator } from './initiator.ts';
 import type { OwnKey } from './keyring.ts';
@@ -70,7 +71,7 @@ export class Responder {
       dependencies.guard.onFailedHandshake();
       dependencies.refuse(
         'SECURITY_UNKNOWN_KEY',
-        `key=${fingerprintOf(dependencies.crypto, initiation.remoteKey)} address=${address}`,
+        withFields`key=${fingerprintOf(dependencies.crypto, initiation.remoteKey)} address=${address}`,
       );
       return;
     }
@@ -166,20 +167,23 @@ export class Responder {
 
   #isAcceptable(offer: Offer, { own, peer, address }: Origin, renews: Link | undefined): boolean {
     const { dependencies, policy } = this.#table;
-    const who = `key=${peer} address=${address.address}`;
+    const who = withFields`key=${peer} address=${address.address}`;
     const source = hostOf(address.address);
     const refusal =
       peer.sessionCount >= SESSIONS_PER_KEY
         ? `its key has ${SESSIONS_PER_KEY} sessions`
         : dependencies.keyring.refusal(peer, policy, [renews?.host ?? source, source], offer.sendsForClients);
     if (refusal !== undefined) {
-      dependencies.refuse('SECURITY_REFUSED', `${refusal}: ${who} localPort=${this.#table.socket.localAddress?.port}`);
+      dependencies.refuse(
+        'SECURITY_REFUSED',
+        withFields`${refusal}: ${who} localPort=${this.#table.socket.localAddress?.port}`,
+      );
       return false;
     }
     if (renews === undefined && !this.#isTarget(offer, own) && !this.#isPublished(own, peer)) {
       dependencies.refuse(
         'SECURITY_MISDIRECTED',
-        `sentTo=${hostText(offer.targetHost)} port=${offer.targetPort} ${who}`,
+        withFields`sentTo=${hostText(offer.targetHost)} port=${offer.targetPort} ${who}`,
       );
       return false;
     }

@@ -6,10 +6,12 @@ import {
   type AtomicCounter,
   type ComponentLogger,
   type Cryptography,
+  type MessageText,
   NS_PER_MS,
   OpenProblems,
   type Platform,
   type SocketAddress,
+  withFields,
 } from '@aeron/core/internal';
 import { Explanations, type Subject } from './explanations.ts';
 import { FloodGuard, TokenBucket } from './flood-guard.ts';
@@ -139,34 +141,34 @@ export class SecureSocketDependencies {
     if (isOwnDriver || peer.noticeCount >= NOTICES_PER_KEY) {
       return;
     }
-    const text = `key accepted: key=${peer} role=${peer.role} address=${address}`;
-    if (this.sharedKeys.noteText(text)) {
+    const text = withFields`key accepted: key=${peer} role=${peer.role} address=${address}`;
+    if (this.sharedKeys.noteText(text.text)) {
       peer.noticeCount++;
       this.#logger?.log(
         'KEY_ACCEPTED',
-        peer.noticeCount < NOTICES_PER_KEY ? text : `${text}. Further addresses may not be logged`,
+        peer.noticeCount < NOTICES_PER_KEY ? text : withFields`${text}. Further addresses may not be logged`,
       );
     }
   }
 
   onUnanswered({ address, port }: SocketAddress): void {
-    const details = `address=${address} port=${port}`;
+    const details = withFields`address=${address} port=${port}`;
     this.explain('SECURITY_NO_ANSWER', details);
-    if (this.#logger !== undefined && this.explanations.hasExplained('SECURITY_NO_ANSWER', details)) {
-      this.#unanswered.begin(details, this.#logger, 'SECURITY_NO_ANSWER');
+    if (this.#logger !== undefined && this.explanations.hasExplained('SECURITY_NO_ANSWER', details.text)) {
+      this.#unanswered.begin(details.text, this.#logger, 'SECURITY_NO_ANSWER');
     }
   }
 
   onAnswered({ address, port }: SocketAddress): void {
-    const details = `address=${address} port=${port}`;
-    this.#unanswered.end(details, `the peer has answered a handshake: ${details}`);
+    const details = withFields`address=${address} port=${port}`;
+    this.#unanswered.end(details.text, withFields`the peer has answered a handshake: ${details}`);
   }
 
-  explain(subject: Subject, details: string): void {
+  explain(subject: Subject, details: MessageText): void {
     this.explanations.explain(subject, this.nowMs, details);
   }
 
-  refuse(subject: Subject, details: string): void {
+  refuse(subject: Subject, details: MessageText): void {
     this.counters.refused.increment();
     this.explain(subject, details);
   }

@@ -6,7 +6,13 @@
  *
  * @hot
  */
-import { type DatagramHandler, type DatagramSocket, FORMATS, type SocketAddress } from '@aeron/core/internal';
+import {
+  type DatagramHandler,
+  type DatagramSocket,
+  FORMATS,
+  type SocketAddress,
+  withFields,
+} from '@aeron/core/internal';
 import { Initiator } from './initiator.ts';
 import type { Peer } from './keyring.ts';
 import { LAST_COUNTER, STAGED_MAX } from './limits.ts';
@@ -382,7 +388,7 @@ export class SecureSocket implements DatagramSocket {
       this.#initiator.onCookie(bytes.subarray(offset, offset + length));
     } else if (length >= HEADER_LENGTH && bytes[offset + MARK_OFFSET] === 0) {
       dependencies.counters.plain.increment();
-      dependencies.explain('SECURITY_PLAIN_PEER', `address=${address} localPort=${this.localAddress?.port}`);
+      dependencies.explain('SECURITY_PLAIN_PEER', withFields`address=${address} localPort=${this.localAddress?.port}`);
     } else {
       dependencies.counters.forged.increment();
       const { magic, version } = FORMATS.security;
@@ -390,7 +396,7 @@ export class SecureSocket implements DatagramSocket {
       if (found > version) {
         dependencies.explain(
           'SECURITY_NEWER_PEER',
-          `format=${magic} version=${found} supportedVersion=${version} address=${address}`,
+          withFields`format=${magic} version=${found} supportedVersion=${version} address=${address}`,
         );
       }
     }

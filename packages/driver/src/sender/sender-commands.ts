@@ -8,7 +8,7 @@
  */
 
 import { ChannelUri, LogBuffers, logWaitQueue } from '@aeron/codecs/internal';
-import { AeronError, AtomicCounter } from '@aeron/core/internal';
+import { AeronError, AtomicCounter, withFields } from '@aeron/core/internal';
 import { WildcardPortManager } from '../channels/wildcard-port-manager.ts';
 import {
   ENDPOINT_ITSELF,
@@ -241,7 +241,7 @@ export class SenderCommands {
     const state = new SharedPublicationState(stateSlot(this.#resources.stateMemory, spec.stateIndex));
     const endpoint = this.#find(spec.endpointId);
     if (endpoint === undefined) {
-      throw new AeronError('AERON', `unknown send channel endpoint: endpointId=${spec.endpointId}`);
+      throw new AeronError('AERON', withFields`unknown send channel endpoint: endpointId=${spec.endpointId}`);
     }
     const log = LogBuffers.map(this.#resources.mapper, spec.logPath);
     const publication = this.#createPublication(spec, endpoint, log, state);
@@ -341,7 +341,10 @@ export class SenderCommands {
   #destinationsOf(endpointId: number): MultiDestination {
     const destinations = this.#find(endpointId)?.destinations;
     if (destinations === undefined || destinations.mode !== 'manual') {
-      throw new AeronError('AERON', `send channel endpoint has no manual destinations: endpointId=${endpointId}`);
+      throw new AeronError(
+        'AERON',
+        withFields`send channel endpoint has no manual destinations: endpointId=${endpointId}`,
+      );
     }
     return destinations;
   }
@@ -349,11 +352,11 @@ export class SenderCommands {
 
 function checkLog({ termLength, initialTermId, registrationId }: SenderPublicationSpec, log: LogBuffers): void {
   if (log.termLength !== termLength || log.initialTermId !== initialTermId) {
-    const expected = `termLength=${termLength} initialTermId=${initialTermId}`;
-    const found = `termLength=${log.termLength} initialTermId=${log.initialTermId}`;
+    const expected = withFields`termLength=${termLength} initialTermId=${initialTermId}`;
+    const found = withFields`termLength=${log.termLength} initialTermId=${log.initialTermId}`;
     throw new AeronError(
       'LOG_BUFFER_CORRUPT',
-      `log buffer belongs to another publication: registrationId=${registrationId} ${expected} found ${found}`,
+      withFields`log buffer belongs to another publication: registrationId=${registrationId} ${expected} found ${found}`,
     );
   }
 }

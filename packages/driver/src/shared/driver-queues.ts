@@ -18,6 +18,7 @@ import {
   type RingQueueMemory,
   RingQueues,
   type WaitQueueName,
+  withFields,
 } from '@aeron/core/internal';
 import { Explanations } from '../security/explanations.ts';
 import { isInitiation } from '../security/wire.ts';
@@ -105,7 +106,7 @@ export class ConductorOutbox extends AgentOutbox<ConductorCommand> {
   onInvalidPacket(bytes: Uint8Array, offset: number, length: number, address: string, nowNs: number): void {
     if (isInitiation(bytes, offset, length)) {
       this.#explanations ??= new Explanations((error) => this.onError(error, true));
-      this.#explanations.explain('SECURITY_ENCRYPTED_PEER', nowNs / NS_PER_MS, `address=${address}`);
+      this.#explanations.explain('SECURITY_ENCRYPTED_PEER', nowNs / NS_PER_MS, withFields`address=${address}`);
     }
   }
 }

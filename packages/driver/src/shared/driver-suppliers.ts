@@ -6,6 +6,7 @@ import {
   checkSynchronous,
   type ErrorHandler,
   importConfigured,
+  withFields,
 } from '@aeron/core/internal';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import type { DriverConfig } from '../config/driver-config.ts';
@@ -58,7 +59,7 @@ export async function loadSuppliers({
   const suppliers = await importConfigured('aeron.driver.suppliers.module', suppliersModule, 'suppliers');
   if (typeof suppliers !== 'object' || suppliers === null) {
     throw new ConfigurationError(
-      `module exports no record of suppliers: aeron.driver.suppliers.module=${suppliersModule}`,
+      withFields`module exports no record of suppliers: aeron.driver.suppliers.module=${suppliersModule}`,
     );
   }
   return suppliers;

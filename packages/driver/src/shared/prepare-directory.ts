@@ -33,6 +33,7 @@ import {
   type Platform,
   saveErrorText,
   WAKE_DIRECTORY,
+  withFields,
 } from '@aeron/core/internal';
 import type { DriverConfig } from '../config/driver-config.ts';
 import { signalShutdown } from './create-cnc-file.ts';
@@ -97,7 +98,7 @@ export async function prepareDirectory(
   const path = config.aeronDirectoryName;
   const kind = files.kind(path);
   if (kind !== 'directory' && kind !== 'none') {
-    throw new AeronError('FILE_ACCESS', `aeron.dir must be a directory: aeron.dir=${path}`);
+    throw new AeronError('FILE_ACCESS', withFields`aeron.dir must be a directory: aeron.dir=${path}`);
   }
   removeAbandonedDirectories(platform);
   if (kind === 'directory') {
@@ -134,7 +135,7 @@ export async function prepareDirectory(
 function refuseOtherFiles(files: Files, directory: string): void {
   const others = files.list(directory).filter((name) => !OWN_ENTRIES.has(name));
   if (others.length > 0 && files.kind(cncFilePath(directory)) === 'none') {
-    const text = `refusing to delete a directory that is not an Aeron directory: aeron.dir=${directory} contains ${others[0]}`;
+    const text = withFields`refusing to delete a directory that is not an Aeron directory: aeron.dir=${directory} contains ${others[0]}`;
     throw new AeronError('FILE_ACCESS', text);
   }
 }
@@ -164,8 +165,8 @@ async function inspectOldDriver(
     if (lastDriver === 'active' || (lastDriver === 'unknown' && hasHeartbeat)) {
       const isSeen = lastDriver === 'active' || platform.host.isProcessAlive(cnc?.pid ?? 0);
       const hint = isSeen ? ACTIVE_HINT : killedHint(config.driverTimeoutMs);
-      const details = `pid=${cnc?.pid ?? 'unknown'} path=${cncFilePath(config.aeronDirectoryName)}`;
-      throw new AeronError('ACTIVE_DRIVER', `active media driver detected: ${details}: ${hint}`);
+      const details = withFields`pid=${cnc?.pid ?? 'unknown'} path=${cncFilePath(config.aeronDirectoryName)}`;
+      throw new AeronError('ACTIVE_DRIVER', withFields`active media driver detected: ${details}: ${hint}`);
     }
     if (cnc !== undefined) {
       saveErrors(platform, config, cnc, logger);
@@ -227,7 +228,7 @@ function onFiles<T>(path: string, action: string, work: () => T): T {
     }
     const reason = (error as { code?: unknown }).code;
     const code: AeronErrorCode = SPACE_CODES.has(reason) ? 'STORAGE_SPACE' : 'FILE_ACCESS';
-    throw new AeronError(code, `can't ${action}: ${String(reason ?? error)} path=${path}`, { cause: error });
+    throw new AeronError(code, withFields`can't ${action}: ${String(reason ?? error)} path=${path}`, { cause: error });
   }
 }
 

@@ -2,7 +2,7 @@
 /**
  * Shared memory with one slot for each publication and image. The conductor allocates the slots; all agents use them.
  */
-import { AeronError, AtomicBuffer } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, withFields } from '@aeron/core/internal';
 
 /** Two cache lines, one for each thread that writes. */
 const STATE_SLOT_LENGTH = 128;
@@ -102,7 +102,7 @@ export class StateSlots {
     const index = this.#free.pop() ?? this.#used++;
     if (index >= STATE_SLOT_COUNT) {
       this.#used = STATE_SLOT_COUNT;
-      throw new AeronError('INSUFFICIENT_CAPACITY', `all state slots are in use: count=${STATE_SLOT_COUNT}`);
+      throw new AeronError('INSUFFICIENT_CAPACITY', withFields`all state slots are in use: count=${STATE_SLOT_COUNT}`);
     }
     const { buffer, offset } = stateSlot(this.#memory, index);
     buffer.setMemory(offset, STATE_SLOT_LENGTH, 0);

@@ -5,7 +5,7 @@
  * object.
  */
 
-import { AeronError, parseDurationNs } from '@aeron/core/internal';
+import { AeronError, parseDurationNs, withFields } from '@aeron/core/internal';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import {
   type FlowControl,
@@ -152,7 +152,7 @@ function naturalNumber(text: string, what: string, value: string, minimum: numbe
 }
 
 function refuse(text: string, why: string): never {
-  throw new AeronError('INVALID_ARGUMENT', `invalid flow control: fc=${text} ${why}`);
+  throw new AeronError('INVALID_ARGUMENT', withFields`invalid flow control: fc=${text} ${why}`);
 }
 
 // The two strategies that follow the fastest receiver. `unicast` has only one receiver. `max` lets the slower receivers

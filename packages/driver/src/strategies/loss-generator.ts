@@ -7,7 +7,7 @@
  * @source aeron-driver/LossGenerator
  */
 import { DATA_HEADER_BLOCK_LENGTH, DataHeaderFlyweight, FrameType } from '@aeron/codecs/internal';
-import { AeronError, type AtomicBuffer, checkArgument, Expect } from '@aeron/core/internal';
+import { AeronError, type AtomicBuffer, checkArgument, Expect, withFields } from '@aeron/core/internal';
 
 /** Selects the datagrams to drop. */
 export interface LossGenerator {
@@ -123,7 +123,7 @@ export class MultiGapLossGenerator implements LossGenerator {
     if (!(gapLength < radix)) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        `gapLength must be less than gapRadix: gapLength=${gapLength} gapRadix=${radix}`,
+        withFields`gapLength must be less than gapRadix: gapLength=${gapLength} gapRadix=${radix}`,
       );
     }
     this.#termId = termId;

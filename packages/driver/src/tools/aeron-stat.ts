@@ -6,7 +6,14 @@
  * @source aeron-samples/AeronStat, aeron_stat.c
  */
 
-import { AeronError, DURATION_FORMS, parseDurationMs, printable } from '@aeron/core/internal';
+import {
+  AeronError,
+  DURATION_FORMS,
+  type MessageText,
+  parseDurationMs,
+  printable,
+  withFields,
+} from '@aeron/core/internal';
 import { type Finding, LASTING_MS } from '../observe/driver-state.ts';
 import { explain } from '../observe/explain.ts';
 import { flowsOf, unseenEndsText } from '../observe/flows.ts';
@@ -126,7 +133,7 @@ export function parseStatArguments(args: readonly string[]): StatArguments {
 /** @throws AeronError INVALID_ARGUMENT. */
 export function parseWatch(text: string): boolean {
   if (text !== 'true' && text !== 'false') {
-    throw invalid(`expected true or false: watch=${text}`);
+    throw invalid(withFields`expected true or false: watch=${text}`);
   }
   return text === 'true';
 }
@@ -139,7 +146,7 @@ export function parseWatch(text: string): boolean {
 function parseDelayMs(text: string): number {
   const delayMs = parseDurationMs(/^\d+$/.test(text) ? `${text}s` : text);
   if (delayMs === undefined || delayMs === 0) {
-    throw invalid(`expected seconds above 0, or ${DURATION_FORMS}: delay=${text}`);
+    throw invalid(withFields`expected seconds above 0, or ${DURATION_FORMS}: delay=${text}`);
   }
   return delayMs;
 }
@@ -156,6 +163,6 @@ function parsePattern(name: FilterName, source: string): RegExp {
   }
 }
 
-function invalid(message: string): AeronError {
+function invalid(message: MessageText): AeronError {
   return new AeronError('INVALID_ARGUMENT', message);
 }

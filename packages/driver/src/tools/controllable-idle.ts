@@ -4,7 +4,14 @@
  * `controllable`. Writes one counter. @source aeron-samples/SetControllableIdleStrategy
  */
 import { readSystemCounterKey, SYSTEM_COUNTER_TYPE_ID, SystemCounterId } from '@aeron/codecs/internal';
-import { AeronError, ControllableIdle, CountersReader, counterOffset, NULL_COUNTER_ID } from '@aeron/core/internal';
+import {
+  AeronError,
+  ControllableIdle,
+  CountersReader,
+  counterOffset,
+  NULL_COUNTER_ID,
+  withFields,
+} from '@aeron/core/internal';
 import { checkDriverLives, openCncFile } from './driver-files.ts';
 import { jsonLine } from './text.ts';
 import { type ToolCall, textOf } from './tool-call.ts';
@@ -19,7 +26,7 @@ export function parseIdleStatus(text: string): number {
   const status = IDLE_STATUS_NAMES.get(text) ?? (/^[+-]?\d+$/.test(text) ? Number(text) : Number.NaN);
   if ((status | 0) !== status) {
     const names = [...IDLE_STATUS_NAMES].map(([name, value]) => `${value} ${name}`).join(', ');
-    throw new AeronError('INVALID_ARGUMENT', `expected a number or one of ${names}: status=${text}`);
+    throw new AeronError('INVALID_ARGUMENT', withFields`expected a number or one of ${names}: status=${text}`);
   }
   return status;
 }

@@ -4,7 +4,7 @@
  * Java or C Aeron. Waits for a driver that is starting.
  */
 import { type CncFile, cncFilePath, DRIVER_TIMEOUT_MS, isDriverRunning, mapCncFile } from '@aeron/codecs/internal';
-import { AeronError, isAeronError } from '@aeron/core/internal';
+import { AeronError, isAeronError, type MessageText, withFields } from '@aeron/core/internal';
 import type { ToolCall, ToolPlatform } from './tool-call.ts';
 
 const POLL_INTERVAL_MS = 10;
@@ -44,8 +44,8 @@ export function checkDriverLives(platform: ToolPlatform, cnc: CncFile): void {
 }
 
 /** Error message for a file whose driver is not running. */
-export function goneText({ pid, path }: Pick<CncFile, 'pid' | 'path'>): string {
-  return `the media driver is not running: pid=${pid} path=${path}`;
+export function goneText({ pid, path }: Pick<CncFile, 'pid' | 'path'>): MessageText {
+  return withFields`the media driver is not running: pid=${pid} path=${path}`;
 }
 
 /** Resolves after `durationMs`, or once `signal` is aborted. */

@@ -4,7 +4,7 @@
  * snapshots follow the new driver. Each tool has one `DriverView`.
  */
 import { type CncFile, DRIVER_TIMEOUT_MS, mapCncFile } from '@aeron/codecs/internal';
-import { CountersReader, isAeronError, ManyToOneRingBuffer } from '@aeron/core/internal';
+import { CountersReader, isAeronError, ManyToOneRingBuffer, plainText } from '@aeron/core/internal';
 import { type CopiedCounter, CounterTable } from '../observe/counter-table.ts';
 import { type DriverFileCall, goneText, openCncFile } from './driver-files.ts';
 import type { ToolCall, ToolPlatform } from './tool-call.ts';
@@ -106,7 +106,7 @@ export function isDriverGone(snapshot: DriverSnapshot): boolean {
 /** Warns the user, on standard error, if the driver of the snapshot is not running. */
 export function remarkIfGone({ remark }: Pick<ToolCall, 'remark'>, snapshot: DriverSnapshot): void {
   if (isDriverGone(snapshot)) {
-    remark(goneText(snapshot));
+    remark(plainText(goneText(snapshot)));
   }
 }
 

@@ -7,7 +7,7 @@
  */
 
 import { formatVersion, requestDriverTermination } from '@aeron/codecs/internal';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, withFields } from '@aeron/core/internal';
 import { checkDriverLives, openCncFile } from './driver-files.ts';
 import { type DriverInfo, driverInfo } from './driver-snapshot.ts';
 import { formatDateTime, formatTime, jsonLine } from './text.ts';
@@ -28,7 +28,10 @@ export async function* driverTool(call: ToolCall, task: DriverToolTask): AsyncGe
       break;
     case 'terminate':
       if (!requestDriverTermination(call.platform, call.directory)) {
-        throw new AeronError('INSUFFICIENT_CAPACITY', `could not send termination request: path=${info.path}`);
+        throw new AeronError(
+          'INSUFFICIENT_CAPACITY',
+          withFields`could not send termination request: path=${info.path}`,
+        );
       }
       yield call.json ? jsonLine({ pid: info.pid, terminationRequested: true }) : '';
       break;

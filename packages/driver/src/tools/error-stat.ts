@@ -6,7 +6,15 @@
  * @source aeron-samples/ErrorStat, error_stat.c
  */
 import { DRIVER_TIMEOUT_MS, isDriverRunning } from '@aeron/codecs/internal';
-import { AeronError, AtomicBuffer, type DistinctError, distinctErrors, printableError } from '@aeron/core/internal';
+import {
+  AeronError,
+  AtomicBuffer,
+  type DistinctError,
+  distinctErrors,
+  plainText,
+  printableError,
+  withFields,
+} from '@aeron/core/internal';
 import { goneText, openCncFile } from './driver-files.ts';
 import { formatTimestamp, jsonLine } from './text.ts';
 import { cncFileLine, type ToolCall, textOf } from './tool-call.ts';
@@ -53,7 +61,7 @@ async function errorsOfDriver(call: ToolCall): Promise<FoundErrors> {
   const cnc = await openCncFile(call);
   try {
     if (!isDriverRunning(call.platform, cnc, DRIVER_TIMEOUT_MS)) {
-      call.remark(goneText(cnc));
+      call.remark(plainText(goneText(cnc)));
     }
     return { path: cnc.path, title: cncFileLine(cnc.path), errors: distinctErrors(cnc.errorLog) };
   } finally {
@@ -65,8 +73,8 @@ function errorsOfFile({ platform }: ToolCall, path: string, offset: number): Fou
   const mapped = platform.mapper.map(path, { access: 'read-only' });
   try {
     if (offset % LOG_ALIGNMENT !== 0 || offset >= mapped.length) {
-      const bounds = `path=${path} length=${mapped.length} alignment=${LOG_ALIGNMENT}`;
-      throw new AeronError('INVALID_ARGUMENT', `invalid offset of an error log: offset=${offset} ${bounds}`);
+      const bounds = withFields`path=${path} length=${mapped.length} alignment=${LOG_ALIGNMENT}`;
+      throw new AeronError('INVALID_ARGUMENT', withFields`invalid offset of an error log: offset=${offset} ${bounds}`);
     }
     const log = new AtomicBuffer(mapped.memory, mapped.memoryOffset + offset, mapped.length - offset);
     return { path, title: `Error file ${path}`, errors: distinctErrors(log) };

@@ -10,6 +10,7 @@ import {
   choice,
   durationInMs,
   isAeronError,
+  isPermissionError,
   type Platform,
   settingsTable,
   size,
@@ -47,8 +48,6 @@ export function cncFileLine(path: string): string {
 
 // Explains why a tool failed, and how to fix it. Slow path.
 
-const PERMISSION_CODES = /\b(EACCES|EPERM)\b/;
-
 function permissionAdvice(): string[] {
   return [
     'This user has no access to the file. The driver runs as another user.',
@@ -58,7 +57,7 @@ function permissionAdvice(): string[] {
 
 /** @returns lines of advice for standard error, or undefined if the error's message needs no addition. */
 export function adviceFor(error: Error, platform: ToolPlatform, directory: string | undefined): string[] | undefined {
-  if (PERMISSION_CODES.test(error.message)) {
+  if (isPermissionError(error)) {
     return permissionAdvice();
   }
   if (directory === undefined || !isAeronError(error)) {

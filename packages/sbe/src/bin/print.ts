@@ -3,7 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { addAbortSignal } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { AeronError, boolean, settingsTable, size } from '@aeron/core/internal';
+import { AeronError, boolean, settingsTable, size, withFields } from '@aeron/core/internal';
 import type { Program } from '@aeron/core/internal-program';
 import { decodeMessages } from '../commands/decode.ts';
 import { readSchema } from '../schema/schema.ts';
@@ -45,7 +45,10 @@ function parseHex(text: string): Uint8Array {
   const bytes = Buffer.from(digits, 'hex');
   const rest = digits.slice(2 * bytes.length, 2 * bytes.length + 2);
   if (rest !== '') {
-    throw new AeronError('INVALID_ARGUMENT', `the capture is not hexadecimal: offset=${bytes.length} text=${rest}`);
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      withFields`the capture is not hexadecimal: offset=${bytes.length} text=${rest}`,
+    );
   }
   return bytes;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Decodes captured messages directly from a schema, without generated code. */
 import { AtomicBuffer, type SbeJson, SbeJsonReader } from '@aeron/codecs/sbe';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, withFields } from '@aeron/core/internal';
 import { blockLayout, compositeLayout, type LayoutTypes } from '../emit/layouts.ts';
 import type { Definition } from '../model/model.ts';
 import type { ReadSchema } from '../schema/schema.ts';
@@ -53,7 +53,7 @@ export function* decodeMessages(
       end = reader.position;
     } catch (error) {
       throw error instanceof RangeError
-        ? new AeronError('INVALID_MESSAGE', `can't read the message at offset=${offset}: ${error.message}`)
+        ? new AeronError('INVALID_MESSAGE', withFields`can't read the message at offset=${offset}: ${error.message}`)
         : error;
     }
   }

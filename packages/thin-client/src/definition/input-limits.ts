@@ -3,7 +3,7 @@
  * Bounds what the input of a caller can make a schema spend. In the log, the bounds are counts, so all members refuse
  * the same inputs, also at a replay. Before the log, one member decides, so a time limit applies too.
  */
-import { AeronError } from '@aeron/base/internal';
+import { AeronError, withFields } from '@aeron/base/internal';
 import { MAX_DEPTH } from '../wire/frozen-copier.ts';
 import { valueCountOf } from '../wire/value-counts.ts';
 import { isSmall, type Schema, validate } from './shape.ts';
@@ -51,7 +51,7 @@ export function withinTimeLimit<Result>(host: Interrupter, input: unknown, run: 
   if (ended === undefined) {
     throw new AeronError(
       'INVALID_ARGUMENT',
-      `invalid input: its schema needs too much time for it: limitMs=${limitMs}`,
+      withFields`invalid input: its schema needs too much time for it: limitMs=${limitMs}`,
     );
   }
   return ended.result;
@@ -77,8 +77,11 @@ export function requireBoundedValidation(schema: Schema, input: unknown, maxInpu
   const onReads: OnReads = (count, fieldReadCount = 0) => {
     readCount += fieldReadCount > maxFieldReads ? Number.POSITIVE_INFINITY : count;
     if (readCount > maxReads) {
-      const details = `values=${valueCount} maxReads=${maxReads} maxFieldReads=${maxFieldReads} maxInputValues=${maxInputValues}`;
-      throw new AeronError('INVALID_ARGUMENT', `invalid input: its schema needs too many reads for it: ${details}`);
+      const details = withFields`values=${valueCount} maxReads=${maxReads} maxFieldReads=${maxFieldReads} maxInputValues=${maxInputValues}`;
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        withFields`invalid input: its schema needs too many reads for it: ${details}`,
+      );
     }
   };
   usedByteCounters = 0;

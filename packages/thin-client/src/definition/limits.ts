@@ -4,6 +4,7 @@
  * commands. A value that an operator has set has the highest priority, and then a value that the service's code
  * declares. The default is a fraction of the first leader's heap or disk. See docs/internals/typed-services.md#state.
  */
+import { type MessageText, withFields } from '@aeron/base/internal';
 import { isCount } from '../wire/fields.ts';
 import type { Rules } from './rules.ts';
 import type { DiskLimits, MemoryLimits } from './shape.ts';
@@ -129,7 +130,7 @@ export function neededHeap(limits: MemoryLimits): { readonly length: number; rea
 }
 
 /** @returns the warning for a member whose heap is too small for these limits. */
-export function heapProblem(rules: Rules, heapBytes: number): string | undefined {
+export function heapProblem(rules: Rules, heapBytes: number): MessageText | undefined {
   const limits = memoryLimitsOf(rules);
   const { length, option } = neededHeap(limits);
   if (length <= heapBytes) {
@@ -137,5 +138,5 @@ export function heapProblem(rules: Rules, heapBytes: number): string | undefined
   }
   const details = MEMORY_LIMIT_NAMES.map((name) => `${name}=${limits[name]}`).join(' ');
   const advice = `Start it with ${option} and enough memory for that, or lower the limits with aeron-typed CLUSTER_DIR set-limit NAME SIZE`;
-  return `this member can run out of heap before the service reaches its limits: heapBytes=${heapBytes} ${details}. ${advice}`;
+  return withFields`this member can run out of heap before the service reaches its limits: heapBytes=${heapBytes} ${details}. ${advice}`;
 }

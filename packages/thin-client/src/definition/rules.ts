@@ -5,9 +5,11 @@ import {
   ConfigurationError,
   type Duration,
   isName,
+  type MessageText,
   millisecondsOf,
   mixText,
   type Size,
+  withFields,
 } from '@aeron/base/internal';
 import { CALL_ERRORS } from '../wire/call-error.ts';
 import { NAME_RULE } from '../wire/fields.ts';
@@ -107,23 +109,26 @@ export function nextRules(
   const { version, state = {}, events = {}, errors = {}, migrate, activation = 'automatic' } = options;
   check(
     Number.isSafeInteger(version) && version > previous.version,
-    `version must be a whole number above ${previous.version}: version=${version}`,
+    withFields`version must be a whole number above ${previous.version}: version=${version}`,
   );
-  check(['automatic', 'manual'].includes(activation), `expected automatic or manual: activation=${activation}`);
+  check(
+    ['automatic', 'manual'].includes(activation),
+    withFields`expected automatic or manual: activation=${activation}`,
+  );
   check(!/^Async/.test(migrate?.constructor.name ?? ''), 'a migration must not be async. It can be a generator');
   for (const [name, schema] of [...Object.entries(events), ...Object.entries(errors)]) {
     checkSchema(name, schema);
   }
   const code = Object.keys(errors).find((each) => Object.hasOwn(CALL_ERRORS, each));
-  check(code === undefined, `this error code is reserved: code=${code}`);
+  check(code === undefined, withFields`this error code is reserved: code=${code}`);
   const name = PERMISSION_NAMES.find((each) => each in events);
-  check(name === undefined, `this name of an event is reserved: name=${name}`);
+  check(name === undefined, withFields`this name of an event is reserved: name=${name}`);
   const hasTopics = options.topics ?? previous.hasTopics;
   const publishes = new Map([...previous.publishes, ...Object.entries(options.publishes ?? {})]);
   for (const [topic, schema] of publishes) {
-    check(hasTopics, `a service that publishes needs topics: true in its definition: topic=${topic}`);
-    check(PLAIN_NAME.accepts(topic), `the name of a topic must have ${TOPIC_NAME_RULE}: topic=${topic}`);
-    check(schema === 'bytes' || isSchema(schema), `expected a Standard Schema, or 'bytes': topic=${topic}`);
+    check(hasTopics, withFields`a service that publishes needs topics: true in its definition: topic=${topic}`);
+    check(PLAIN_NAME.accepts(topic), withFields`the name of a topic must have ${TOPIC_NAME_RULE}: topic=${topic}`);
+    check(schema === 'bytes' || isSchema(schema), withFields`expected a Standard Schema, or 'bytes': topic=${topic}`);
   }
   return {
     ...previous,
@@ -152,13 +157,19 @@ function limitsOf(previous: ServiceLimits, written: object): ServiceLimits {
   const limits = { ...previous, keyMaxTtlMs: given.keyTtlMs ?? previous.keyMaxTtlMs, ...given };
   const { whenEventsFull, ...amounts } = limits;
   for (const [name, limit] of Object.entries(amounts)) {
-    check(name in NO_RULES.limits, `unknown limit: name=${name} known=${Object.keys(NO_RULES.limits).join()}`);
+    check(
+      name in NO_RULES.limits,
+      withFields`unknown limit: name=${name} known=${Object.keys(NO_RULES.limits).join()}`,
+    );
     check(Number.isSafeInteger(limit) && limit > 0, `a limit must be a whole number above 0: ${name}=${limit}`);
   }
-  check(['drop', 'refuse'].includes(whenEventsFull), `expected drop or refuse: whenEventsFull=${whenEventsFull}`);
+  check(
+    ['drop', 'refuse'].includes(whenEventsFull),
+    withFields`expected drop or refuse: whenEventsFull=${whenEventsFull}`,
+  );
   const { eventMaxAgeMs, keyTtlMs, keyMaxTtlMs } = limits;
   const isAge = eventMaxAgeMs >= MIN_AGE_MS && (eventMaxAgeMs <= MAX_DURATION_MS || !('eventMaxAgeMs' in given));
-  check(isAge, `expected from 1 s to 100 years: eventMaxAgeMs=${eventMaxAgeMs}`);
+  check(isAge, withFields`expected from 1 s to 100 years: eventMaxAgeMs=${eventMaxAgeMs}`);
   check(keyMaxTtlMs >= keyTtlMs, `keyMaxTtlMs must not be below keyTtlMs: ${keyMaxTtlMs} < ${keyTtlMs}`);
   return limits;
 }
@@ -166,17 +177,20 @@ function limitsOf(previous: ServiceLimits, written: object): ServiceLimits {
 function indexesOf([tableName, declared]: [string, TableDeclaration]): [string, Map<string, IndexSpec>] {
   check(
     isName(tableName) && Array.isArray(declared?.indexes),
-    `expected a name and the result of table(): name=${tableName}`,
+    withFields`expected a name and the result of table(): name=${tableName}`,
   );
   const indexes = new Map<string, IndexSpec>();
   for (const [name, spec] of declared.indexes) {
-    const details = `table=${tableName} index=${name} fields=${spec.fields}`;
-    check(isName(name) && !indexes.has(name), `each index of a table needs a name of its own: ${details}`);
-    check(Array.isArray(spec.fields) && spec.fields.every(isName), `expected a list of names of fields: ${details}`);
+    const details = withFields`table=${tableName} index=${name} fields=${spec.fields}`;
+    check(isName(name) && !indexes.has(name), withFields`each index of a table needs a name of its own: ${details}`);
+    check(
+      Array.isArray(spec.fields) && spec.fields.every(isName),
+      withFields`expected a list of names of fields: ${details}`,
+    );
     const count = new Set(spec.fields.map((field) => field.replace(/^-/, ''))).size;
     check(
       count > 0 && count === spec.fields.length,
-      `an index needs at least one field, and each only once: ${details}`,
+      withFields`an index needs at least one field, and each only once: ${details}`,
     );
     indexes.set(name, spec);
   }
@@ -195,16 +209,19 @@ export function withPermission(
 ): Rules {
   const count = namesOf(rules).filter((each) => each === name).length;
   const isCall = rules.commands.has(name) || rules.queries.has(name);
-  check(typeof permission === 'function', `a permission must be a function: name=${name} type=${typeof permission}`);
-  check(count > 0, `a permission must follow the command, query or event with this name: name=${name}`);
-  check(count === 1, `a permission needs a name that only one call or event has: name=${name}`);
-  check(kind === 'permissions' || isCall, `allowInput takes the name of a command or a query: name=${name}`);
+  check(
+    typeof permission === 'function',
+    withFields`a permission must be a function: name=${name} type=${typeof permission}`,
+  );
+  check(count > 0, withFields`a permission must follow the command, query or event with this name: name=${name}`);
+  check(count === 1, withFields`a permission needs a name that only one call or event has: name=${name}`);
+  check(kind === 'permissions' || isCall, withFields`allowInput takes the name of a command or a query: name=${name}`);
   check(
     kind === 'inputPermissions' || !(isCall || name === '*') || permission.length < 2,
-    `this permission runs before the schema, so it gets no input. Use allowInput with the name of a call: name=${name}`,
+    withFields`this permission runs before the schema, so it gets no input. Use allowInput with the name of a call: name=${name}`,
   );
   const isNew = rules[kind].get(name) === rules.previous?.[kind].get(name);
-  check(isNew, `a version has two permissions for a name: name=${name}`);
+  check(isNew, withFields`a version has two permissions for a name: name=${name}`);
   return { ...rules, [kind]: new Map(rules[kind]).set(name, permission) };
 }
 
@@ -215,13 +232,25 @@ function namesOf({ commands, queries, events }: Rules): string[] {
 /** @throws ConfigurationError. */
 export function withHandler(rules: Rules, kind: HandlerKind, name: string, handler: Handler): Rules {
   checkSchema(name, handler.schema);
-  check(typeof handler.run === 'function', `a handler must be a function: name=${name} type=${typeof handler.run}`);
-  check(handler.run.constructor.name === 'Function', `a handler must not be async or a generator: name=${name}`);
-  check(rules[kind].get(name) === rules.previous?.[kind].get(name), `a version defines a name twice: name=${name}`);
+  check(
+    typeof handler.run === 'function',
+    withFields`a handler must be a function: name=${name} type=${typeof handler.run}`,
+  );
+  check(
+    handler.run.constructor.name === 'Function',
+    withFields`a handler must not be async or a generator: name=${name}`,
+  );
+  check(
+    rules[kind].get(name) === rules.previous?.[kind].get(name),
+    withFields`a version defines a name twice: name=${name}`,
+  );
   if (kind !== 'timers') {
     const others = kind === 'commands' ? rules.queries : rules.commands;
-    check(!others.has(name), `a command and a query have the same name: name=${name}`);
-    check(!RESERVED_NAMES.includes(name), `this name is reserved: name=${name} reserved=${RESERVED_NAMES.join()}`);
+    check(!others.has(name), withFields`a command and a query have the same name: name=${name}`);
+    check(
+      !RESERVED_NAMES.includes(name),
+      withFields`this name is reserved: name=${name} reserved=${RESERVED_NAMES.join()}`,
+    );
   }
   return { ...rules, [kind]: new Map(rules[kind]).set(name, handler) };
 }
@@ -277,15 +306,18 @@ export function schemaHashDifferences(rules: Rules, schemaHash: string): string[
 }
 
 function checkSchema(name: string, schema: unknown): void {
-  check(isName(name), `a name must have ${NAME_RULE}: name=${name}`);
-  check(!name.startsWith(RESERVED_PREFIX), `names that begin with ${RESERVED_PREFIX} are reserved: name=${name}`);
+  check(isName(name), withFields`a name must have ${NAME_RULE}: name=${name}`);
+  check(
+    !name.startsWith(RESERVED_PREFIX),
+    withFields`names that begin with ${RESERVED_PREFIX} are reserved: name=${name}`,
+  );
   check(
     isSchema(schema),
-    `expected a Standard Schema, such as one of Valibot or Zod: name=${name} type=${typeof schema}`,
+    withFields`expected a Standard Schema, such as one of Valibot or Zod: name=${name} type=${typeof schema}`,
   );
 }
 
-function check(isValid: boolean, problem: string): void {
+function check(isValid: boolean, problem: MessageText): void {
   if (!isValid) {
     throw new ConfigurationError(problem);
   }

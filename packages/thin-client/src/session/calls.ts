@@ -11,6 +11,7 @@ import {
   isName,
   parseDurationMs,
   type RequestLimits,
+  withFields,
 } from '@aeron/base/internal';
 import { type Schema, validate } from '../definition/shape.ts';
 import { storedInputOf } from '../definition/stored-values.ts';
@@ -225,7 +226,7 @@ export class Calls {
         // Copy the input, because the caller may change its bytes while this call waits.
         plain = command === undefined ? detached(plain) : inputOf(command);
       }
-      const givenTimeout = isFirst ? undefined : `timeoutMs=${Math.ceil(timeoutMs)}`;
+      const givenTimeout = isFirst ? undefined : withFields`timeoutMs=${Math.ceil(timeoutMs)}`;
       const registration = known ?? (await this.#registerUntil(deadlineMs, { signal, givenTimeout }));
       const id = this.#nextId++;
       this.#advanceOldest(id);

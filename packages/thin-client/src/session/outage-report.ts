@@ -3,7 +3,7 @@
  * Tells a program once that its client has lost the cluster, and once that it is back. See
  * docs/internals/typed-services.md#clients.
  */
-import { AeronError, toError } from '@aeron/base/internal';
+import { AeronError, toError, withFields } from '@aeron/base/internal';
 import type { ClientHost } from './call-transport.ts';
 
 /**
@@ -91,7 +91,7 @@ export class OutageReport {
 
 function warningOf(change: ConnectionChange): AeronError {
   if (change.isConnected) {
-    return new AeronError('CLUSTER_REACHABLE', `the cluster is back: outageMs=${change.outageMs}`);
+    return new AeronError('CLUSTER_REACHABLE', withFields`the cluster is back: outageMs=${change.outageMs}`);
   }
   const { cause } = change;
   return new AeronError('CLUSTER_UNREACHABLE', `the client has lost the cluster: ${cause.message}`, { cause });

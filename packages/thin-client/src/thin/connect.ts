@@ -9,6 +9,7 @@ import {
   millisecondsOf,
   passRecord,
   realTime,
+  withFields,
 } from '@aeron/base/internal';
 import { type ClientBase, createClient, type ServiceCalls } from '../client/service-client.ts';
 import { NO_RULES } from '../definition/rules.ts';
@@ -99,7 +100,9 @@ export async function connect(first: Definition | UrlConnectOptions, second?: Ur
   const insecure = urls.find((each) => each.protocol === 'ws:' && !isPlainLoopback(each.hostname));
   if (token !== undefined && insecure !== undefined && !options.allowInsecureToken) {
     const advice = 'Use https://. On a network that you trust, set allowInsecureToken (--allow-insecure-token)';
-    throw new ConfigurationError(`the token would leave this machine without TLS: host=${insecure.host}. ${advice}`);
+    throw new ConfigurationError(
+      withFields`the token would leave this machine without TLS: host=${insecure.host}. ${advice}`,
+    );
   }
   const open = await webSocketsTo(urls);
   const host = portableHost(errorHandler);
@@ -116,7 +119,7 @@ export async function connect(first: Definition | UrlConnectOptions, second?: Ur
   });
   try {
     const leftMs = Math.max(deadlineMs - host.nowMs(), MIN_REGISTRATION_MS);
-    const givenTimeout = `connectTimeoutMs=${timeoutMs}`;
+    const givenTimeout = withFields`connectTimeoutMs=${timeoutMs}`;
     return await createClient(rules ?? NO_RULES, transport, { signal, timeoutMs: leftMs, givenTimeout });
   } catch (error) {
     await transport.close();
@@ -127,16 +130,18 @@ export async function connect(first: Definition | UrlConnectOptions, second?: Ur
 function checkOptions(options: UrlConnectOptions | undefined): void {
   if (options === undefined || [options?.url ?? []].flat().length === 0) {
     const advice = 'A client with peers comes from @aeron/topics or @aeron/typed';
-    throw new ConfigurationError(`connect needs the URL of a gateway in its options: url=${options?.url}. ${advice}`);
+    throw new ConfigurationError(
+      withFields`connect needs the URL of a gateway in its options: url=${options?.url}. ${advice}`,
+    );
   }
   for (const [name, value] of Object.entries(options).filter(([, each]) => each !== undefined)) {
     if (!Object.hasOwn(OPTION_TYPES, name)) {
       const known = Object.keys(OPTION_TYPES).join(', ');
-      throw new ConfigurationError(`a client with a URL has no such option: option=${name}. It has ${known}`);
+      throw new ConfigurationError(withFields`a client with a URL has no such option: option=${name}. It has ${known}`);
     }
     const type = OPTION_TYPES[name as keyof UrlConnectOptions];
     if (type !== undefined && typeof value !== type) {
-      throw new ConfigurationError(`expected the type ${type}: option=${name} type=${typeof value}`);
+      throw new ConfigurationError(withFields`expected the type ${type}: option=${name} type=${typeof value}`);
     }
   }
   const { token } = options;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Keeps a connection to a gateway: it presents and renews the token, notices silence, and connects again. */
-import { AeronError, realTime, toError } from '@aeron/base/internal';
+import { AeronError, realTime, toError, withFields } from '@aeron/base/internal';
 import type { ClientHost } from '../session/call-transport.ts';
 import { BYTES } from '../wire/bytes.ts';
 import { messageOf } from '../wire/call-error.ts';
@@ -186,7 +186,7 @@ export class GatewayLink {
     if (silentCount >= (isPatient ? PATIENT_TICKS : SILENT_TICKS)) {
       this.#timeoutCount += attempt.wasReady || attempt.socket === undefined ? 0 : 1;
       this.#backOffMs = FIRST_BACK_OFF_MS; // the silence has been pause enough
-      const text = `${this.awaitedName} does not answer: waitedMs=${(silentCount - 1) * TICK_MS}`;
+      const text = withFields`${this.awaitedName} does not answer: waitedMs=${(silentCount - 1) * TICK_MS}`;
       this.#onLost(new AeronError('TIMEOUT', text), 'TIMEOUT');
     } else if (attempt.isOpen && attempt.tickCount % PING_EVERY_TICKS === 0) {
       this.send({ type: 'ping' });

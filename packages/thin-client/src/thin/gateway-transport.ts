@@ -14,6 +14,7 @@ import {
   onAbort,
   PendingRequests,
   type RequestLimits,
+  withFields,
 } from '@aeron/base/internal';
 import { BATCH_LENGTH, type CallTransport, type ClientHost } from '../session/call-transport.ts';
 import type { OutageReport } from '../session/outage-report.ts';
@@ -129,7 +130,7 @@ class GatewayTransport implements CallTransport {
         obstacles.set(this.#link.url, `no answer has come from ${this.#link.awaitedName}`);
       }
       const reason = [...obstacles.values()].join('; ');
-      const text = `timed out connecting through a gateway: timeoutMs=${timeoutMs}; ${reason}`;
+      const text = withFields`timed out connecting through a gateway: timeoutMs=${timeoutMs}; ${reason}`;
       this.#opening?.reject(
         this.#isTokenRefused
           ? new CallError('UNAUTHENTICATED', reason, { outcome: 'not-applied' })

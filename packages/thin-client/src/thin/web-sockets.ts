@@ -4,7 +4,7 @@
  * WebSocket.
  */
 import type { IncomingMessage } from 'node:http';
-import { AeronError, ConfigurationError, fail, nodeModule, realTime } from '@aeron/base/internal';
+import { AeronError, ConfigurationError, fail, nodeModule, realTime, withFields } from '@aeron/base/internal';
 import type { ClientOptions, WebSocket as NodeWebSocket } from 'ws';
 import { DROPPED_UPGRADE, GATEWAY_PROTOCOL } from '../wire/gateway-frames.ts';
 import { isPlainLoopback } from '../wire/plain-loopback.ts';
@@ -44,14 +44,16 @@ export function socketUrlOf(given: string | URL): URL {
   }
   if (url === undefined || !/^(http|ws)s?:$/.test(url.protocol)) {
     throw new ConfigurationError(
-      `expected a URL that begins with http://, https://, ws:// or wss://, or an array of them: url=${given}`,
+      withFields`expected a URL that begins with http://, https://, ws:// or wss://, or an array of them: url=${given}`,
       {
         cause,
       },
     );
   }
   if (url.username !== '' || url.password !== '') {
-    throw new ConfigurationError(`a URL must not have a user or a password. Use the option token: host=${url.host}`);
+    throw new ConfigurationError(
+      withFields`a URL must not have a user or a password. Use the option token: host=${url.host}`,
+    );
   }
   url.hash = '';
   return new URL(url.href.replace(/^http/, 'ws'));
@@ -82,7 +84,7 @@ export async function webSocketsTo(urls: readonly URL[]): Promise<OpenFrameSocke
     socket.addEventListener('error', ({ error }) => onError(error));
     socket.addEventListener('close', ({ code, reason }) => {
       const detail = cause?.message || cause?.code || `closeCode=${code} ${reason}`.trim();
-      listener.onClose(new AeronError('CLUSTER', `${problem}: url=${url}: ${detail}`, { cause }));
+      listener.onClose(new AeronError('CLUSTER', withFields`${problem}: url=${url}: ${detail}`, { cause }));
     });
     return {
       url,
@@ -176,7 +178,7 @@ function proxyFor(url: URL, libraries: Libraries): URL | undefined {
   const text = Object.values(globalThis.process.env).includes(found) ? found : found.replace(/^https/, 'http');
   if (!/^https?:/i.test(text) || !URL.canParse(text)) {
     throw new ConfigurationError(
-      `the proxy in HTTPS_PROXY, HTTP_PROXY or ALL_PROXY must be an http or https URL: proxy=${text.replace(/^([^/]*\/\/)?.*@/s, '$1')}. To connect directly, add ${url.hostname} to NO_PROXY`,
+      withFields`the proxy in HTTPS_PROXY, HTTP_PROXY or ALL_PROXY must be an http or https URL: proxy=${text.replace(/^([^/]*\/\/)?.*@/s, '$1')}. To connect directly, add ${url.hostname} to NO_PROXY`,
     );
   }
   return new URL(text);

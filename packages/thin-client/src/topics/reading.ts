@@ -3,7 +3,7 @@
  * The loops that read a topic, either anonymously or as a named consumer. Each read request says up to which place the
  * loop has all messages, so a failover causes neither gaps nor repeats.
  */
-import { fail, isAeronError } from '@aeron/base/internal';
+import { fail, isAeronError, withFields } from '@aeron/base/internal';
 import { invalid } from '../session/calls.ts';
 import { bufferOf } from '../wire/bytes.ts';
 import { CallError } from '../wire/call-error.ts';
@@ -516,11 +516,11 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
       const acquired = await acquire(source, consumer, { ...plan, instance }, checkIncarnation);
       tenure = acquired.tenure;
       if (acquired.lost !== null && plan.checkpoint === undefined) {
-        const details = `topic=${topic} consumer=${consumer} offset=${acquired.offset} reason=lost`;
+        const details = withFields`topic=${topic} consumer=${consumer} offset=${acquired.offset} reason=lost`;
         const { host, pid } = acquired.lost;
         link.warn(
           'CONSUMER_TAKEN_OVER',
-          `messages may come again, because an instance has not finished: ${details} host=${host} pid=${pid}`,
+          withFields`messages may come again, because an instance has not finished: ${details} host=${host} pid=${pid}`,
         );
       }
       const from = await startOf(plan, acquired);
@@ -564,7 +564,7 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
       if (!hasCode(error, 'FENCED') || tenure === undefined) {
         return rethrowUnlessClosed(error, signal);
       }
-      const text = `this instance has lost the name of its consumer, and waits for it again: topic=${topic} consumer=${consumer}`;
+      const text = withFields`this instance has lost the name of its consumer, and waits for it again: topic=${topic} consumer=${consumer}`;
       link.warn('CONSUMER_TAKEN_OVER', text, error);
     } finally {
       // JavaScript does not tell an iterator what the body of its loop has thrown.

@@ -3,7 +3,7 @@
  * Checks the topic settings that a program passes, and applies them when the program opens a topic. See
  * docs/internals/typed-services.md#topics.
  */
-import { AeronError, isName } from '@aeron/base/internal';
+import { AeronError, isName, withFields } from '@aeron/base/internal';
 import { type CallOptions, invalid } from '../session/calls.ts';
 import {
   MAX_ACCESS_COUNT,
@@ -102,9 +102,9 @@ export async function declare(
     differences.delete('encoding'); // no conflict: the topic accepts this program's messages
   }
   if (differences.size > 0) {
-    const details = `topic=${topic} ${[...differences.values()].join(' ')}`;
+    const details = withFields`topic=${topic} ${[...differences.values()].join(' ')}`;
     const advice = 'Leave the setting out, or change it with configure() or aeron-topics configure';
-    const text = `the topic keeps other settings than this program has given: ${details}. ${advice}`;
+    const text = withFields`the topic keeps other settings than this program has given: ${details}. ${advice}`;
     link.report(new AeronError('TOPIC_SETTINGS_DIFFER', text));
   }
 }

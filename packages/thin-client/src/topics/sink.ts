@@ -7,7 +7,7 @@
  * commands that are still in flight, and tells the client where to continue. See
  * docs/internals/typed-services.md#consumers.
  */
-import { AeronError, captureAsyncContext, fail } from '@aeron/base/internal';
+import { AeronError, captureAsyncContext, fail, withFields } from '@aeron/base/internal';
 import type { Schema } from '../definition/shape.ts';
 import { invalid } from '../session/calls.ts';
 import { CallError, isRefusalByService, messageOf } from '../wire/call-error.ts';
@@ -231,7 +231,7 @@ class Sink {
     const { topic, consumer } = this.#named;
     const { code, outcome } = error;
     const { offset } = message;
-    const details = `topic=${topic} consumer=${consumer} offset=${offset}: ${messageOf(error)}`;
+    const details = withFields`topic=${topic} consumer=${consumer} offset=${offset}: ${messageOf(error)}`;
     // An error that has a cause comes from the connection, not from the command.
     if ([...PASSING_CODES, ...WAITING_CODES].includes(code) || error.cause !== undefined) {
       throw error;
@@ -243,14 +243,20 @@ class Sink {
     }
     const {
       onRefused = () =>
-        this.#source.link.warn('MESSAGE_FAILED', `the command has refused a message, which is done: ${details}`, error),
+        this.#source.link.warn(
+          'MESSAGE_FAILED',
+          withFields`the command has refused a message, which is done: ${details}`,
+          error,
+        ),
     } = this.#plan;
     try {
       await this.#inContext(() => onRefused(error, message));
     } catch (cause) {
       // The error is wrapped, so that it is not mistaken for an error of the sink's own calls, after which the sink
       // would continue.
-      throw new AeronError('CLUSTER', `onRefused has thrown: offset=${offset}: ${messageOf(cause)}`, { cause });
+      throw new AeronError('CLUSTER', withFields`onRefused has thrown: offset=${offset}: ${messageOf(cause)}`, {
+        cause,
+      });
     }
   }
 
@@ -266,12 +272,12 @@ class Sink {
     }
     if (WAITING_CODES.includes(error.code) && error.code !== this.#warnedCode) {
       this.#warnedCode = error.code;
-      const details = `topic=${topic} consumer=${consumer} code=${error.code}`;
+      const details = withFields`topic=${topic} consumer=${consumer} code=${error.code}`;
       // The message of INCARNATION_CHANGED is replaced, because its advice is for loops that end, and a sink continues.
       const reason = error.code === 'INCARNATION_CHANGED' ? 'the cluster was restored' : error.message;
       this.#source.link.warn(
         'SINK_INTERRUPTED',
-        `the sink was interrupted, and tries again from the cluster's position: ${details}: ${reason}`,
+        withFields`the sink was interrupted, and tries again from the cluster's position: ${details}: ${reason}`,
         error,
       );
     }

@@ -8,6 +8,7 @@ import {
   type AeronErrorCode,
   DURATION_FORMS,
   type Duration,
+  type MessageText,
   parseDurationMs,
   parseSize,
   SIZE_FORMS,
@@ -159,7 +160,7 @@ export class TopicLink {
     this.host.report(error);
   }
 
-  warn(code: AeronErrorCode, text: string, cause?: unknown): void {
+  warn(code: AeronErrorCode, text: MessageText, cause?: unknown): void {
     this.report(new AeronError(code, text, { category: 'WARN', ...(cause !== undefined && { cause }) }));
   }
 

@@ -8,6 +8,7 @@
  * answer, and the leases must still be renewed between them. See docs/internals/typed-services.md#workers.
  */
 
+import { withFields } from '@aeron/base/internal';
 import { BYTES } from '../wire/bytes.ts';
 import type { CallError } from '../wire/call-error.ts';
 import { MAX_DURATION_MS, type StartOrAge } from '../wire/topic-values.ts';
@@ -132,10 +133,10 @@ export class WorkerLink {
         signal.throwIfAborted();
         if (isAtLimit && !knowsLimit) {
           this.#warnedMs = link.nowMs();
-          const details = `topic=${topic} consumer=${member.consumer} name=heldMemoryBytes`;
+          const details = withFields`topic=${topic} consumer=${member.consumer} name=heldMemoryBytes`;
           link.warn(
             'LIMIT_REACHED',
-            `newer messages wait, because those that wait already have reached a limit: ${details}`,
+            withFields`newer messages wait, because those that wait already have reached a limit: ${details}`,
           );
         }
         if (isUnknown) {
@@ -244,11 +245,11 @@ export class WorkerLink {
         resolve(lost.includes(id) ? undefined : sentMs);
       }
       if (expired !== null) {
-        const details = `topic=${input.topic} consumer=${input.consumer} count=${expired.count} offset=${expired.firstOffset}`;
+        const details = withFields`topic=${input.topic} consumer=${input.consumer} count=${expired.count} offset=${expired.firstOffset}`;
         const advice = 'To keep such messages, give the topic keepUnread or higher limits';
         link.warn(
           'MESSAGES_EXPIRED',
-          `retention has deleted messages while they waited for the workers: ${details}. ${advice}`,
+          withFields`retention has deleted messages while they waited for the workers: ${details}. ${advice}`,
         );
       }
     }).finally(() => extended.forEach(({ resolve }) => void resolve(undefined)));

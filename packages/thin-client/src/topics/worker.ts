@@ -5,7 +5,7 @@
  * docs/internals/typed-services.md#workers.
  */
 
-import { AeronError, captureAsyncContext, type Duration, printable } from '@aeron/base/internal';
+import { AeronError, captureAsyncContext, type Duration, printable, withFields } from '@aeron/base/internal';
 import { bufferOf } from '../wire/bytes.ts';
 import { CallError } from '../wire/call-error.ts';
 import { decodeRecord, recordEndOf } from '../wire/records.ts';
@@ -553,7 +553,7 @@ export class Worker implements WorkerListener, DeliveryHost {
         return;
       }
       const consequence = isLast ? 'it becomes a dead letter' : 'it will come again';
-      const details = `topic=${topic} consumer=${consumer} offset=${offset} delivery=${deliveryCount}`;
+      const details = withFields`topic=${topic} consumer=${consumer} offset=${offset} delivery=${deliveryCount}`;
       // The limit is shown only if it applies. Some deliveries do not count towards it, such as those whose result was
       // refused.
       const limit = reason === 'refused' || deliveryCount > batch.maxDeliveries ? '' : `/${batch.maxDeliveries}`;
@@ -562,8 +562,8 @@ export class Worker implements WorkerListener, DeliveryHost {
       const cause = printable(errorTextOf(error));
       const text =
         reason in UNREPORTED
-          ? `a message comes again: ${details} reason=${reason}: ${UNREPORTED[reason]}`
-          : `a message has failed, so ${consequence}: ${details}${limit} reason=${reason}: ${cause}`;
+          ? withFields`a message comes again: ${details} reason=${reason}: ${UNREPORTED[reason]}`
+          : withFields`a message has failed, so ${consequence}: ${details}${limit} reason=${reason}: ${cause}`;
       link.report(new AeronError('MESSAGE_FAILED', text, { category: isLast ? 'ERROR' : 'WARN', cause: error }));
     } catch (thrown) {
       this.onFailure(thrown);

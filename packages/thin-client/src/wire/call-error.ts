@@ -66,11 +66,14 @@ export class CallError<Code extends string = string, Data = unknown> extends Err
   readonly outcome: 'not-applied' | 'unknown';
   /** The data that the handler passed to `fail`. For an input that the client's schema rejects, the schema's issues. */
   readonly data: Data;
+  /** @internal The message without the code and the outcome. */
+  readonly text: string;
 
   /** @internal */
   constructor(code: Code, message: string, info: { outcome: CallError['outcome']; data?: Data; cause?: unknown }) {
     super(`${message}: code=${code} outcome=${info.outcome}`, 'cause' in info ? { cause: info.cause } : {});
     this.code = code;
+    this.text = message;
     this.outcome = info.outcome;
     this.data = info.data as Data;
   }

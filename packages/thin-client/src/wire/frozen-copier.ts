@@ -3,7 +3,7 @@
  * Makes frozen copies of plain data. It accepts only values that stay the same when they are encoded and decoded.
  * Otherwise a member that loads a snapshot would differ from a member that has applied the log.
  */
-import { AeronError, fail, fnv1a, mix, mixText, nodeModule } from '@aeron/base/internal';
+import { AeronError, fail, fnv1a, type MessageText, mix, mixText, nodeModule, withFields } from '@aeron/base/internal';
 
 export const MAX_DEPTH = 64;
 /** The longest header of a value in MessagePack. */
@@ -168,13 +168,13 @@ export class FrozenCopier {
         return value;
       case 'bigint':
         if (this.#text(value.toString()).length > MAX_BIGINT_DIGITS) {
-          throw this.#refusal(`a bigint is too long: maxDigits=${MAX_BIGINT_DIGITS}`);
+          throw this.#refusal(withFields`a bigint is too long: maxDigits=${MAX_BIGINT_DIGITS}`);
         }
         this.hash = mix(this.hash, TAGS.bigint);
         return value;
       case 'object':
         if (depth === MAX_DEPTH) {
-          throw this.#refusal(`it is nested too deeply, or contains itself: maxDepth=${MAX_DEPTH}`);
+          throw this.#refusal(withFields`it is nested too deeply, or contains itself: maxDepth=${MAX_DEPTH}`);
         }
         return this.#object(value, depth + 1);
       default:
@@ -307,7 +307,7 @@ export class FrozenCopier {
   }
 
   #tooLong(): AeronError {
-    return this.#refusal(`it is too long: maxLength=${this.#maxLength}`);
+    return this.#refusal(withFields`it is too long: maxLength=${this.#maxLength}`);
   }
 
   #notPlain(type: string | undefined): AeronError {
@@ -315,10 +315,10 @@ export class FrozenCopier {
       type === 'Promise'
         ? 'a handler must not be async'
         : 'use null, boolean, number, string, bigint, Date, Uint8Array, arrays and plain objects';
-    return this.#refusal(`it is not plain data: type=${type}; ${advice}`);
+    return this.#refusal(withFields`it is not plain data: type=${type}; ${advice}`);
   }
 
-  #refusal(problem: string): AeronError {
-    return new AeronError('INVALID_ARGUMENT', `invalid ${this.#what}: ${problem}`);
+  #refusal(problem: MessageText): AeronError {
+    return new AeronError('INVALID_ARGUMENT', withFields`invalid ${this.#what}: ${problem}`);
   }
 }

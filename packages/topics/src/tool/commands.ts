@@ -2,7 +2,7 @@
 /** The commands of aeron-topics that are clients of a server. */
 
 import { ConfigurationError } from '@aeron/core';
-import { type CommandInfo, sizeText } from '@aeron/core/internal';
+import { type CommandInfo, sizeText, withFields } from '@aeron/core/internal';
 import {
   CallError,
   settingsOf as checkedSettingsOf,
@@ -140,7 +140,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
       await using source = await call.connectTo(sourcePeers.split(','));
       if (name === newName && incarnationIdOf(source) === incarnationIdOf(call.client)) {
         throw new ConfigurationError(
-          `the source is the server in --peers, so the copy needs a new name: topic=${name}`,
+          withFields`the source is the server in --peers, so the copy needs a new name: topic=${name}`,
         );
       }
       const onProgress = (offset: number, endOffset: number) =>
@@ -213,7 +213,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     doc: 'Forgets a consumer, but keeps its dead letters.',
     async run(call, name, consumer) {
       if (!(await (await open(call, name)).dropConsumer(consumer, { signal: call.signal }))) {
-        throw new ConfigurationError(`there is no such consumer: topic=${name} consumer=${consumer}`);
+        throw new ConfigurationError(withFields`there is no such consumer: topic=${name} consumer=${consumer}`);
       }
       await show(call, [{ topic: name, consumer, isDropped: true }], () => [`dropped the consumer ${consumer}`]);
     },
@@ -232,7 +232,9 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
         sentBackOffset = 0,
       } = await letters.info({ signal }).catch((error) => {
         throw error?.code === 'UNKNOWN_TOPIC'
-          ? new ConfigurationError(`the topic has no shared consumer of this name: topic=${name} consumer=${consumer}`)
+          ? new ConfigurationError(
+              withFields`the topic has no shared consumer of this name: topic=${name} consumer=${consumer}`,
+            )
           : error;
       });
       await printMessages(call, letters, { offset: Math.max(firstOffset, sentBackOffset) }, { offset: nextOffset });
@@ -338,7 +340,7 @@ async function why(call: ToolCall, topic?: string, name?: string): Promise<void>
     .filter((each) => (name === undefined ? each.lagMessages > 0 : each.name === name))
     .sort((a, b) => b.overdueMs - a.overdueMs);
   if (consumers.length === 0 && name !== undefined) {
-    throw new ConfigurationError(`there is no such consumer: topic=${topic} consumer=${name}`);
+    throw new ConfigurationError(withFields`there is no such consumer: topic=${topic} consumer=${name}`);
   }
   if (consumers.length === 0) {
     await show(call, [], () => ['no consumer has messages left']);
@@ -366,8 +368,10 @@ async function create(call: ToolCall, name: string): Promise<void> {
   const info = await topic.info({ signal });
   const differences = [...differencesOf(info, wanted).values()];
   if (differences.length > 0) {
-    const details = `topic=${name} ${differences.join(' ')}`;
-    throw new ConfigurationError(`the topic exists with other settings: ${details}. Use aeron-topics configure`);
+    const details = withFields`topic=${name} ${differences.join(' ')}`;
+    throw new ConfigurationError(
+      withFields`the topic exists with other settings: ${details}. Use aeron-topics configure`,
+    );
   }
   // `configure` marks the settings as chosen by an operator. FORBIDDEN is ignored, because the topic already has the
   // wanted settings.
@@ -466,7 +470,7 @@ async function publish(call: ToolCall, name: string, value?: string): Promise<vo
       if (++lineCount === 1 && !typed && encoding === null && /^\s*[[{]/.test(line)) {
         const problem = 'the value looks like JSON, and the first message decides what the topic takes';
         const advice = `Add --typed if its programs have a schema. Otherwise run aeron-topics configure ${name} --encoding bytes`;
-        throw new ConfigurationError(`${problem}: topic=${name}. ${advice}`);
+        throw new ConfigurationError(withFields`${problem}: topic=${name}. ${advice}`);
       }
       const published = topic.publish(typed ? parseJson(line, lineCount) : line, { key, id }).then((result) => {
         confirmedCount++;
@@ -501,7 +505,7 @@ function parseJson(text: string, line: number): never {
     return JSON.parse(text) as never;
   } catch (cause) {
     throw new ConfigurationError(
-      `with --typed, and for a topic of values, each value must be JSON: line=${line}: ${(cause as Error).message}`,
+      withFields`with --typed, and for a topic of values, each value must be JSON: line=${line}: ${(cause as Error).message}`,
       {
         cause,
       },

@@ -2,7 +2,7 @@
 /** Parses the command-line values of aeron-topics, and formats topics, consumers and messages for its output. */
 
 import { ConfigurationError, parseDurationNs } from '@aeron/core';
-import { columns, durationText, printable, sizeText } from '@aeron/core/internal';
+import { columns, durationText, printable, sizeText, withFields } from '@aeron/core/internal';
 import { offsetsText, TOPIC_RIGHTS } from '@aeron/thin-client/internal';
 import type {
   CallerInfo,
@@ -41,7 +41,7 @@ export function parsePlace(text: string): TopicPlace {
   }
   const timeMs = /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : Number.NaN;
   if (Number.isNaN(timeMs)) {
-    throw new ConfigurationError(`expected ${PLACES}: place=${text}`);
+    throw new ConfigurationError(withFields`expected ${PLACES}: place=${text}`);
   }
   return new Date(Math.max(0, timeMs));
 }
@@ -65,7 +65,7 @@ export function parseRights(text: string): TopicRight[] {
   const words = text.split(',');
   const rights = TOPIC_RIGHTS.filter((right) => text === 'all' || words.includes(right));
   if (text !== 'all' && rights.length !== new Set(words).size) {
-    throw new ConfigurationError(`the list has an unknown right: rights=${text}. Write ${RIGHTS}`);
+    throw new ConfigurationError(withFields`the list has an unknown right: rights=${text}. Write ${RIGHTS}`);
   }
   return rights;
 }

@@ -2,7 +2,7 @@
 /** Runs the client of `@aeron/thin-client` over an Aeron session. */
 
 import type { ClusterClient, ClusterConnectOptions } from '@aeron/cluster';
-import { NS_PER_MS } from '@aeron/core/internal';
+import { NS_PER_MS, withFields } from '@aeron/core/internal';
 import {
   type CallTransport,
   createClient,
@@ -54,7 +54,7 @@ export async function openClient<S extends Shape>(rules: Rules, plan: ClientPlan
   try {
     cluster = await plan.open({ signal, connectTimeoutMs: plan.timeoutMs });
     const timeoutMs = Math.max(deadlineMs - nowMs(), cluster.config.settings.messageTimeoutNs / NS_PER_MS);
-    const givenTimeout = `connectTimeoutMs=${plan.timeoutMs}`;
+    const givenTimeout = withFields`connectTimeoutMs=${plan.timeoutMs}`;
     const transport = transportOf(cluster, plan);
     cluster.hooks.reportOutagesTo(plan.outages && new OutageReport(transport.host, plan.outages));
     return { ...(await createClient<S>(rules, transport, { signal, timeoutMs, givenTimeout })), cluster };

@@ -14,6 +14,7 @@ import {
   realTime,
   resolveSettings,
   settingsTable,
+  withFields,
 } from '@aeron/core/internal';
 import type { MediaDriver } from '@aeron/driver';
 import {
@@ -103,7 +104,9 @@ async function connectByUdp(
 ): Promise<unknown> {
   const others = options.peers ?? options.ingressEndpoints;
   if (standby !== undefined && others !== undefined) {
-    throw new ConfigurationError(`a client has either a standby or peers: standby=${standby} peers=${others}`);
+    throw new ConfigurationError(
+      withFields`a client has either a standby or peers: standby=${standby} peers=${others}`,
+    );
   }
   const {
     peers = standby === undefined ? undefined : [standby],
@@ -127,9 +130,9 @@ async function connectByUdp(
   const egressChannel = ownEgress ?? `aeron:udp?endpoint=${route?.address}:0`;
   const needsDriver = aeron === undefined && aeronDirectoryName === undefined;
   if (!needsDriver && (securityKeyFile ?? securityPeersFile) !== undefined) {
-    const files = `securityKeyFile=${securityKeyFile} securityPeersFile=${securityPeersFile}`;
+    const files = withFields`securityKeyFile=${securityKeyFile} securityPeersFile=${securityPeersFile}`;
     throw new ConfigurationError(
-      `this client uses a media driver that runs already. Give the keys to that driver: ${files}`,
+      withFields`this client uses a media driver that runs already. Give the keys to that driver: ${files}`,
     );
   }
   const lease = needsDriver ? await leaseDriver(rest) : undefined;
@@ -161,15 +164,15 @@ async function connectByUdp(
  * and only this layer knows whether the client has a security key.
  */
 function explainSilence(error: unknown, { config }: MediaDriver, peers: readonly string[]): unknown {
-  if (!isAeronError(error, 'TIMEOUT') || !error.message.includes('step=AWAIT_INGRESS_CONNECTED')) {
+  if (!isAeronError(error, 'TIMEOUT') || error.fields['step'] !== 'AWAIT_INGRESS_CONNECTED') {
     return error;
   }
   const aboutKeys =
     config.securityKeyFile === undefined
       ? 'This client has no key, so members with keys ignore it'
       : `Also check that their peers file lists the key ${config.securityKeyFile}, and that this key names their cluster`;
-  const text = `no member has answered: peers=${peers}. Check that they run at these addresses. ${aboutKeys}.`;
-  return new AeronError('TIMEOUT', `${text}\nIn detail: ${error.message}`, { cause: error });
+  const text = withFields`no member has answered: peers=${peers}. Check that they run at these addresses. ${aboutKeys}.`;
+  return new AeronError('TIMEOUT', withFields`${text}\nIn detail: ${error.message}`, { cause: error });
 }
 
 /**
@@ -184,13 +187,15 @@ async function awaitRoute(endpoints: readonly string[], timeoutMs: number, signa
     if (typeof found === 'string') {
       return { address: found, leftMs };
     }
-    const problem = `there is no route to any member: members=${endpoints.join()}: ${found.message}`;
+    const problem = withFields`there is no route to any member: members=${endpoints.join()}: ${found.message}`;
     if (found.syscall === undefined) {
       throw new ConfigurationError(problem, { cause: found });
     }
     leftMs = Math.floor(deadlineMs - realTime.nowMs() - ROUTE_RETRY_MS);
     if (leftMs <= 0) {
-      throw new AeronError('TIMEOUT', `timed out connecting: timeoutMs=${timeoutMs}; ${problem}`, { cause: found });
+      throw new AeronError('TIMEOUT', withFields`timed out connecting: timeoutMs=${timeoutMs}; ${problem}`, {
+        cause: found,
+      });
     }
     await realTime.sleep(ROUTE_RETRY_MS);
   }

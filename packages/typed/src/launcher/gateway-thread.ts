@@ -12,6 +12,7 @@ import {
   resolveSettings,
   startServerThread,
   threadModule,
+  withFields,
 } from '@aeron/core/internal';
 import { inspectKeys, securitySettings } from '@aeron/driver/internal';
 import { messageOf, type Rules } from '@aeron/thin-client/internal';
@@ -84,7 +85,7 @@ export async function startGateway(
     for (let starting = Promise.resolve(first); ; starting = start(samePort)) {
       try {
         const thread = await starting;
-        const logStop = logger.logStart('the gateway', `url=${url}`);
+        const logStop = logger.logStart('the gateway', withFields`url=${url}`);
         thread.closed.then(logStop, logStop);
         await Promise.race([thread.closed, closing]);
         return await thread.close();

@@ -41,6 +41,7 @@ import {
   resolveSettings,
   type SettingsTable,
   standardLogger,
+  withFields,
   withoutErrors,
 } from '@aeron/core/internal';
 import { inspectKeys, securitySettings } from '@aeron/driver/internal';
@@ -257,8 +258,8 @@ function namingDirectory(error: unknown, { directory, properties }: ServeOptions
     return error;
   }
   // The driver's error is not kept as the cause, because its advice to change aeron.dir would mislead.
-  const pid = /\bpid=(\w+)/.exec(error.message)?.[1];
-  const text = `another member uses this data directory: directory=${directory} pid=${pid}. Stop that member, or give this one another directory`;
+  const { pid } = error.fields;
+  const text = withFields`another member uses this data directory: directory=${directory} pid=${pid}. Stop that member, or give this one another directory`;
   return new AeronError('ACTIVE_DRIVER', text);
 }
 
@@ -269,7 +270,7 @@ function namingDirectory(error: unknown, { directory, properties }: ServeOptions
 function checkOwnRole(sources: NodeSources, onError: ErrorHandler): void {
   const role = inspectKeys(resolveSettings(securitySettings, sources), nodePlatform())?.role ?? 'member';
   if (role !== 'member') {
-    const text = `calls to this member will time out, because the peers file does not list its key as a member: role=${role}. Start it with the key of a member`;
+    const text = withFields`calls to this member will time out, because the peers file does not list its key as a member: role=${role}. Start it with the key of a member`;
     onError(new AeronError('SECURITY', text, { category: 'WARN' }));
   }
 }
@@ -282,7 +283,7 @@ function refuseUnknownOptions(options: ServeOptions): void {
   const unknown = Object.keys(options).find((name) => !Object.hasOwn(OPTION_NAMES, name));
   if (unknown !== undefined) {
     const known = Object.keys(OPTION_NAMES).join(', ');
-    throw new ConfigurationError(`serve has no such option: option=${unknown}. It has ${known}`);
+    throw new ConfigurationError(withFields`serve has no such option: option=${unknown}. It has ${known}`);
   }
 }
 
@@ -290,10 +291,14 @@ function sourcesOf(options: ServeOptions, self: string, peers: readonly string[]
   const { directory, join, properties, securityKeyFile, securityPeersFile, standby } = options;
   const members = membersOf(peers);
   if (!peers.includes(self)) {
-    throw new ConfigurationError(`peers must list all members, also this one: self=${self} peers=${peers.join()}`);
+    throw new ConfigurationError(
+      withFields`peers must list all members, also this one: self=${self} peers=${peers.join()}`,
+    );
   }
   if (typeof directory !== 'string' || directory === '') {
-    throw new ConfigurationError(`a member needs a directory for its log and snapshots: directory=${directory}`);
+    throw new ConfigurationError(
+      withFields`a member needs a directory for its log and snapshots: directory=${directory}`,
+    );
   }
   const { host, files } = nodePlatform();
   const root = resolve(directory);

@@ -3,6 +3,7 @@
  * The quota of each caller for the resources in `RESOURCES`, so that no caller can use up what the others need. See
  * docs/internals/typed-services.md#rights-and-quotas. docs/reference/LIMITS.md compares the three kinds of quotas.
  */
+import { type MessageText, withFields } from '@aeron/core/internal';
 import { RESOURCES, type Resource } from '@aeron/thin-client/internal';
 import { reject } from './budgets.ts';
 
@@ -13,7 +14,7 @@ export interface Usage {
   readonly used: number;
   readonly limit: number;
   /** Further `name=value` pairs that say where the resource is used. */
-  readonly details?: string | undefined;
+  readonly details?: MessageText | undefined;
 }
 
 /**
@@ -82,9 +83,9 @@ export function fullestOf(first: Usage, others: readonly Usage[]): Usage {
 }
 
 /** Describes the usage of a resource, and what happens at its limit. Warnings and refusals both include this text. */
-export function usageText(resource: Resource, { identity, used, limit, details }: Usage): string {
-  const where = `${identity === undefined ? '' : ` caller=${identity}`}${details === undefined ? '' : ` ${details}`}`;
-  return `name=${resource} used=${used} limit=${limit}${where}. At the limit, ${RESOURCES[resource].atLimit}`;
+export function usageText(resource: Resource, { identity, used, limit, details }: Usage): MessageText {
+  const where = withFields`${identity === undefined ? '' : withFields` caller=${identity}`}${details === undefined ? '' : withFields` ${details}`}`;
+  return withFields`name=${resource} used=${used} limit=${limit}${where}. At the limit, ${RESOURCES[resource].atLimit}`;
 }
 
 /** @throws Rejection LIMIT_REACHED. */

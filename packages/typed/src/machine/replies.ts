@@ -9,6 +9,7 @@
 
 import type { ClientSession, Cluster } from '@aeron/cluster';
 import { AeronError } from '@aeron/core';
+import { withFields } from '@aeron/core/internal';
 import { answerFields, encode, failureText, type Outcome, PackedWriter } from '@aeron/thin-client/internal';
 import type { Execution, PackedOutcome } from './budgets.ts';
 
@@ -93,7 +94,7 @@ export class Replies {
    */
   requireSuccess({ outcome, defect }: Execution, consequence: string): boolean {
     if (outcome.code !== null) {
-      const text = `${consequence}, and its changes are undone: ${failureText(outcome)}: code=${outcome.code}`;
+      const text = withFields`${consequence}, and its changes are undone: ${failureText(outcome)}: code=${outcome.code}`;
       this.#defect ??= new AeronError('CLUSTER', text, { cause: defect?.thrown });
     }
     return outcome.code === null;

@@ -4,7 +4,7 @@
  * sections. A snapshot takes a cheap copy of each map, and encodes the copies while the service goes on.
  */
 import { AeronError, AgentTerminationError } from '@aeron/core';
-import { FORMATS, newerVersion, versionOfText } from '@aeron/core/internal';
+import { FORMATS, newerVersion, versionOfText, withFields } from '@aeron/core/internal';
 import { decodeAll, encode } from '@aeron/thin-client/internal';
 
 const FORMAT = `${FORMATS.typedSnapshot.magic}-${FORMATS.typedSnapshot.version}`;
@@ -73,13 +73,19 @@ function* recordsOf(sections: readonly Section[]): Generator<unknown> {
 function refuseFormat(firstChunk: Uint8Array): never {
   const [, format] = ANY_FORMAT.exec(Buffer.from(firstChunk).toString('latin1')) ?? [];
   if (format === undefined) {
-    throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot is not from a typed service: expectedFormat=${FORMAT}`);
+    throw new AeronError(
+      'SNAPSHOT_UNUSABLE',
+      withFields`the snapshot is not from a typed service: expectedFormat=${FORMAT}`,
+    );
   }
   const cause = newerVersion(FORMATS.typedSnapshot, versionOfText(FORMATS.typedSnapshot, format));
-  const details = `format=${format} expectedFormat=${FORMAT}`;
-  throw new AgentTerminationError(`another release has written the snapshot: ${details}. Install that release again`, {
-    cause,
-  });
+  const details = withFields`format=${format} expectedFormat=${FORMAT}`;
+  throw new AgentTerminationError(
+    withFields`another release has written the snapshot: ${details}. Install that release again`,
+    {
+      cause,
+    },
+  );
 }
 
 /**
@@ -112,6 +118,9 @@ export async function readSections(
     }
   }
   if (!isComplete) {
-    throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot of the typed service ends early: chunkCount=${chunkCount}`);
+    throw new AeronError(
+      'SNAPSHOT_UNUSABLE',
+      withFields`the snapshot of the typed service ends early: chunkCount=${chunkCount}`,
+    );
   }
 }

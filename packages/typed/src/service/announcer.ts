@@ -4,11 +4,13 @@
  * `cluster.offer` reaches the log, so each member opens a client session for its announcement. The session stays open
  * until the announced version and feature level have begun.
  */
+
 import type { CredentialsSupplier } from '@aeron/client/low-level';
 import type { Cluster, ClusterClientConfig } from '@aeron/cluster';
 import { type Membership, membershipOf } from '@aeron/cluster/internal';
 import { AeronCluster, AsyncConnect, resolveClusterClientOptions } from '@aeron/cluster/low-level';
 import { AeronError, isAeronError } from '@aeron/core';
+import { withFields } from '@aeron/core/internal';
 import { ANNOUNCE, encode, messageOf, requestFields } from '@aeron/thin-client/internal';
 import type { ServiceState } from '../state/service-state.ts';
 import type { NextVersion } from './versions.ts';
@@ -142,7 +144,7 @@ export class Announcer {
   #report({ version, featureLevel }: NextVersion, cause: unknown): void {
     if (!this.#isReported && (++this.#failureCount > QUIET_TIMEOUTS || !isAeronError(cause, 'TIMEOUT'))) {
       this.#isReported = true;
-      const text = `this member can't announce its code, and keeps trying: version=${version} featureLevel=${featureLevel}: ${messageOf(cause)}`;
+      const text = withFields`this member can't announce its code, and keeps trying: version=${version} featureLevel=${featureLevel}: ${messageOf(cause)}`;
       this.#cluster.context.onError(new AeronError('SERVICE_NOT_ANNOUNCED', text, { cause }));
     }
   }

@@ -4,7 +4,7 @@
 import type { Cluster } from '@aeron/cluster';
 import { DISK_EXHAUSTED, DISK_OK, deadlineOf, type Moment, nowMsOf } from '@aeron/cluster/internal';
 import { AeronError, AgentTerminationError, type Duration, millisecondsOf } from '@aeron/core';
-import { isName, mix, mixText } from '@aeron/core/internal';
+import { isName, mix, mixText, withFields } from '@aeron/core/internal';
 import {
   checkpointText,
   EVENTS_TOPIC,
@@ -453,13 +453,13 @@ export class Executor implements TopicHost {
     if (key !== undefined && !(isName(key) && Buffer.byteLength(key) <= MAX_KEY_LENGTH)) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        `the key of an event must have 1 to ${MAX_KEY_LENGTH} bytes: name=${name}`,
+        withFields`the key of an event must have 1 to ${MAX_KEY_LENGTH} bytes: name=${name}`,
       );
     }
     const record = encodeRecord({ key, id: undefined, headers: NO_HEADERS, value, isPacked: true });
     if (record.length > MAX_RECORD_LENGTH) {
-      const details = `name=${name} length=${record.length} maxLength=${MAX_RECORD_LENGTH}`;
-      throw new AeronError('INVALID_ARGUMENT', `the event is too long: ${details}`);
+      const details = withFields`name=${name} length=${record.length} maxLength=${MAX_RECORD_LENGTH}`;
+      throw new AeronError('INVALID_ARGUMENT', withFields`the event is too long: ${details}`);
     }
     work.spend(workOfBytes(record.length));
     effects.actions.push(() => topics.append(topics.get(EVENTS_TOPIC), record, 1, this.moment));
@@ -490,7 +490,7 @@ export class Executor implements TopicHost {
 
   #after(delayMs: number): object {
     if (!(typeof delayMs === 'number' && delayMs >= 0 && delayMs <= MAX_DURATION_MS)) {
-      throw new AeronError('INVALID_ARGUMENT', `a delay must be from 0 to 100 years: delayMs=${delayMs}`);
+      throw new AeronError('INVALID_ARGUMENT', withFields`a delay must be from 0 to 100 years: delayMs=${delayMs}`);
     }
     const cluster = this.#cluster;
     const { scalars, timers } = this.#state;
@@ -519,7 +519,7 @@ export class Executor implements TopicHost {
   #cancel(timerId: number): void {
     const effects = this.#effectsOf('cancel');
     if (!Number.isSafeInteger(timerId)) {
-      throw new AeronError('INVALID_ARGUMENT', `expected the id of a timer: timerId=${timerId}`);
+      throw new AeronError('INVALID_ARGUMENT', withFields`expected the id of a timer: timerId=${timerId}`);
     }
     effects.cancelledIds ??= new Set();
     if (!effects.cancelledIds.has(timerId)) {
@@ -592,7 +592,7 @@ function executionOf(thrown: unknown): Execution {
 function checked(schemas: ReadonlyMap<string, Schema>, kind: string, name: string, data: unknown): unknown {
   const schema = schemas.get(name);
   if (schema === undefined) {
-    throw new AeronError('INVALID_ARGUMENT', `the service declares no such ${kind}: name=${name}`);
+    throw new AeronError('INVALID_ARGUMENT', withFields`the service declares no such ${kind}: name=${name}`);
   }
   return copier.copy(validate(schema, data, kind), kind, MAX_VALUE_LENGTH);
 }

@@ -7,7 +7,7 @@ import type { Counter } from '@aeron/client';
 import type { Cluster } from '@aeron/cluster';
 import { SERVICE_METRIC_TYPE_ID } from '@aeron/cluster/internal';
 import { AeronError, AgentTerminationError } from '@aeron/core';
-import { OpenProblems } from '@aeron/core/internal';
+import { OpenProblems, withFields } from '@aeron/core/internal';
 import {
   type ConsumerInfo,
   currentTracer,
@@ -282,7 +282,7 @@ export class Observer {
   #reportLevel(): void {
     const { featureLevel } = this.#state.scalars;
     if (this.#featureLevel !== 0 && featureLevel > this.#featureLevel) {
-      const text = `the feature level has risen, so releases that lack it no longer start: featureLevel=${featureLevel}`;
+      const text = withFields`the feature level has risen, so releases that lack it no longer start: featureLevel=${featureLevel}`;
       this.#cluster.context.logger.log('FEATURE_LEVEL', text);
     }
     this.#featureLevel = featureLevel;
@@ -376,12 +376,12 @@ export class Observer {
       if (this.#warned.has(resource)) {
         this.#warned.end(
           resource,
-          `a limit of the service is no longer near: name=${resource} used=${used} limit=${limit}`,
+          withFields`a limit of the service is no longer near: name=${resource} used=${used} limit=${limit}`,
         );
       }
     } else if (used >= WARNING_FRACTION * limit && !this.#warned.has(resource)) {
       this.#warned.begin(resource, context.logger, 'SERVICE_NEAR_LIMIT');
-      const text = `a limit of the service is near: ${usageText(resource, usage)}`;
+      const text = withFields`a limit of the service is near: ${usageText(resource, usage)}`;
       context.onError(new AeronError('SERVICE_NEAR_LIMIT', text));
     }
   }

@@ -15,6 +15,8 @@ import {
   FORMATS,
   fnv1a,
   formatHeadersOf,
+  joinMessages,
+  withFields,
 } from '@aeron/core/internal';
 import { messageOf } from '@aeron/thin-client/internal';
 
@@ -47,7 +49,7 @@ export class ResultRecord {
     try {
       this.#open();
     } catch (cause) {
-      const text = `a replay with other results will not be noticed: path=${this.#path}: ${messageOf(cause)}`;
+      const text = withFields`a replay with other results will not be noticed: path=${this.#path}: ${messageOf(cause)}`;
       onError(new AeronError('FILE_ACCESS', text, { category: 'WARN', cause }));
     }
   }
@@ -87,15 +89,19 @@ export class ResultRecord {
     const { config, logger } = this.#cluster.context;
     if (!config.acceptsChangedCode) {
       throw new AgentTerminationError(
-        `replaying the log gives other results than this member had before: logPosition=${logPosition}. ` +
-          'Restore the code that the handlers call, and make the change in a new version with upgrade(). ' +
+        joinMessages([
+          withFields`replaying the log gives other results than this member had before: logPosition=${logPosition}.`,
+          'Restore the code that the handlers call, and make the change in a new version with upgrade().',
           `If no code has changed, a handler is not deterministic. To accept the new results, delete ${this.#path}`,
+        ]),
       );
     }
     logger.log(
       'CODE_CHANGED',
-      `this code gives other results for the earlier calls, and the state now has the new results: logPosition=${logPosition}. ` +
+      joinMessages([
+        withFields`this code gives other results for the earlier calls, and the state now has the new results: logPosition=${logPosition}.`,
         'If no code has changed, a handler is not deterministic',
+      ]),
     );
     // The old record has the same position as the next one, so the next start could mistake it for the newer.
     for (const offset of [FIRST_SLOT, SECOND_SLOT]) {

@@ -3,6 +3,7 @@
  * Decides which version of the service's code applies. A member that lacks that version stops, because other code would
  * give another state.
  */
+
 import type { Cluster } from '@aeron/cluster';
 import { AgentTerminationError } from '@aeron/core';
 import { printable } from '@aeron/core/internal';
@@ -90,21 +91,21 @@ export async function loadState(state: ServiceState, snapshot: Chunks, newest: R
   });
   const undeclared = state.tables.namesWithRows().filter((name) => !rules.tables.has(name));
   if (undeclared.length > 0) {
-    const details = `tables=${printable(undeclared.join())} version=${rules.version} declaredTables=${[...rules.tables.keys()].join() || 'none'}`;
+    const details = withFields`tables=${printable(undeclared.join())} version=${rules.version} declaredTables=${[...rules.tables.keys()].join() || 'none'}`;
     refuseChange(
       cluster,
-      `the snapshot has rows in tables that this code does not declare: ${details}`,
+      withFields`the snapshot has rows in tables that this code does not declare: ${details}`,
       'Restore these tables in the definition. To rename or drop a table, move or delete its rows in a new version with upgrade()',
     );
   }
 }
 
 /** @throws AgentTerminationError unless the member accepts changed code, as it does during development. */
-function refuseChange({ context }: Cluster, change: string, advice: string): void {
+function refuseChange({ context }: Cluster, change: MessageText, advice: string): void {
   if (!context.config.acceptsChangedCode) {
-    throw new AgentTerminationError(`${change}. ${advice}`);
+    throw new AgentTerminationError(withFields`${change}. ${advice}`);
   }
-  context.logger.log('CODE_CHANGED', `${change}. It runs only because aeron.cluster.accept.changed.code is set`);
+  context.logger.log('CODE_CHANGED', withFields`${change}. It runs only because aeron.cluster.accept.changed.code is set`);
 }
 
 /** Finds the rules that the log or a snapshot asks for. @throws AgentTerminationError that says what to do. */
@@ -112,16 +113,18 @@ export function requireRules(newest: Rules, version: number, schemaHash: string,
   const { logPosition } = cluster;
   const known = versionsOf(newest);
   const rules = known.find((each) => each.version === version);
-  const details = `version=${version} knownVersions=${known.map((each) => each.version).join()} logPosition=${logPosition}`;
+  const details = withFields`version=${version} knownVersions=${known.map((each) => each.version).join()} logPosition=${logPosition}`;
   if (rules === undefined) {
     const advice =
       version > newest.version
         ? 'Deploy the newer code: a version that has begun cannot be rolled back'
         : 'Deploy code that still has this version, and drop it only when all members have a snapshot of a later one';
-    throw new AgentTerminationError(`this member lacks the rules of a version in its log: ${details}. ${advice}`);
+    throw new AgentTerminationError(
+      withFields`this member lacks the rules of a version in its log: ${details}. ${advice}`,
+    );
   }
   if (schemaHash !== schemaHashOf(rules)) {
-    const change = `this code has other ${schemaHashDifferences(rules, schemaHash).join(' and ')} than the version had when it began: ${details}`;
+    const change = withFields`this code has other ${schemaHashDifferences(rules, schemaHash).join(' and ')} than the version had when it began: ${details}`;
     refuseChange(cluster, change, 'Restore them, and make the change in a new version with upgrade()');
   }
   return rules;

@@ -9,7 +9,7 @@ import {
   type SupportedLevels,
 } from '@aeron/cluster/internal';
 import { AeronError } from '@aeron/core';
-import { assert, fail, storedForm } from '@aeron/core/internal';
+import { assert, fail, storedForm, withFields } from '@aeron/core/internal';
 import {
   type Announcement,
   announcementFields,
@@ -237,7 +237,7 @@ export class ServiceState {
 }
 
 function refuseSection(kind: string): never {
-  throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot has an unknown section: name=${kind}`);
+  throw new AeronError('SNAPSHOT_UNUSABLE', withFields`the snapshot has an unknown section: name=${kind}`);
 }
 
 // The registry of clients makes a repeated command harmless. A client outlives its sessions, and its answers are kept

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The tables of the user, and the undo log that makes a command atomic. */
 import { AeronError } from '@aeron/core';
-import { mix, mixText } from '@aeron/core/internal';
+import { mix, mixText, withFields } from '@aeron/core/internal';
 import { type Bounds, FrozenCopier, type IndexSpec, type TableKey, type TableSpecs } from '@aeron/thin-client/internal';
 import { LOOKUP_WORK, Rejection, refusal, type Work, WRITE_WORK, workOfBytes } from '../machine/budgets.ts';
 import type { RowLoader, Section } from '../machine/sections.ts';
@@ -239,14 +239,14 @@ class ManagedTable {
 
   range(indexName: string, prefix: readonly unknown[] = [], bounds: Bounds<unknown> = {}) {
     const index = this.rows.indexes.get(indexName);
-    const details = `table=${this.#name} index=${indexName}`;
+    const details = withFields`table=${this.#name} index=${indexName}`;
     if (index === undefined) {
       const hint = 'A new index of a table with rows is built after the migration';
-      throw new AeronError('INVALID_ARGUMENT', `the table has no such index: ${details}. ${hint}`);
+      throw new AeronError('INVALID_ARGUMENT', withFields`the table has no such index: ${details}. ${hint}`);
     }
     const problem = rangeProblem(index.spec, prefix, bounds);
     if (problem !== undefined) {
-      throw new AeronError('INVALID_ARGUMENT', `${problem}: ${details} fields=${index.spec.fields.join()}`);
+      throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: ${details} fields=${index.spec.fields.join()}`);
     }
     this.#store.work.spend(WRITE_WORK);
     return this.#pairs(index.range(prefix, bounds));
@@ -293,7 +293,10 @@ class ManagedTable {
   #beginChange(key: TableKey): TableKey {
     this.#store.requireOpen('changing a table');
     if (typeof key !== 'string' && typeof key !== 'number' && typeof key !== 'bigint') {
-      throw new AeronError('INVALID_ARGUMENT', `a key must be a string, a number or a bigint: type=${typeof key}`);
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        withFields`a key must be a string, a number or a bigint: type=${typeof key}`,
+      );
     }
     const storedKey = copier.copy(key, 'key', MAX_KEY_LENGTH);
     this.#store.work.spend(WRITE_WORK + workOfBytes(copier.length));

@@ -6,7 +6,7 @@
 
 import type { Cluster } from '@aeron/cluster';
 import { type ClusterToolCall, fail, StoredLog, toPositionOf } from '@aeron/cluster/internal-tool';
-import { AeronError, EXIT_SUCCESS } from '@aeron/core/internal';
+import { AeronError, EXIT_SUCCESS, withFields } from '@aeron/core/internal';
 import { failureText, type Rules, versionsOf } from '@aeron/thin-client/internal';
 import { Replies } from '../machine/replies.ts';
 import { Executor } from '../service/executor.ts';
@@ -48,12 +48,12 @@ export async function compare(call: TypedToolCall, [newPath = '', deployedPath]:
         `the files do not say which results the calls between these positions had: ${range}. ${advice}`,
       );
     }
-    const range = `fromPosition=${start.logPosition} toPosition=${service.cluster.logPosition}`;
+    const range = withFields`fromPosition=${start.logPosition} toPosition=${service.cluster.logPosition}`;
     if (callCount === 0) {
       const advice = 'Use a log with commands, or widen --from and --to';
       return fail(call, `there are no calls to compare: ${range}. ${advice}`);
     }
-    call.print(`no difference: calls=${callCount} ${range}`);
+    call.print(withFields`no difference: calls=${callCount} ${range}`);
     rehearseMigrations(call, service, rules);
     return EXIT_SUCCESS;
   });
@@ -134,11 +134,11 @@ function rehearseMigrations(
     if (outcome.code !== null) {
       throw new AeronError(
         'CLUSTER',
-        `the migration fails on these rows: version=${rules.version} code=${outcome.code}: ${failureText(outcome)}`,
+        withFields`the migration fails on these rows: version=${rules.version} code=${outcome.code}: ${failureText(outcome)}`,
       );
     }
     print(
-      `the migration works: version=${rules.version} durationMs=${Math.ceil((platform.clock.nanoTime() - startNs) / 1e6)}`,
+      withFields`the migration works: version=${rules.version} durationMs=${Math.ceil((platform.clock.nanoTime() - startNs) / 1e6)}`,
     );
   }
 }

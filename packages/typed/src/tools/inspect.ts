@@ -2,7 +2,7 @@
 /** `inspect`: the tables of a typed service at any retained position, or its past calls. */
 
 import { type ClusterToolCall, type ReplayStart, StoredLog, toPositionOf } from '@aeron/cluster/internal-tool';
-import { AeronError, ConfigurationError, EXIT_SUCCESS, type Files } from '@aeron/core/internal';
+import { AeronError, ConfigurationError, EXIT_SUCCESS, type Files, withFields } from '@aeron/core/internal';
 import { failureText } from '@aeron/thin-client/internal';
 import { readSections } from '../machine/sections.ts';
 import { newestRecord, RESULTS_FILE_NAME } from '../service/result-record.ts';
@@ -12,7 +12,7 @@ import type { TypedToolCall } from './tool-call.ts';
 export async function inspect(call: TypedToolCall, args: readonly string[]): Promise<number> {
   const [path = '', subject = 'tables', ...names] = args;
   if (subject !== 'calls' && subject !== 'tables') {
-    throw new ConfigurationError(`expected calls or tables: argument=${subject}`);
+    throw new ConfigurationError(withFields`expected calls or tables: argument=${subject}`);
   }
   const { fromPosition } = call.settings;
   const toPosition = toPositionOf(call);
@@ -71,8 +71,8 @@ function printTables({ print }: ClusterToolCall, service: ReplayedService, names
   const tables = state.tables.view(rules.tables.keys());
   const unknown = names.find((name) => !Object.hasOwn(tables, name));
   if (unknown !== undefined) {
-    const details = `table=${unknown} version=${rules.version} tables=${Object.keys(tables).join()}`;
-    throw new AeronError('INVALID_ARGUMENT', `the service has no such table: ${details}`);
+    const details = withFields`table=${unknown} version=${rules.version} tables=${Object.keys(tables).join()}`;
+    throw new AeronError('INVALID_ARGUMENT', withFields`the service has no such table: ${details}`);
   }
   if (names.length === 0) {
     const rowCounts = Object.fromEntries(Object.entries(tables).map(([name, { size }]) => [name, size]));

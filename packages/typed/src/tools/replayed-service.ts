@@ -26,7 +26,7 @@ import {
 import { refuseNewerMessage } from '@aeron/codecs/internal';
 import { CLUSTER_SCHEMA, ClusterTimeUnit, SessionMessageHeaderFlyweight } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { AeronError, importConfigured, resolveSettings } from '@aeron/core/internal';
+import { AeronError, importConfigured, resolveSettings, withFields } from '@aeron/core/internal';
 import { currentTracer, type Definition, hasContext, parentOf, type Rules } from '@aeron/thin-client/internal';
 import type { Execution } from '../machine/budgets.ts';
 import type { Call, RequestListener } from '../service/request-listener.ts';
@@ -59,7 +59,7 @@ export async function importRules(call: ClusterToolCall, path: string): Promise<
   const newest = exported.find((rules) => exported.every((other) => follows(rules, other)));
   if (newest === undefined) {
     const problem = 'expected a module that exports the result of defineService, and no other service';
-    throw new AeronError('INVALID_ARGUMENT', `${problem}: path=${file} serviceCount=${exported.length}`);
+    throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: path=${file} serviceCount=${exported.length}`);
   }
   return newest;
 }

@@ -6,7 +6,15 @@ import { readFile } from 'node:fs/promises';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Logger } from '@aeron/core';
-import { AeronError, ComponentLogger, nodePlatform, quietLogger, resolveSettings, toError } from '@aeron/core/internal';
+import {
+  AeronError,
+  ComponentLogger,
+  nodePlatform,
+  quietLogger,
+  resolveSettings,
+  toError,
+  withFields,
+} from '@aeron/core/internal';
 import { MachineObserver } from '@aeron/driver/internal-observe';
 import { getRequestListener } from '@hono/node-server';
 import { Hono } from 'hono';
@@ -69,13 +77,13 @@ export class AeronView implements AsyncDisposable {
     } catch (cause) {
       throw new AeronError(
         'CONFIGURATION',
-        `can't use the port, choose another: port=${port}: ${toError(cause).message}`,
+        withFields`can't use the port, choose another: port=${port}: ${toError(cause).message}`,
         { cause },
       );
     }
     monitor.refresh();
     // The URL is not logged, because it contains the token.
-    server.once('close', logger.logStart('the view', `port=${(server.address() as AddressInfo).port}`));
+    server.once('close', logger.logStart('the view', withFields`port=${(server.address() as AddressInfo).port}`));
     return new AeronView(server, monitor, token);
   }
 

@@ -275,7 +275,7 @@ export class SearchedMember {
         this.disk = { ...this.disk, isRejoining: false };
         return [];
       case 'truncationRefused':
-        throw new Error(effect.reason);
+        throw new Error(String(effect.reason));
       default:
         return [];
     }

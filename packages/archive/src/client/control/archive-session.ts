@@ -13,7 +13,7 @@ import {
   type PositionReportFlyweight,
   type StorageSpaceEventFlyweight,
 } from '@aeron/codecs/internal-archive';
-import { AeronError, checkArgument, checkOptions, Expect } from '@aeron/core/internal';
+import { AeronError, checkArgument, checkOptions, Expect, withFields } from '@aeron/core/internal';
 import { hasControlSessionCounter } from '../../common/archive-counters.ts';
 import {
   ARCHIVE_ERROR_CODES,
@@ -314,13 +314,13 @@ export class ArchiveSession {
 
   #disconnected({ operation }: ArchiveRequest<unknown>): AeronError {
     const { controlRequestChannel } = this.config.settings;
-    const details = `controlRequestChannel=${controlRequestChannel} controlSessionId=${this.controlSessionId}`;
+    const details = withFields`controlRequestChannel=${controlRequestChannel} controlSessionId=${this.controlSessionId}`;
     const cause = this.aeron.closeReason;
     return this.#state === 'CLOSED'
-      ? new AeronError('CLOSED', `${operation}: the archive client is closed: ${details}`)
+      ? new AeronError('CLOSED', withFields`${operation}: the archive client is closed: ${details}`)
       : new AeronError(
           'ARCHIVE_DISCONNECTED',
-          `${operation}: the connection to the archive is lost: ${details}${cause ? `: ${cause.message}` : ''}`,
+          withFields`${operation}: the connection to the archive is lost: ${details}${cause ? `: ${cause.message}` : ''}`,
           { cause },
         );
   }
@@ -331,7 +331,7 @@ function errorOf(message: ControlResponseFlyweight, errorCode: ArchiveErrorCode,
   const text = errorMessage === '' ? `${errorCode} ${relevantId}` : errorMessage;
   const row = ARCHIVE_ERROR_CODES[errorCode];
   const advice = 'advice' in row ? `. ${row.advice}` : '';
-  return new ArchiveError(errorCode, `${operation}: ${text}: correlationId=${correlationId}${advice}`, {
+  return new ArchiveError(errorCode, withFields`${operation}: ${text}: correlationId=${correlationId}${advice}`, {
     correlationId,
   });
 }

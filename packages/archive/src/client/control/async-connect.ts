@@ -22,9 +22,11 @@ import {
   checkArgument,
   Expect,
   ExpectObject,
+  joinMessages,
   NS_PER_MS,
   VERSION,
   widenTexts,
+  withFields,
 } from '@aeron/core/internal';
 import { ArchiveError, archiveErrorCode } from '../../common/archive-error.ts';
 import { PROTOCOL_VERSION } from '../../common/protocol-version.ts';
@@ -158,15 +160,16 @@ export class AsyncConnect {
   #timeoutError(): AeronError {
     const { settings, channels } = this.#config;
     const { step } = this;
-    const details =
-      `step=${step} messageTimeoutMs=${this.#stepTimeoutNs / NS_PER_MS} ` +
-      `controlRequestChannel=${channels.request} controlRequestStreamId=${settings.controlRequestStreamId} ` +
-      `controlResponseChannel=${channels.response} controlResponseStreamId=${settings.controlResponseStreamId}`;
+    const details = joinMessages([
+      withFields`step=${step} messageTimeoutMs=${this.#stepTimeoutNs / NS_PER_MS}`,
+      withFields`controlRequestChannel=${channels.request} controlRequestStreamId=${settings.controlRequestStreamId}`,
+      withFields`controlResponseChannel=${channels.response} controlResponseStreamId=${settings.controlResponseStreamId}`,
+    ]);
     const rejection = this.#streams.publication?.rejection;
     if (rejection !== undefined) {
       return new AeronError(
         'TIMEOUT',
-        `no connection to the archive: it rejects this client: ${rejection}: ${details}`,
+        withFields`no connection to the archive: it rejects this client: ${rejection}: ${details}`,
       );
     }
     const awaited: Partial<Record<ConnectStep, string>> = {
@@ -174,7 +177,10 @@ export class AsyncConnect {
       AWAIT_CONNECT_RESPONSE: channels.response,
     };
     const causes = awaited[step] === undefined ? '' : connectionAdvice(awaited[step]);
-    return new AeronError('TIMEOUT', `no connection to the archive: ${CONNECT_STEPS[step]}: ${details}${causes}`);
+    return new AeronError(
+      'TIMEOUT',
+      withFields`no connection to the archive: ${CONNECT_STEPS[step]}: ${details}${causes}`,
+    );
   }
 }
 

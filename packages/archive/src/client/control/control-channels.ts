@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Fills in the defaults of the request channel and the response channel between client and archive. */
 import { ChannelUri, IPC_MEDIA } from '@aeron/codecs/internal';
-import { AeronError, ConfigurationError, isLoopbackEndpoint } from '@aeron/core/internal';
+import { AeronError, ConfigurationError, isLoopbackEndpoint, joinMessages, withFields } from '@aeron/core/internal';
 import type { ArchiveClientSettings } from './archive-client-settings.ts';
 
 const FREE_LOCAL_PORT = 'aeron:udp?endpoint=localhost:0';
@@ -46,7 +46,7 @@ export function checkNotControlStream(
     (streamId === controlRequestStreamId && isIpc(channels.request)) ||
     (streamId === controlResponseStreamId && isIpc(channels.response));
   if (isTaken && isIpc(channel)) {
-    const text = `this is a control stream of the archive, use another stream id: channel=${channel} streamId=${streamId}`;
+    const text = withFields`this is a control stream of the archive, use another stream id: channel=${channel} streamId=${streamId}`;
     throw new AeronError('INVALID_ARGUMENT', text);
   }
 }
@@ -72,8 +72,10 @@ function chooseResponseChannel(request: ChannelUri): string {
     return FREE_LOCAL_PORT;
   }
   throw new ConfigurationError(
-    `controlResponseChannel is not set: the archive needs an address of this machine to answer: controlRequestChannel=${request}; ` +
+    joinMessages([
+      withFields`controlResponseChannel is not set: the archive needs an address of this machine to answer: controlRequestChannel=${request};`,
       'set aeron:udp?endpoint=<address>:0 with an address that the archive can reach',
+    ]),
   );
 }
 

@@ -2,7 +2,7 @@
 /** Requests that older archives ignore or misread. The client settles these itself. */
 import { NULL_VALUE } from '@aeron/client/low-level';
 import { composeVersion, formatVersion } from '@aeron/codecs/internal';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, withFields } from '@aeron/core/internal';
 import type { ArchiveRequestName } from './archive-proxy.ts';
 import type { ArchiveRequest, ArchiveRequestOptions } from './archive-request.ts';
 import { REPLAY_ALL_AND_STOP } from './replay-params.ts';
@@ -75,9 +75,9 @@ export function settleForOlderArchive(
     };
     ask(0);
   } else {
-    const versions = `protocolVersion=${formatVersion(session.archiveVersion)} needed=${formatVersion(neededVersion(request.name, fields))}`;
+    const versions = withFields`protocolVersion=${formatVersion(session.archiveVersion)} needed=${formatVersion(neededVersion(request.name, fields))}`;
     request.fail(
-      new AeronError('ARCHIVE', `${request.operation}: the archive is too old for this request: ${versions}`),
+      new AeronError('ARCHIVE', withFields`${request.operation}: the archive is too old for this request: ${versions}`),
     );
   }
 }

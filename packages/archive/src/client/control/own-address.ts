@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Finds the address at which an archive on another machine can answer this client. */
 import { delay } from '@aeron/client/internal';
-import { ConfigurationError, type NetworkInterface, type Platform } from '@aeron/core/internal';
+import { ConfigurationError, type NetworkInterface, type Platform, withFields } from '@aeron/core/internal';
 
 const LOOKUP_POLL_MS = 1;
 
@@ -24,7 +24,7 @@ export async function findOwnAddress(
   // Prefer an IPv4 address, as the media driver does.
   const target = lookup.addresses.find(({ family }) => family === 'IPv4') ?? lookup.addresses[0];
   if (target === undefined) {
-    const text = `the name of the archive's machine is unknown: endpoint=${endpoint}: ${lookup.error?.message}`;
+    const text = withFields`the name of the archive's machine is unknown: endpoint=${endpoint}: ${lookup.error?.message}`;
     throw new ConfigurationError(text, { cause: lookup.error });
   }
   const own = chooseInterface(datagrams.interfaces(), target);

@@ -7,7 +7,7 @@
 import { errorString, isRetryable } from '@aeron/client';
 import { type PendingCall, PendingCalls, RETRY_SOON } from '@aeron/client/internal';
 import { offerAdvice } from '@aeron/client/low-level';
-import { AeronError, type Clock, isAeronError, NS_PER_MS } from '@aeron/core/internal';
+import { AeronError, type Clock, isAeronError, NS_PER_MS, withFields } from '@aeron/core/internal';
 import type { ArchiveRequest } from './archive-request.ts';
 
 export interface PendingRequest {
@@ -164,9 +164,9 @@ export class PendingRequests {
 }
 
 function timeoutError({ request, timeoutNs, isSent }: Entry): AeronError {
-  const details = `correlationId=${request.correlationId} timeoutMs=${Math.round(timeoutNs / NS_PER_MS)}`;
+  const details = withFields`correlationId=${request.correlationId} timeoutMs=${Math.round(timeoutNs / NS_PER_MS)}`;
   const problem = isSent
     ? 'the archive did not respond. It has stopped, is overloaded, or can no longer reach this client'
     : 'the archive did not take the request. It is overloaded or not running';
-  return new AeronError('TIMEOUT', `${request.operation}: ${problem}: ${details}`);
+  return new AeronError('TIMEOUT', withFields`${request.operation}: ${problem}: ${details}`);
 }

@@ -14,6 +14,7 @@ import {
   replaceFileInBackground,
   storedForm,
   syncNamesAbove,
+  withFields,
 } from '@aeron/core/internal';
 import type { Fingerprint } from './fingerprint.ts';
 
@@ -76,15 +77,15 @@ export class CheckpointFile {
     this.#createDirectory();
     const file = this.#files.open(this.path.replace(/checkpoint$/, 'lock'), 'open-or-create');
     const result = file.tryLock();
-    const details = `name=${this.#name} file=${file.path}`;
+    const details = withFields`name=${this.#name} file=${file.path}`;
     if (result === 'busy') {
       file.close();
       const advice =
         'End that loop, or choose another name. For a standby or for shared work, use a topic of @aeron/topics';
-      throw new ConfigurationError(`another loop consumes under this name: ${details}. ${advice}`);
+      throw new ConfigurationError(withFields`another loop consumes under this name: ${details}. ${advice}`);
     }
     if (result === 'unsupported') {
-      const text = `the file system has no locks, so nothing keeps a second loop from using this name: ${details}`;
+      const text = withFields`the file system has no locks, so nothing keeps a second loop from using this name: ${details}`;
       warn(new AeronError('NO_FILE_LOCKS', text));
     }
     return file;

@@ -11,10 +11,12 @@ import {
   checkOptions,
   type Duration,
   Expect,
+  joinMessages,
   millisecondsOf,
   NS_PER_MS,
   type OptionKinds,
   toError,
+  withFields,
 } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
@@ -124,7 +126,7 @@ export class Consumer implements AsyncIterable<Message> {
     if (this.#reading === undefined) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        `a consumer has a checkpoint only once its loop runs: name=${this.#options.name}`,
+        withFields`a consumer has a checkpoint only once its loop runs: name=${this.#options.name}`,
       );
     }
     const { start, stream } = this.#reading;
@@ -159,7 +161,7 @@ export class Consumer implements AsyncIterable<Message> {
     const recordingId = this.#recordingId;
     const stored = loadCheckpoint ? await loadCheckpoint() : this.#file.load();
     if (stored !== undefined && !isCheckpoint(stored)) {
-      throw new ConfigurationError(`not a checkpoint of a consumer: name=${name}. ${this.#advice}`);
+      throw new ConfigurationError(withFields`not a checkpoint of a consumer: name=${name}. ${this.#advice}`);
     }
     const descriptor = await this.#client.listRecording(recordingId, { signal });
     if (descriptor === undefined) {
@@ -169,18 +171,20 @@ export class Consumer implements AsyncIterable<Message> {
     if (stored === undefined) {
       return await this.#newStart(descriptor);
     }
-    const differences = IDENTITY.filter((key) => stored[key] !== descriptor[key])
-      .map((key) => `${key}=${descriptor[key]} expected=${stored[key]}`)
-      .join(' ');
-    if (differences === '') {
+    const differences = joinMessages(
+      IDENTITY.filter((key) => stored[key] !== descriptor[key]).map(
+        (key) => withFields`${key}=${descriptor[key]} expected=${stored[key]}`,
+      ),
+    );
+    if (differences.text === '') {
       return { ...stored, recordingId };
     }
     if (stored.recordingId === recordingId) {
-      throw recordingRewritten(`recordingId=${recordingId} ${differences}`, this.#advice);
+      throw recordingRewritten(withFields`recordingId=${recordingId} ${differences}`, this.#advice);
     }
-    const details = `name=${name} recordingId=${recordingId} expected=${stored.recordingId}`;
+    const details = withFields`name=${name} recordingId=${recordingId} expected=${stored.recordingId}`;
     const advice = `Give each recording a name of its own. If the consumer is done with the other recording: ${this.#advice}`;
-    throw new ConfigurationError(`the name belongs to another recording: ${details}. ${advice}`);
+    throw new ConfigurationError(withFields`the name belongs to another recording: ${details}. ${advice}`);
   }
 
   async #newStart(descriptor: RecordingDescriptor): Promise<Checkpoint> {

@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { RegistrationError } from '@aeron/client';
-import { AeronError, type AeronErrorOptions, isAeronError, widenTexts } from '@aeron/core/internal';
+import {
+  AeronError,
+  type AeronErrorOptions,
+  isAeronError,
+  type MessageText,
+  widenTexts,
+  withFields,
+} from '@aeron/core/internal';
 import { ArchiveError, type ArchiveErrorCode } from '../../common/archive-error.ts';
 
 /**
@@ -38,17 +45,17 @@ export class FollowError extends AeronError {
   override readonly name = 'FollowError';
   readonly reason: FollowFailure;
 
-  constructor(reason: FollowFailure, message: string, options?: AeronErrorOptions) {
+  constructor(reason: FollowFailure, message: MessageText, options?: AeronErrorOptions) {
     super('ARCHIVE', message, options);
     this.reason = reason;
   }
 }
 
 /** @param advice tells the user how to recover. */
-export function recordingRewritten(details: string, advice: string): FollowError {
+export function recordingRewritten(details: MessageText, advice: string): FollowError {
   const problem = 'the archive no longer has what was read last, so messages would be skipped';
   const causes = 'It was restored or replaced, it lost power, or the recording was truncated';
-  return new FollowError('RECORDING_REWRITTEN', `${problem}: ${details}. ${causes}. ${advice}`);
+  return new FollowError('RECORDING_REWRITTEN', withFields`${problem}: ${details}. ${causes}. ${advice}`);
 }
 
 /** @param advice tells the user how to recover. */

@@ -12,7 +12,7 @@
  */
 import type { Image } from '@aeron/client';
 import { ChannelUri, LOG_METADATA_RELIABLE_OFFSET } from '@aeron/codecs/internal';
-import { AeronError, type Task, toError, until } from '@aeron/core/internal';
+import { AeronError, type Task, toError, until, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveClientConfig } from '../control/archive-client-options.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
@@ -147,7 +147,7 @@ export class RecordingFollower {
       this.#listener.onError(error);
     } else if (this.#nowNs >= this.#nextReportNs) {
       this.#nextReportNs = this.#nowNs + REPORT_INTERVAL_NS;
-      const text = `a reader is held up, and tries again: recordingId=${this.#options.recordingId}: ${error.message}`;
+      const text = withFields`a reader is held up, and tries again: recordingId=${this.#options.recordingId}: ${error.message}`;
       const code = error instanceof AeronError ? error.code : 'AERON';
       this.#client.config.errorHandler(new AeronError(code, text, { cause: error, category: 'WARN' }));
     }
@@ -237,7 +237,7 @@ export class RecordingFollower {
       }
     }
     if (replay === undefined || isSame === false) {
-      throw this.#recording.rewritten(`comparedFrom=${position}`);
+      throw this.#recording.rewritten(withFields`comparedFrom=${position}`);
     }
     if (isSame === undefined) {
       return undefined;
@@ -287,7 +287,7 @@ export class RecordingFollower {
         replay.image.isClosed &&
         !replay.image.isEndOfStream
       ) {
-        this.#reportRetry(new AeronError('AERON', `the replay was lost: position=${this.#replayedPosition}`));
+        this.#reportRetry(new AeronError('AERON', withFields`the replay was lost: position=${this.#replayedPosition}`));
       }
       this.#stream.replay = undefined;
       replay.close();

@@ -4,7 +4,15 @@
  * the live stream, or because the archive has lost power. The publisher may then send the same messages again, so the
  * reader waits for a limited time. See docs/internals/archive.md#a-recorded-feed.
  */
-import { AeronError, type Clock, NS_PER_MS, type Task, until } from '@aeron/core/internal';
+import {
+  AeronError,
+  type Clock,
+  type MessageText,
+  NS_PER_MS,
+  type Task,
+  until,
+  withFields,
+} from '@aeron/core/internal';
 import type { ArchiveSession } from '../control/archive-session.ts';
 import { RecordedPosition } from '../control/recorded-position.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
@@ -83,13 +91,13 @@ export class FollowedRecording {
     }
     const { streamId, startTimestamp } = descriptor;
     if (live !== undefined && streamId !== live.streamId) {
-      const details = `recordingId=${recordingId} streamId=${streamId} liveStreamId=${live.streamId}`;
-      throw new FollowError('STREAM_ID_MISMATCH', `the recording is of another stream: ${details}`);
+      const details = withFields`recordingId=${recordingId} streamId=${streamId} liveStreamId=${live.streamId}`;
+      throw new FollowError('STREAM_ID_MISMATCH', withFields`the recording is of another stream: ${details}`);
     }
     this.#firstSession ??= session;
     this.#startTimestamp ??= startTimestamp;
     if (startTimestamp !== this.#startTimestamp) {
-      throw this.rewritten(`startTimestamp=${startTimestamp} expected=${this.#startTimestamp}`);
+      throw this.rewritten(withFields`startTimestamp=${startTimestamp} expected=${this.#startTimestamp}`);
     }
     return descriptor;
   }
@@ -136,9 +144,12 @@ export class FollowedRecording {
     }
   }
 
-  rewritten(details: string): FollowError {
+  rewritten(details: MessageText): FollowError {
     const { recordingId, advice = READ_AGAIN } = this.#options;
-    return recordingRewritten(`recordingId=${recordingId} position=${this.#stream.position} ${details}`, advice);
+    return recordingRewritten(
+      withFields`recordingId=${recordingId} position=${this.#stream.position} ${details}`,
+      advice,
+    );
   }
 
   *#measure(session: ArchiveSession): Asking<Extent> {
@@ -161,7 +172,7 @@ export class FollowedRecording {
       if (idleNs >= EXTENSION_NS && !isReported) {
         isReported = true;
         const text = 'the recording ends too early, so the reader waits for the publisher to send the rest again';
-        this.#onHeldUp(new AeronError('READER_AHEAD', `${text}: ${this.#details(extent)}`));
+        this.#onHeldUp(new AeronError('READER_AHEAD', withFields`${text}: ${this.#details(extent)}`));
       }
       yield* pause(clock, ASKING, ASK_INTERVAL_MS);
       const askedNs = clock.nanoTime();
@@ -190,25 +201,25 @@ export class FollowedRecording {
       return this.#notRecorded(extent, position);
     }
     return fingerprint.spans.length > 0
-      ? this.rewritten(`endPosition=${extent.endPosition}`)
+      ? this.rewritten(withFields`endPosition=${extent.endPosition}`)
       : this.#invalidPosition(extent, 'It may be of another recording, or from before a truncation or a restore');
   }
 
   #notRecorded(extent: Extent, livePosition: number): FollowError {
     const problem = 'the live stream went beyond the end of the recording, and no publisher has sent the rest again';
     const { advice = 'A recorded publication does so with the option resume.' } = this.#options;
-    const details = `${this.#details(extent)} livePosition=${livePosition}`;
-    return new FollowError('INVALID_START_POSITION', `${problem}: ${details}. ${advice}`);
+    const details = withFields`${this.#details(extent)} livePosition=${livePosition}`;
+    return new FollowError('INVALID_START_POSITION', withFields`${problem}: ${details}. ${advice}`);
   }
 
   #invalidPosition(extent: Extent, cause: string): FollowError {
     const { advice = 'Choose another position.' } = this.#options;
-    const problem = `the recording does not have this position: ${this.#details(extent)}`;
-    return new FollowError('INVALID_START_POSITION', `${problem}. ${cause}. ${advice}`);
+    const problem = withFields`the recording does not have this position: ${this.#details(extent)}`;
+    return new FollowError('INVALID_START_POSITION', withFields`${problem}. ${cause}. ${advice}`);
   }
 
-  #details({ descriptor: { recordingId, startPosition }, endPosition }: Extent): string {
-    return `recordingId=${recordingId} position=${this.#stream.position} startPosition=${startPosition} endPosition=${endPosition}`;
+  #details({ descriptor: { recordingId, startPosition }, endPosition }: Extent): MessageText {
+    return withFields`recordingId=${recordingId} position=${this.#stream.position} startPosition=${startPosition} endPosition=${endPosition}`;
   }
 }
 

@@ -6,7 +6,7 @@
 import type { Aeron, Image, Subscription } from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
 import { ChannelUri, connectionAdvice } from '@aeron/codecs/internal';
-import { AeronError, type Clock, NS_PER_MS } from '@aeron/core/internal';
+import { AeronError, type Clock, NS_PER_MS, withFields } from '@aeron/core/internal';
 import type { ArchiveSession } from '../control/archive-session.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { skipTo } from './spliced-stream.ts';
@@ -84,9 +84,12 @@ export class LiveStream {
     const { recordingId, sessionId, originalChannel } = this.#descriptor;
     // The first words are those of Java Aeron, because applications look for them.
     const problem = `No image became available on the live subscription within ${this.#timeoutNs / NS_PER_MS} ms`;
-    const details = `recordingId=${recordingId} sessionId=${sessionId} liveChannel=${this.#channel} recordedChannel=${originalChannel}`;
+    const details = withFields`recordingId=${recordingId} sessionId=${sessionId} liveChannel=${this.#channel} recordedChannel=${originalChannel}`;
     const advice = `The recorded publisher may be down${connectionAdvice(this.#channel, 'subscription')}`;
-    return new AeronError('LIVE_NOT_JOINED', `${problem}, so the reader follows the archive: ${details}. ${advice}`);
+    return new AeronError(
+      'LIVE_NOT_JOINED',
+      withFields`${problem}, so the reader follows the archive: ${details}. ${advice}`,
+    );
   }
 
   close(): void {

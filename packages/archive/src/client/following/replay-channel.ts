@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, withFields } from '@aeron/core/internal';
 import type { ControlChannels } from '../control/control-channels.ts';
 
 /**
@@ -23,11 +23,14 @@ export function chooseReplayChannel({ response }: ControlChannels): string {
 /** @throws AeronError INVALID_ARGUMENT if the archive could not replay to such a channel; INVALID_URI. */
 export function checkReplayChannel(replayChannel: string, { request }: ControlChannels): void {
   const uri = ChannelUri.parse(replayChannel);
-  const details = `replayChannel=${replayChannel} controlRequestChannel=${request}`;
+  const details = withFields`replayChannel=${replayChannel} controlRequestChannel=${request}`;
   if (uri.hasControlModeResponse && uri.media !== ChannelUri.parse(request).media) {
-    throw new AeronError('INVALID_ARGUMENT', `response and control channel must both be UDP or both IPC: ${details}`);
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      withFields`response and control channel must both be UDP or both IPC: ${details}`,
+    );
   }
   if (uri.hasControlModeResponse && uri.containsKey('session-id')) {
-    throw new AeronError('INVALID_ARGUMENT', `a response channel can't have a session-id: ${details}`);
+    throw new AeronError('INVALID_ARGUMENT', withFields`a response channel can't have a session-id: ${details}`);
   }
 }

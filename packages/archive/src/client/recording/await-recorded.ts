@@ -6,7 +6,7 @@
 
 import { delay, type PendingCall, PendingCalls } from '@aeron/client/internal';
 import { NULL_VALUE } from '@aeron/client/low-level';
-import { AeronError, millisecondsOf, NS_PER_MS } from '@aeron/core/internal';
+import { AeronError, type MessageText, millisecondsOf, NS_PER_MS, withFields } from '@aeron/core/internal';
 import { type PositionReport, TRUNCATED } from '../../common/position-report.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
@@ -45,8 +45,8 @@ export function notInTime(
   position: number,
   options: ArchiveWaitOptions,
 ): AeronError {
-  const details = `recordingId=${recordingId} position=${position} timeoutMs=${options.timeoutMs}`;
-  return new AeronError('TIMEOUT', `not ${stage} in time: ${details}`);
+  const details = withFields`recordingId=${recordingId} position=${position} timeoutMs=${options.timeoutMs}`;
+  return new AeronError('TIMEOUT', withFields`not ${stage} in time: ${details}`);
 }
 
 /**
@@ -154,13 +154,13 @@ export class AskedRecording {
   }
 
   #problemOf(waiter: Waiter, outcome: PromiseSettledResult<Confirmation>): unknown {
-    const details = (): string => `recordingId=${this.#recordingId} position=${waiter.position}`;
+    const details = (): MessageText => withFields`recordingId=${this.#recordingId} position=${waiter.position}`;
     // A wait fails when its session is lost. The archive may have restarted, lost the message, and recorded another
     // message at the same position.
     if (this.#isSessionLost) {
       const advice =
         'call extendRecording, then offer again each message with a higher position than the new publication. The option resume does both';
-      const text = `lost the connection to the archive, so the message may be lost: ${details()}; ${advice}`;
+      const text = withFields`lost the connection to the archive, so the message may be lost: ${details()}; ${advice}`;
       return new AeronError('ARCHIVE_DISCONNECTED', text);
     }
     if (outcome.status === 'rejected') {
@@ -169,11 +169,11 @@ export class AskedRecording {
     const { stopPosition, cutCount } = outcome.value;
     waiter.cutCount ??= cutCount;
     if (waiter.cutCount !== cutCount) {
-      return new AeronError('ARCHIVE', `${TRUNCATED}: ${details()}`);
+      return new AeronError('ARCHIVE', withFields`${TRUNCATED}: ${details()}`);
     }
     if (stopPosition !== NULL_VALUE && stopPosition < waiter.position) {
-      const problem = `the recording has stopped before this position: stopPosition=${stopPosition} ${details()}`;
-      return new AeronError('ARCHIVE', `${problem}; call extendRecording to continue the recording`);
+      const problem = withFields`the recording has stopped before this position: stopPosition=${stopPosition} ${details()}`;
+      return new AeronError('ARCHIVE', withFields`${problem}; call extendRecording to continue the recording`);
     }
     return undefined;
   }

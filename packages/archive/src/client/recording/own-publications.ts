@@ -18,6 +18,7 @@ import {
   type Size,
   WAIT_OPTIONS,
   waitOptionsOf,
+  withFields,
 } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
@@ -187,10 +188,10 @@ export class OwnPublications {
 
   #checkIsLast(recordingId: number, publication: Pick<Publication, 'sessionId'>, sessionId: number | undefined): void {
     if (sessionId !== publication.sessionId) {
-      const details = `recordingId=${recordingId} sessionId=${sessionId} expected=${publication.sessionId}`;
+      const details = withFields`recordingId=${recordingId} sessionId=${sessionId} expected=${publication.sessionId}`;
       throw new AeronError(
         'ARCHIVE',
-        `another publication has continued the recording, so the position may hold other data: ${details}`,
+        withFields`another publication has continued the recording, so the position may hold other data: ${details}`,
       );
     }
   }

@@ -4,7 +4,7 @@
 import type { ExclusivePublication } from '@aeron/client';
 import { NULL_VALUE } from '@aeron/client/low-level';
 import { ChannelUri, composeVersion } from '@aeron/codecs/internal';
-import { AeronError, NS_PER_MS, waitOptionsOf } from '@aeron/core/internal';
+import { AeronError, NS_PER_MS, waitOptionsOf, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
@@ -64,8 +64,8 @@ export function notRecorded(
   cause: Error,
 ): AeronError {
   const problem = 'a recorded publication is closed, and its messages after confirmedPosition may not be recorded';
-  const details = `recordingId=${recordingId} confirmedPosition=${confirmedPosition} position=${position}`;
-  return new AeronError('NOT_RECORDED', `${problem}: ${details}: ${cause.message}`, { cause });
+  const details = withFields`recordingId=${recordingId} confirmedPosition=${confirmedPosition} position=${position}`;
+  return new AeronError('NOT_RECORDED', withFields`${problem}: ${details}: ${cause.message}`, { cause });
 }
 
 /** Adds a publication. @returns when it is being recorded. */
@@ -106,10 +106,10 @@ export async function addRecordedPublication(
  */
 function checkReachable({ sharesDriver, archiveVersion }: ArchiveSession, channel: string): void {
   if (!sharesDriver && archiveVersion >= composeVersion(1, 12, 0) && ChannelUri.parse(channel).isIpc) {
-    const problem = `the archive uses another media driver, so it can't receive over IPC: channel=${channel}`;
+    const problem = withFields`the archive uses another media driver, so it can't receive over IPC: channel=${channel}`;
     const advice =
       "Name a free port of the archive's machine, as in aeron:udp?endpoint=archive-host:9000. extendRecording takes it as the option channel";
-    throw new AeronError('INVALID_ARGUMENT', `${problem}. ${advice}`);
+    throw new AeronError('INVALID_ARGUMENT', withFields`${problem}. ${advice}`);
   }
 }
 
@@ -183,7 +183,7 @@ export async function awaitStopped(
     await client.awaitSession({ ...options, timeoutMs: leftMs });
     const descriptor = await client.listRecording(recordingId, options);
     if (descriptor === undefined) {
-      throw new ArchiveError('UNKNOWN_RECORDING', `no such recording: recordingId=${recordingId}`);
+      throw new ArchiveError('UNKNOWN_RECORDING', withFields`no such recording: recordingId=${recordingId}`);
     }
     return descriptor.stopPosition === NULL_VALUE ? undefined : descriptor;
   };
@@ -191,6 +191,9 @@ export async function awaitStopped(
   const timeoutMs = options.timeoutMs ?? Math.max(messageTimeoutNs, reconnectTimeoutNs) / NS_PER_MS;
   return await queryUntil(client, query, { ...options, timeoutMs }, () => {
     const advice = 'close the publication that it records, or stop the recording';
-    return new ArchiveError('ACTIVE_RECORDING', `the recording is active: ${advice}: recordingId=${recordingId}`);
+    return new ArchiveError(
+      'ACTIVE_RECORDING',
+      withFields`the recording is active: ${advice}: recordingId=${recordingId}`,
+    );
   });
 }

@@ -25,7 +25,15 @@ import {
   type WaitOptions,
 } from '@aeron/client/internal';
 import { checkMessageRange } from '@aeron/codecs/internal';
-import { AeronError, AtomicBuffer, isAeronError, millisecondsOf, NS_PER_MS, toError } from '@aeron/core/internal';
+import {
+  AeronError,
+  AtomicBuffer,
+  isAeronError,
+  millisecondsOf,
+  NS_PER_MS,
+  toError,
+  withFields,
+} from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
@@ -328,7 +336,7 @@ export class ResumingPublication {
       this.#cancelTimer();
       this.#deadlineNs = Math.min(this.#deadlineNs, this.#nowNs + settings.reconnectTimeoutNs);
       void this.#resume(cause);
-      const text = `offers wait until the recording is extended: recordingId=${this.#recordingId}: ${cause.message}`;
+      const text = withFields`offers wait until the recording is extended: recordingId=${this.#recordingId}: ${cause.message}`;
       errorHandler(new AeronError('RECORDING_INTERRUPTED', text, { cause }));
     }
   }
@@ -356,7 +364,7 @@ export class ResumingPublication {
     const descriptor = await awaitStopped(client, this.#recordingId, { signal, timeoutMs });
     const conflict = this.#conflictWith(descriptor);
     if (conflict !== undefined) {
-      return this.#fail(new AeronError('ARCHIVE', `${conflict}: stopPosition=${descriptor.stopPosition}`));
+      return this.#fail(new AeronError('ARCHIVE', withFields`${conflict}: stopPosition=${descriptor.stopPosition}`));
     }
     const onAdded = (publication: ExclusivePublication): void => {
       this.#publication = publication;

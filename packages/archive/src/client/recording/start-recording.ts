@@ -11,6 +11,7 @@ import {
   NS_PER_MS,
   type OptionKinds,
   WAIT_OPTIONS,
+  withFields,
 } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
@@ -149,13 +150,13 @@ function notStarted(
     client.session?.sharesDriver === false
       ? 'add the publication first. The archive uses another media driver, so the channel must be UDP with an endpoint on its machine, and no firewall may block that port'
       : 'add the publication first, or use addRecordedPublication';
-  const details = `channel=${channel} streamId=${streamId} timeoutMs=${timeoutMs}`;
+  const details = withFields`channel=${channel} streamId=${streamId} timeoutMs=${timeoutMs}`;
   return isConnected
-    ? new AeronError('TIMEOUT', `the stream to record has no publisher: ${advice}: ${details}`)
+    ? new AeronError('TIMEOUT', withFields`the stream to record has no publisher: ${advice}: ${details}`)
     : (client.failure ??
         new AeronError(
           'ARCHIVE_DISCONNECTED',
-          `lost the connection to the archive before the recording began: ${details}`,
+          withFields`lost the connection to the archive before the recording began: ${details}`,
         ));
 }
 

@@ -14,7 +14,7 @@ import {
   DATA_HEADER_BLOCK_LENGTH,
   DATA_HEADER_END_FLAG,
 } from '@aeron/codecs/internal';
-import { AeronError, AtomicBuffer, type Task } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, type Task, withFields } from '@aeron/core/internal';
 
 const CHUNK_LENGTH = 256 * 1024;
 const LENGTH_OFFSET = 8;
@@ -127,7 +127,10 @@ function* resendMessage(publication: ExclusivePublication, message: Uint8Array, 
       claim.putBytes(message, offset, length).commit();
     }
   } else {
-    throw new AeronError('ARCHIVE', `the recording ends within a frame: stopPosition=${publication.position}`);
+    throw new AeronError(
+      'ARCHIVE',
+      withFields`the recording ends within a frame: stopPosition=${publication.position}`,
+    );
   }
 }
 

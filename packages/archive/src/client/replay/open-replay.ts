@@ -12,7 +12,7 @@
 import type { Image, Subscription } from '@aeron/client';
 import { addPublication, addSubscription } from '@aeron/client/internal';
 import { ChannelUri, connectionAdvice } from '@aeron/codecs/internal';
-import { AeronError, NS_PER_MS, type Task, until } from '@aeron/core/internal';
+import { AeronError, NS_PER_MS, type Task, until, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { losslessChannel } from '../../common/lossless-channel.ts';
 import { ArchiveProxy } from '../control/archive-proxy.ts';
@@ -133,10 +133,10 @@ class ReplayOpening {
         throw this.#laterError;
       }
       if (this.#session.state !== 'CONNECTED') {
-        const details = `recordingId=${this.#target.recordingId}`;
+        const details = withFields`recordingId=${this.#target.recordingId}`;
         throw new AeronError(
           'ARCHIVE_DISCONNECTED',
-          `lost the connection to the archive before the replay arrived: ${details}`,
+          withFields`lost the connection to the archive before the replay arrived: ${details}`,
         );
       }
       if (clock.nanoTime() >= deadlineNs) {
@@ -152,16 +152,16 @@ class ReplayOpening {
   #checkJoinPosition({ joinPosition }: Image): void {
     const { recordingId, params } = this.#target;
     if ((params.position ?? FROM_START) !== FROM_START && params.position !== joinPosition) {
-      const details = `recordingId=${recordingId} position=${params.position} joinPosition=${joinPosition}`;
-      throw new AeronError('AERON', `unexpected replay start position: ${details}`);
+      const details = withFields`recordingId=${recordingId} position=${params.position} joinPosition=${joinPosition}`;
+      throw new AeronError('AERON', withFields`unexpected replay start position: ${details}`);
     }
   }
 
   #replayTimeoutError({ channel }: Subscription): AeronError {
     const timeoutMs = this.#session.config.settings.messageTimeoutNs / NS_PER_MS;
     const problem = 'the archive has started the replay, but nothing arrives: can it reach replayChannel?';
-    const details = `recordingId=${this.#target.recordingId} replayChannel=${channel} messageTimeoutMs=${timeoutMs}`;
-    return new AeronError('TIMEOUT', `${problem} ${details}${connectionAdvice(channel)}`);
+    const details = withFields`recordingId=${this.#target.recordingId} replayChannel=${channel} messageTimeoutMs=${timeoutMs}`;
+    return new AeronError('TIMEOUT', withFields`${problem} ${details}${connectionAdvice(channel)}`);
   }
 }
 
@@ -227,7 +227,7 @@ export function* startResponseReplay(session: ArchiveSession, target: ReplayTarg
   const { subscriptionRegistrationId: registrationId } = params;
   if (registrationId === undefined) {
     const problem = 'a replay over a response channel needs the parameter subscriptionRegistrationId';
-    throw new ArchiveError('GENERIC', `${problem}: replayChannel=${replayChannel}`);
+    throw new ArchiveError('GENERIC', withFields`${problem}: replayChannel=${replayChannel}`);
   }
   const token = yield* settled('AWAIT_REPLAY_TOKEN', session.request('ReplayTokenRequest', { recordingId }));
   const proxy = yield* openRequestStream(session, { registrationId }, 'AWAIT_REQUEST_PUBLICATION');

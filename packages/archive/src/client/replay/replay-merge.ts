@@ -16,10 +16,13 @@ import {
   checkOptions,
   Expect,
   ExpectObject,
+  joinMessages,
+  type MessageText,
   NS_PER_MS,
   type OptionKinds,
   StateMachine,
   type Transitions,
+  withFields,
 } from '@aeron/core/internal';
 import type { ArchiveRequest } from '../control/archive-request.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
@@ -206,7 +209,7 @@ export class ReplayMerge {
       throw this.#replayError;
     }
     if (this.#options.session.state !== 'CONNECTED') {
-      throw new AeronError('ARCHIVE_DISCONNECTED', `the archive is not connected: ${this.#details}`);
+      throw new AeronError('ARCHIVE_DISCONNECTED', withFields`the archive is not connected: ${this.#details}`);
     }
     switch (this.state) {
       case 'RESOLVE_REPLAY_PORT':
@@ -271,7 +274,7 @@ export class ReplayMerge {
   #catchUp(): void {
     this.#image ??= this.#findImage();
     if (this.#image?.isClosed) {
-      throw new AeronError('AERON', `the image of the replay was lost: ${this.#details}`);
+      throw new AeronError('AERON', withFields`the image of the replay was lost: ${this.#details}`);
     }
     if (this.#image === undefined || this.#image.position < this.#recorded.position) {
       return;
@@ -293,7 +296,7 @@ export class ReplayMerge {
     if (image !== undefined && startPosition !== FROM_START && image.joinPosition !== startPosition) {
       throw new AeronError(
         'AERON',
-        `unexpected join position of the image: joinPosition=${image.joinPosition} ${this.#details}`,
+        withFields`unexpected join position of the image: joinPosition=${image.joinPosition} ${this.#details}`,
       );
     }
     return image;
@@ -316,7 +319,10 @@ export class ReplayMerge {
     if (this.#hasLiveTransport || missingLength > addWindow) {
       this.#liveDeadlineNs = Number.POSITIVE_INFINITY;
     } else if (nowNs >= this.#liveDeadlineNs) {
-      throw new AeronError('TIMEOUT', `the replay goes on, but can't be merged: ${this.#details}${this.#liveAdvice}`);
+      throw new AeronError(
+        'TIMEOUT',
+        withFields`the replay goes on, but can't be merged: ${this.#details}${this.#liveAdvice}`,
+      );
     } else {
       this.#liveDeadlineNs = Math.min(this.#liveDeadlineNs, nowNs + this.#progressTimeoutNs);
     }
@@ -324,15 +330,16 @@ export class ReplayMerge {
   }
 
   /** Empty unless the merge waits for the live stream. */
-  get #liveAdvice(): string {
+  get #liveAdvice(): MessageText {
     const { liveDestination } = this.#options;
     const otherIds = this.subscription.images.flatMap((image) => (image === this.#image ? [] : image.sessionId));
     if (!this.#isLiveAdded || this.#hasLiveTransport) {
       return '';
     }
-    const missing = `. Nothing with session-id=${this.#image?.sessionId} arrives at liveDestination=${liveDestination}`;
-    return (
-      missing + (otherIds.length > 0 ? `. The sessions that arrive are ${otherIds}` : connectionAdvice(liveDestination))
+    const missing = withFields`. Nothing with session-id=${this.#image?.sessionId} arrives at liveDestination=${liveDestination}`;
+    return joinMessages(
+      [missing, otherIds.length > 0 ? `. The sessions that arrive are ${otherIds}` : connectionAdvice(liveDestination)],
+      '',
     );
   }
 
@@ -359,18 +366,18 @@ export class ReplayMerge {
       const timeoutMs = this.#progressTimeoutNs / NS_PER_MS;
       throw new AeronError(
         'TIMEOUT',
-        `the merge makes no progress: mergeProgressTimeoutMs=${timeoutMs} ${this.#details}${this.#liveAdvice}`,
+        withFields`the merge makes no progress: mergeProgressTimeoutMs=${timeoutMs} ${this.#details}${this.#liveAdvice}`,
       );
     }
   }
 
-  get #details(): string {
+  get #details(): MessageText {
     const { recordingId, startPosition } = this.#options;
-    return (
-      `state=${this.state} recordingId=${recordingId} startPosition=${startPosition} position=${this.#image?.position ?? -1} ` +
-      `recordedPosition=${this.#recorded.position} isLiveAdded=${this.#isLiveAdded} ` +
-      `activeTransportCount=${this.#image?.activeTransportCount ?? 0}`
-    );
+    return joinMessages([
+      withFields`state=${this.state} recordingId=${recordingId} startPosition=${startPosition} position=${this.#image?.position ?? -1}`,
+      withFields`recordedPosition=${this.#recorded.position} isLiveAdded=${this.#isLiveAdded}`,
+      withFields`activeTransportCount=${this.#image?.activeTransportCount ?? 0}`,
+    ]);
   }
 }
 
@@ -378,16 +385,16 @@ function checkChannels(options: ReplayMergeOptions): void {
   const { subscription, replayChannel, replayDestination, liveDestination } = options;
   for (const channel of [subscription.channel, replayChannel, replayDestination, liveDestination]) {
     if (!ChannelUri.parse(channel).isUdp) {
-      throw new AeronError('INVALID_ARGUMENT', `a merge needs UDP channels: channel=${channel}`);
+      throw new AeronError('INVALID_ARGUMENT', withFields`a merge needs UDP channels: channel=${channel}`);
     }
   }
   if (ChannelUri.parse(subscription.channel).get('control-mode') !== 'manual') {
     const problem = 'the subscription of a merge needs control-mode=manual';
-    throw new AeronError('INVALID_ARGUMENT', `${problem}: channel=${subscription.channel}`);
+    throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: channel=${subscription.channel}`);
   }
   if (!ChannelUri.parse(replayChannel).containsKey('session-id')) {
     const problem = 'the replay of a merge needs the session-id of the live stream, which the recording has too';
-    throw new AeronError('INVALID_ARGUMENT', `${problem}: replayChannel=${replayChannel}`);
+    throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: replayChannel=${replayChannel}`);
   }
 }
 

@@ -16,8 +16,13 @@ import {
   MarkFileHeaderFlyweight,
 } from '@aeron/codecs/internal-archive';
 import type { AtomicBuffer } from '@aeron/core';
-import type { MarkFile, MarkFileLayout, MarkFileOptions } from '@aeron/core/internal';
-import { SCHEMA_ID_OFFSET } from '@aeron/core/internal';
+import {
+  type MarkFile,
+  type MarkFileLayout,
+  type MarkFileOptions,
+  SCHEMA_ID_OFFSET,
+  withFields,
+} from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveConfig } from '../../config/archive-config.ts';
 import { ARCHIVE_FILES_VERSION } from '../../storage/catalog-layout.ts';
@@ -101,10 +106,10 @@ function checkExisting(buffer: AtomicBuffer, isOwnVersion: boolean): MarkFileLay
   const layout = existingLayout(buffer);
   const version = buffer.getInt32(layout.version);
   if (!isOwnVersion && version !== 0 && majorVersion(version) !== majorVersion(ARCHIVE_FILES_VERSION)) {
-    const versions = `version=${formatVersion(version)} expected=${formatVersion(ARCHIVE_FILES_VERSION)}`;
+    const versions = withFields`version=${formatVersion(version)} expected=${formatVersion(ARCHIVE_FILES_VERSION)}`;
     throw new ArchiveError(
       'GENERIC',
-      `archive directory has an incompatible version: ${versions}: convert an older one by archive-tool <directory> migrate`,
+      withFields`archive directory has an incompatible version: ${versions}: convert an older one by archive-tool <directory> migrate`,
     );
   }
   return layout === MARK_FILE_LAYOUT ? undefined : OLD_LAYOUT;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The conductor's knowledge of what survives a power failure. The recorder does the syncs. */
 
-import type { AgentOutbox } from '@aeron/core/internal';
+import { type AgentOutbox, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { RecorderCommand, RecordingDurableReply, SyncedRecording } from '../../recorder/recorder-commands.ts';
 import type { Catalog } from '../../storage/catalog.ts';
@@ -78,8 +78,11 @@ export class Durability {
     const { recordingId } = recording;
     const position = catalog.durablePosition(recordingId);
     if (position < wantedPosition && this.#failed.has(recordingId)) {
-      const details = `recordingId=${recordingId} durablePosition=${position}`;
-      throw new ArchiveError('GENERIC', `a sync has failed, so the rest of the recording is not durable: ${details}`);
+      const details = withFields`recordingId=${recordingId} durablePosition=${position}`;
+      throw new ArchiveError(
+        'GENERIC',
+        withFields`a sync has failed, so the rest of the recording is not durable: ${details}`,
+      );
     }
     if (catalog.pollDurable(recordingId)) {
       this.#confirmed.set(recordingId, position);
@@ -165,7 +168,7 @@ export class Durability {
     if (position < stopPosition) {
       throw new ArchiveError(
         'GENERIC',
-        `unsynced data is lost, truncate the recording: recordingId=${recordingId} position=${position}`,
+        withFields`unsynced data is lost, truncate the recording: recordingId=${recordingId} position=${position}`,
       );
     }
     this.#failed.add(recordingId); // so that the recording counts as failed if the rewrite throws

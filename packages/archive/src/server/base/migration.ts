@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Moves all segments of one recording to the start or the end of another one. */
+import { type MessageText, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { segmentBasePosition, segmentFileName } from '../../common/segment-files.ts';
 import type { Catalog } from '../../storage/catalog.ts';
@@ -99,17 +100,17 @@ export function undoMigration(
 }
 
 /** Finishes a migration that a kill has interrupted. @returns a description of the action, for the operator. */
-export function finishMigration(migration: PendingMigration, dependencies: MigrationDependencies): string {
+export function finishMigration(migration: PendingMigration, dependencies: MigrationDependencies): MessageText {
   const ids = migration.recordings.map(({ recordingId }) => recordingId).join(', ');
   const isExpected = migration.recordings.every(({ recordingId, before, after }) => {
     const recording = dependencies.catalog.find(recordingId);
     return recording !== undefined && (isSameRange(recording, before) || isSameRange(recording, after));
   });
   if (!isExpected) {
-    return `did not finish a migration of segments, since its recordings have changed: recordingIds=${ids}`;
+    return withFields`did not finish a migration of segments, since its recordings have changed: recordingIds=${ids}`;
   }
   applyMigration(migration, dependencies);
-  return `finished a migration of segments: recordingIds=${ids}`;
+  return withFields`finished a migration of segments: recordingIds=${ids}`;
 }
 
 function isSameRange(recording: RecordingRange, { startPosition, stopPosition }: RecordingRange): boolean {

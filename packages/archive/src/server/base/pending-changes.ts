@@ -11,11 +11,13 @@ import {
   type FileSync,
   FORMATS,
   isAeronError,
+  type MessageText,
   replaceFile,
   replaceFileInBackground,
   storedForm,
   type Task,
   toError,
+  withFields,
 } from '@aeron/core/internal';
 import { parseSegmentFileName, segmentBasePosition } from '../../common/segment-files.ts';
 import type { Catalog } from '../../storage/catalog.ts';
@@ -117,8 +119,11 @@ export class PendingChanges {
           logger.log('RECOVERED', text);
         }
       } catch (error) {
-        const details = `type=${change.type} recordingIds=${recordingIdsOf(change)}`;
-        logger.log('ARCHIVE', `a change of segment files could not be finished: ${details}: ${toError(error).message}`);
+        const details = withFields`type=${change.type} recordingIds=${recordingIdsOf(change)}`;
+        logger.log(
+          'ARCHIVE',
+          withFields`a change of segment files could not be finished: ${details}: ${toError(error).message}`,
+        );
       }
     }
     this.#write();
@@ -147,7 +152,7 @@ export class PendingChanges {
       }
       logger.log(
         'FILE_DAMAGED',
-        `unfinished changes of segment files can't be read: path=${this.#path}: ${toError(error).message}`,
+        withFields`unfinished changes of segment files can't be read: path=${this.#path}: ${toError(error).message}`,
       );
       return [];
     }
@@ -225,13 +230,13 @@ function finishDeletion(
   { fileNames }: PendingDeletion,
   { files, directory }: SegmentStore,
   catalog: Catalog,
-): string | undefined {
+): MessageText | undefined {
   const left = fileNames.filter((name) => !isInUse(name, catalog));
   const paths = left.map((name) => `${directory}/${name}`).filter((path) => files.kind(path) === 'file');
   for (const path of paths) {
     files.deleteFile(path);
   }
-  return paths.length === 0 ? undefined : `finished a deletion of segment files: count=${paths.length}`;
+  return paths.length === 0 ? undefined : withFields`finished a deletion of segment files: count=${paths.length}`;
 }
 
 /** Whether a recording has data in this file. If so, a pending deletion must leave the file alone. */

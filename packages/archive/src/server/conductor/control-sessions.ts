@@ -26,7 +26,7 @@ import {
 } from '@aeron/codecs/internal-archive';
 import { type SbeFlyweight, type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, type AtomicBuffer } from '@aeron/core';
-import { type Job, toError } from '@aeron/core/internal';
+import { type Job, type MessageText, toError, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveEvents } from '../../common/archive-events.ts';
 import { versionProblem } from '../../common/protocol-version.ts';
@@ -225,7 +225,7 @@ export class ControlSessions {
       if (message.encodedLength > MAX_REQUEST_LENGTH) {
         throw new ArchiveError(
           'GENERIC',
-          `the request is too long: length=${message.encodedLength} max=${MAX_REQUEST_LENGTH}`,
+          withFields`the request is too long: length=${message.encodedLength} max=${MAX_REQUEST_LENGTH}`,
         );
       }
       this.#authorise(session, message, name);
@@ -245,8 +245,8 @@ export class ControlSessions {
         // Log the error, because it is a real failure of the archive and not just a refusal of the request.
         this.#archive.dependencies.warn(image.identity, () => toError(error));
       } else if (error.errorCode === 'UNAUTHORISED_ACTION') {
-        const details = `action=${templateId} controlSessionId=${session.sessionId}: ${error.message}`;
-        const warning = () => new AeronError('REQUEST_REFUSED', `unauthorised archive ${details}`);
+        const details = withFields`action=${templateId} controlSessionId=${session.sessionId}: ${error.message}`;
+        const warning = () => new AeronError('REQUEST_REFUSED', withFields`unauthorised archive ${details}`);
         this.#archive.dependencies.warn(image.identity, warning);
       }
     }
@@ -254,8 +254,8 @@ export class ControlSessions {
   }
 
   #logChange(name: RequestName, { recordingId }: SessionMessage, { sourceIdentity }: Image): void {
-    const details = `request=${name}${recordingId === undefined ? '' : ` recordingId=${recordingId}`} source=${sourceIdentity}`;
-    this.#archive.dependencies.logger.log('RECORDING_CHANGED', `a client changes recordings: ${details}`);
+    const details = withFields`request=${name}${recordingId === undefined ? '' : withFields` recordingId=${recordingId}`} source=${sourceIdentity}`;
+    this.#archive.dependencies.logger.log('RECORDING_CHANGED', withFields`a client changes recordings: ${details}`);
   }
 
   /** A request counts only if it arrives on the image that opened the session. */
@@ -269,11 +269,11 @@ export class ControlSessions {
     const { controlSessionId, correlationId } = message;
     const token = tokenOf(message);
     if (token === undefined) {
-      const details = `controlSessionId=${controlSessionId} templateId=${templateId}`;
-      this.#warn(`control request for unknown session: ${details}`, image);
+      const details = withFields`controlSessionId=${controlSessionId} templateId=${templateId}`;
+      this.#warn(withFields`control request for unknown session: ${details}`, image);
       return;
     }
-    const error = new ArchiveError('GENERIC', `Unknown session or token timeout for replayToken=${token}`);
+    const error = new ArchiveError('GENERIC', withFields`Unknown session or token timeout for replayToken=${token}`);
     this.#archive.dependencies.warn(image.identity, () => error);
     this.#sessionOf(message, image, templateId)?.responses.error(correlationId, error);
   }
@@ -296,7 +296,7 @@ export class ControlSessions {
     logRequest(dependencies.events, message);
     const sessionCount = [...this.#sessions.values()].filter(({ info }) => info.image === image).length;
     if (sessionCount >= MAX_SESSIONS_PER_IMAGE) {
-      this.#warn(`client has too many sessions: count=${sessionCount}`, image);
+      this.#warn(withFields`client has too many sessions: count=${sessionCount}`, image);
       return ControlledAction.CONTINUE;
     }
     const { identity } = image;
@@ -371,8 +371,8 @@ export class ControlSessions {
     return ControlledAction.CONTINUE;
   }
 
-  #warn(text: string, { sourceIdentity, sessionId, identity }: Image): void {
-    const message = `${text}: sourceIdentity=${sourceIdentity} sessionId=${sessionId}`;
+  #warn(text: MessageText, { sourceIdentity, sessionId, identity }: Image): void {
+    const message = withFields`${text}: sourceIdentity=${sourceIdentity} sessionId=${sessionId}`;
     this.#archive.dependencies.warn(identity, () => new AeronError('REQUEST_REFUSED', message));
   }
 }

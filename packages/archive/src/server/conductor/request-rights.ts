@@ -3,8 +3,10 @@
  * This table names the right that each archive request needs, and the details that the authorisation service gets about
  * it. A new request does not compile until it has a row here. See docs/internals/archive.md#rights.
  */
+
 import type { AuthorisationSubject } from '@aeron/client/low-level';
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
+import { withFields } from '@aeron/core/internal';
 import type { Catalog } from '../../storage/catalog.ts';
 import { knownRecording } from '../rules/recording-rules.ts';
 import { ownedOf, type Rights, subjectOf } from '../rules/rights.ts';
@@ -158,7 +160,9 @@ export function checkRights(need: Need, message: NamingFields, rights: Rights, c
       const owned = ownedOf(knownRecording(catalog, recordingId));
       if (!(need === 'read' ? rights.mayRead(owned) : rights.mayChange(owned))) {
         const advice = `It needs a grant in aeron.archive.grants, such as ${rights.name}:${need}:stream=ID`;
-        rights.refuse(`it may not ${need} a recording that it has not made: recordingId=${recordingId}. ${advice}`);
+        rights.refuse(
+          withFields`it may not ${need} a recording that it has not made: recordingId=${recordingId}. ${advice}`,
+        );
       }
     }
   }

@@ -19,6 +19,7 @@ import {
   type UpdateChannelRequestFlyweight,
 } from '@aeron/codecs/internal-archive';
 import type { SbeMessageOf } from '@aeron/codecs/sbe';
+import { withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { clusterRetentionProblem } from '../../config/recording-settings.ts';
 import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
@@ -264,7 +265,7 @@ function findLastMatching(
 ): number {
   const { minRecordingId, sessionId, streamId, channel } = message;
   if (minRecordingId < 0) {
-    throw new ArchiveError('UNKNOWN_RECORDING', `minRecordingId=${minRecordingId} < 0`);
+    throw new ArchiveError('UNKNOWN_RECORDING', withFields`minRecordingId=${minRecordingId} < 0`);
   }
   const filter = { fromRecordingId: Number(minRecordingId), sessionId, streamId, channelFragment: channel };
   return dependencies.catalog.findLast({ ...filter, isVisible: rights.mayRead })?.recordingId ?? NO_RECORDING_ID;

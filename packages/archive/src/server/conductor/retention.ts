@@ -7,7 +7,15 @@
 
 import { NULL_VALUE } from '@aeron/client/low-level';
 import { type RetentionRequestFlyweight, RetentionResultFlyweight } from '@aeron/codecs/internal-archive';
-import { type ComponentLogger, type LogCode, NS_PER_MS, toError } from '@aeron/core/internal';
+import {
+  type ComponentLogger,
+  type LogCode,
+  type MessageText,
+  NS_PER_MS,
+  plainText,
+  toError,
+  withFields,
+} from '@aeron/core/internal';
 import { segmentBasePosition } from '../../common/segment-files.ts';
 import type { ArchiveConfig } from '../../config/archive-config.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
@@ -186,16 +194,16 @@ export class Retention implements Session {
       }
       const overduePosition = positionInIndex(store, recording, platform.clock.epochMs() - maxAgeMs);
       if (overduePosition > Math.max(segmentBasePosition(recording, position), recording.startPosition)) {
-        const problem = `retention keeps data beyond its age limit, because it is in the last segment of an active recording: recordingId=${recordingId}`;
+        const problem = withFields`retention keeps data beyond its age limit, because it is in the last segment of an active recording: recordingId=${recordingId}`;
         const advice = 'Let the publisher begin a new recording regularly, or use a topic of @aeron/topics';
-        this.#notify(recordingId, 'RETENTION_DELAYED', `${problem}. ${advice}`);
+        this.#notify(recordingId, 'RETENTION_DELAYED', withFields`${problem}. ${advice}`);
       }
     }
   }
 
-  #notify(recordingId: number, code: LogCode, text: string): void {
-    if (this.#notices.get(recordingId) !== text) {
-      this.#notices.set(recordingId, text);
+  #notify(recordingId: number, code: LogCode, text: MessageText): void {
+    if (this.#notices.get(recordingId) !== plainText(text)) {
+      this.#notices.set(recordingId, plainText(text));
       this.#logger.log(code, text);
     }
   }
@@ -211,13 +219,13 @@ function rulesOf(config: ArchiveConfig): RetentionRules {
   };
 }
 
-function noticeOf({ recordingId, newStartPosition, deletedBytes, isDeleted, problem }: RetentionOutcome): string {
+function noticeOf({ recordingId, newStartPosition, deletedBytes, isDeleted, problem }: RetentionOutcome): MessageText {
   const part = newStartPosition === undefined ? 'all' : `before position ${newStartPosition}`;
-  const what = `recordingId=${recordingId} part=${part} bytes=${deletedBytes}`;
+  const what = withFields`recordingId=${recordingId} part=${part} bytes=${deletedBytes}`;
   if (problem !== undefined) {
-    return `retention will try again to delete: ${what}: ${problem}`;
+    return withFields`retention will try again to delete: ${what}: ${problem}`;
   }
-  return `retention ${isDeleted ? 'deletes' : 'would delete'}: ${what}`;
+  return withFields`retention ${isDeleted ? 'deletes' : 'would delete'}: ${what}`;
 }
 
 /**

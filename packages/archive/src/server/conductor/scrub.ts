@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the protected recordings slowly, in a loop, so that damage is found while other copies are intact. */
-import { toError } from '@aeron/core/internal';
+import { type MessageText, toError, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { Session } from '../base/sessions.ts';
 import type { ServerOperations } from './server-operations.ts';
@@ -58,7 +58,7 @@ export class Scrub implements Session {
     const recordingIds = catalog.commitRecords.all.map(({ descriptor }) => descriptor.recordingId);
     this.#restore('the catalog', () => recordingIds.length > 0 && catalog.restoreFile());
     for (const recordingId of recordingIds) {
-      this.#restore(`the commit file of recordingId=${recordingId}`, () =>
+      this.#restore(withFields`the commit file of recordingId=${recordingId}`, () =>
         catalog.commitRecords.restoreFile(recordingId),
       );
       try {
@@ -85,11 +85,11 @@ export class Scrub implements Session {
     }
   }
 
-  #restore(name: string, restore: () => boolean): void {
+  #restore(name: MessageText, restore: () => boolean): void {
     const { onError } = this.#archive.dependencies;
     try {
       if (restore()) {
-        onError(new ArchiveError('GENERIC', `${name} was damaged, and is restored`, { category: 'WARN' }));
+        onError(new ArchiveError('GENERIC', withFields`${name} was damaged, and is restored`, { category: 'WARN' }));
       }
     } catch (error) {
       onError(toError(error));

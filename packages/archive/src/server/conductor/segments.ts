@@ -10,9 +10,11 @@ import {
   AtomicBuffer,
   type Clock,
   elapsedNs,
+  type MessageText,
   NS_PER_MS,
   type OpenFile,
   toError,
+  withFields,
   withOpenFile,
 } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
@@ -107,8 +109,11 @@ export class Segments {
       }
       checkStopped(recording, 'purge');
       if (recording.stopPosition !== stopPosition) {
-        const details = `recordingId=${recordingId} stopPosition=${recording.stopPosition}`;
-        throw new ArchiveError('ACTIVE_RECORDING', `the recording was extended while it was being purged: ${details}`);
+        const details = withFields`recordingId=${recordingId} stopPosition=${recording.stopPosition}`;
+        throw new ArchiveError(
+          'ACTIVE_RECORDING',
+          withFields`the recording was extended while it was being purged: ${details}`,
+        );
       }
     };
     check();
@@ -252,7 +257,7 @@ export class Segments {
     const endPosition = this.#operations.recordings.find(recordingId)?.position ?? recording.stopPosition;
     checkNewStart(recording, newStartPosition, endPosition);
     const replays = this.#operations.replays.of(recordingId).filter(({ position }) => position < newStartPosition);
-    checkNotNeeded(replays, `invalid detach: replay in progress - newStartPosition=${newStartPosition}`);
+    checkNotNeeded(replays, withFields`invalid detach: replay in progress - newStartPosition=${newStartPosition}`);
     return recording;
   }
 
@@ -268,9 +273,9 @@ export class Segments {
 }
 
 /** @throws ArchiveError that names the replays. */
-function checkNotNeeded(replays: readonly ActiveReplay[], problem: string): void {
+function checkNotNeeded(replays: readonly ActiveReplay[], problem: MessageText): void {
   if (replays.length > 0) {
-    throw new ArchiveError('GENERIC', `${problem}: ${replays.join('; ')}`);
+    throw new ArchiveError('GENERIC', withFields`${problem}: ${replays.join('; ')}`);
   }
 }
 
@@ -359,8 +364,8 @@ function findDetached(store: SegmentStore, recording: RecordingDescriptor): Deta
     startPosition = base + withOpenFile(store.files, path, 'read', (file) => firstFrameOffset(file, recording));
     const problem = frameProblem(store, recording, startPosition);
     if (problem !== undefined) {
-      const details = `recordingId=${recordingId} position=${startPosition} problem=${problem}`;
-      throw new ArchiveError('GENERIC', `segment file is not part of the recording: ${details}`);
+      const details = withFields`recordingId=${recordingId} position=${startPosition} problem=${problem}`;
+      throw new ArchiveError('GENERIC', withFields`segment file is not part of the recording: ${details}`);
     }
     segmentCount++;
     base -= segmentFileLength;
@@ -372,7 +377,7 @@ function findDetached(store: SegmentStore, recording: RecordingDescriptor): Deta
 function firstFrameOffset(file: OpenFile, { segmentFileLength, termBufferLength }: RecordingDescriptor): number {
   const length = file.length();
   if (length !== segmentFileLength) {
-    const text = `fileLength=${length} not equal to segmentLength=${segmentFileLength}: path=${file.path}`;
+    const text = withFields`fileLength=${length} not equal to segmentLength=${segmentFileLength}: path=${file.path}`;
     throw new ArchiveError('GENERIC', text);
   }
   const chunk = AtomicBuffer.allocate(CHUNK_LENGTH);

@@ -5,7 +5,7 @@
  * docs/internals/recovery.md#service-files.
  */
 import type { ReadFileRequestFields } from '@aeron/codecs/internal-archive';
-import { NS_PER_MS, type Platform, toError, withOpenFile } from '@aeron/core/internal';
+import { NS_PER_MS, type Platform, toError, withFields, withOpenFile } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { readAroundBadSectors } from '../../storage/bad-sectors.ts';
 import type { ControlRequest } from '../control/control-request.ts';
@@ -44,11 +44,17 @@ export class SharedFiles {
    */
   share(clusterId: number, directory: string): number {
     if (!directory.endsWith('/service-files')) {
-      throw new ArchiveError('GENERIC', `only a directory named service-files can be shared: directory=${directory}`);
+      throw new ArchiveError(
+        'GENERIC',
+        withFields`only a directory named service-files can be shared: directory=${directory}`,
+      );
     }
     const share = { ...this.#shares.get(clusterId), directory };
     if (!this.#shares.has(clusterId) && this.#shares.size >= MAX_SHARE_COUNT) {
-      throw new ArchiveError('GENERIC', `too many clusters share files: clusterId=${clusterId} max=${MAX_SHARE_COUNT}`);
+      throw new ArchiveError(
+        'GENERIC',
+        withFields`too many clusters share files: clusterId=${clusterId} max=${MAX_SHARE_COUNT}`,
+      );
     }
     this.#shares.set(clusterId, share);
     return share.readNs === undefined ? -1 : Math.floor((this.#platform.clock.nanoTime() - share.readNs) / NS_PER_MS);
@@ -69,16 +75,19 @@ export class SharedFiles {
 
   #bytesOf({ clusterId, serviceId, fileName, position, length }: ReadFileRequestFields): Uint8Array {
     const { clock, files } = this.#platform;
-    const details = `serviceId=${serviceId} fileName=${JSON.stringify(fileName.slice(0, 300))} position=${position} length=${length}`;
+    const details = withFields`serviceId=${serviceId} fileName=${JSON.stringify(fileName.slice(0, 300))} position=${position} length=${length}`;
     const isRange = Number.isSafeInteger(position) && position >= 0 && length >= 0 && length <= MAX_READ_LENGTH;
     if (!isRange || serviceId < 0 || !FILE_NAME.test(fileName)) {
-      throw new ArchiveError('GENERIC', `the request for a file is invalid: ${details}`);
+      throw new ArchiveError('GENERIC', withFields`the request for a file is invalid: ${details}`);
     }
     // The cluster id matters only if several clusters share this archive. With a single share it is ignored, so that a
     // backup need not know it.
     const share = this.#shares.size === 1 ? [...this.#shares.values()][0] : this.#shares.get(clusterId);
     if (share === undefined) {
-      throw new ArchiveError('GENERIC', `no member of this cluster shares its files here: clusterId=${clusterId}`);
+      throw new ArchiveError(
+        'GENERIC',
+        withFields`no member of this cluster shares its files here: clusterId=${clusterId}`,
+      );
     }
     const bytes = new Uint8Array(length);
     let readLength = 0;
@@ -90,7 +99,7 @@ export class SharedFiles {
         readLength = withOpenFile(files, path, 'read', (file) => readAroundBadSectors(file, position, bytes));
       }
     } catch (error) {
-      throw new ArchiveError('GENERIC', `the file can't be read: ${details}: ${toError(error).message}`);
+      throw new ArchiveError('GENERIC', withFields`the file can't be read: ${details}: ${toError(error).message}`);
     }
     if (readLength > 0) {
       share.readNs = clock.nanoTime();

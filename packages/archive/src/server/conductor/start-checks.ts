@@ -4,7 +4,7 @@
 import type { Subscription } from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
 import { ARCHIVE_COUNTERS, ChannelUri } from '@aeron/codecs/internal';
-import { AeronError, type ComponentLogger, isLoopback, readCounters, toError } from '@aeron/core/internal';
+import { AeronError, type ComponentLogger, isLoopback, readCounters, toError, withFields } from '@aeron/core/internal';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
 
@@ -37,7 +37,7 @@ export class ArchiveIdCheck implements Session {
     this.isDone = true;
     if (this.#isIdShared()) {
       const problem = 'another archive on this media driver has the same id: give each its own aeron.archive.id';
-      throw new AeronError('ARCHIVE', `${problem}: archiveId=${this.#dependencies.archiveId}`);
+      throw new AeronError('ARCHIVE', withFields`${problem}: archiveId=${this.#dependencies.archiveId}`);
     }
     return 1;
   }

@@ -14,7 +14,7 @@ import {
   StorageSpaceEventFlyweight,
 } from '@aeron/codecs/internal-archive';
 import { AtomicBuffer } from '@aeron/core';
-import { toError } from '@aeron/core/internal';
+import { toError, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveEvents } from '../../common/archive-events.ts';
 import type { PositionReport } from '../../common/position-report.ts';
@@ -79,8 +79,11 @@ class ResponseChannel {
   offer(message: AtomicBuffer, length: number): boolean {
     const { maxMessageLength } = this.#publication;
     if (length > maxMessageLength) {
-      const lengths = `length=${length} max=${maxMessageLength}`;
-      throw new ArchiveError('GENERIC', `response is too long: use a response channel with longer terms: ${lengths}`);
+      const lengths = withFields`length=${length} max=${maxMessageLength}`;
+      throw new ArchiveError(
+        'GENERIC',
+        withFields`response is too long: use a response channel with longer terms: ${lengths}`,
+      );
     }
     return !this.isBlocked && this.#tryOffer(message, length);
   }

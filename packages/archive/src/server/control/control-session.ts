@@ -18,7 +18,17 @@ import type { Counter, ExclusivePublication, Image } from '@aeron/client';
 import { Authentication, addCounter, addPublication, type PendingResource } from '@aeron/client/internal';
 import { type AuthorisationSubject, type SessionProxy, setCounterReferenceId } from '@aeron/client/low-level';
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
-import { AeronError, assert, type Clock, NS_PER_MS, StateMachine, type Transitions } from '@aeron/core/internal';
+import {
+  AeronError,
+  assert,
+  type Clock,
+  type MessageText,
+  NS_PER_MS,
+  plainText,
+  StateMachine,
+  type Transitions,
+  withFields,
+} from '@aeron/core/internal';
 import { controlSessionCounter } from '../../common/archive-counters.ts';
 import { ARCHIVE_ERROR_CODES, ArchiveError } from '../../common/archive-error.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
@@ -67,7 +77,7 @@ export class ControlSession implements Session, SessionProxy {
   /** The time by which the client must have connected, or must have taken a response. */
   #deadlineNs = NEVER;
   #nextSendNs = 0;
-  #endReason = '';
+  #endReason: MessageText = '';
   /** Whether the session ends because the client did something wrong. */
   #isClientAtFault = false;
 
@@ -92,7 +102,8 @@ export class ControlSession implements Session, SessionProxy {
       (oldState, newState) => {
         if (events.isOn.CONTROL_SESSION_STATE_CHANGE) {
           const { controlSessionId } = info;
-          events.log('CONTROL_SESSION_STATE_CHANGE', { oldState, newState, controlSessionId, reason: this.#endReason });
+          const reason = plainText(this.#endReason);
+          events.log('CONTROL_SESSION_STATE_CHANGE', { oldState, newState, controlSessionId, reason });
         }
       },
     );
@@ -156,7 +167,7 @@ export class ControlSession implements Session, SessionProxy {
    *
    * @param isClientAtFault if true, the client's requests are rejected, and the error log gets the reason.
    */
-  end(reason: string, isClientAtFault = false): void {
+  end(reason: MessageText, isClientAtFault = false): void {
     if (!this.isDone) {
       this.hasLeft = this.isAccepted && reason === NOT_CONNECTED;
       this.#endReason = reason;
@@ -270,7 +281,7 @@ export class ControlSession implements Session, SessionProxy {
       const { value } = ARCHIVE_ERROR_CODES.AUTHENTICATION_REJECTED;
       this.responses.tryError(this.#correlationId, value, 'authentication rejected');
     } else if (this.info.problem !== undefined) {
-      this.responses.tryError(this.#correlationId, this.sessionId, this.info.problem);
+      this.responses.tryError(this.#correlationId, this.sessionId, plainText(this.info.problem));
     } else {
       this.authentication.poll();
     }
@@ -301,9 +312,9 @@ export class ControlSession implements Session, SessionProxy {
     if (state === 'REJECTED' || this.info.problem !== undefined) {
       this.end(this.info.problem ?? 'authentication rejected', true);
     } else if (state === 'ACTIVE') {
-      this.end(`failed to send response for more than connectTimeoutMs=${timeoutMs}`, true);
+      this.end(withFields`failed to send response for more than connectTimeoutMs=${timeoutMs}`, true);
     } else {
-      this.end(`failed to establish initial connection: state=${state}`, true);
+      this.end(withFields`failed to establish initial connection: state=${state}`, true);
     }
   }
 
@@ -311,10 +322,13 @@ export class ControlSession implements Session, SessionProxy {
     const { image, responseChannel, responseStreamId } = this.info;
     const { onError, warn } = this.#dependencies;
     if (!image.isClosed) {
-      image.reject(this.#endReason).catch(onError);
+      image.reject(plainText(this.#endReason)).catch(onError);
     }
-    const details = `controlSessionId=${this.sessionId} (controlResponseStreamId=${responseStreamId} controlResponseChannel=${responseChannel})`;
-    warn(image.identity, () => new AeronError('CONTROL_SESSION_ENDED', `${details} terminated: ${this.#endReason}`));
+    const details = withFields`controlSessionId=${this.sessionId} (controlResponseStreamId=${responseStreamId} controlResponseChannel=${responseChannel})`;
+    warn(
+      image.identity,
+      () => new AeronError('CONTROL_SESSION_ENDED', withFields`${details} terminated: ${this.#endReason}`),
+    );
   }
 }
 
@@ -333,7 +347,7 @@ export interface ControlSessionInfo {
   readonly responseStreamId: number;
   readonly clientInfo: string;
   /** The reason why the archive can't serve this client at all. */
-  readonly problem: string | undefined;
+  readonly problem: MessageText | undefined;
 }
 
 class ClientLink {

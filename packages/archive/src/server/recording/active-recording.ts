@@ -7,7 +7,7 @@
  */
 import type { Counter, Image } from '@aeron/client';
 import { addCounter, type PendingResource } from '@aeron/client/internal';
-import { counterReference, StateMachine, type Transitions } from '@aeron/core/internal';
+import { counterReference, StateMachine, type Transitions, withFields } from '@aeron/core/internal';
 import { recordingCounter } from '../../common/archive-counters.ts';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { RecordingStoppedReply, SyncPolicy } from '../../recorder/recorder-commands.ts';
@@ -125,7 +125,7 @@ export class ActiveRecording implements Session {
     this.#reason = error.message;
     this.#request.fail(error);
     this.#dependencies.onError(
-      new ArchiveError('GENERIC', `recording failed: recordingId=${recordingId}`, { cause: error }),
+      new ArchiveError('GENERIC', withFields`recording failed: recordingId=${recordingId}`, { cause: error }),
     );
   }
 
@@ -173,8 +173,11 @@ export class ActiveRecording implements Session {
       const recordingPosition = counterReference(aeron.countersReader, this.#counter.id);
       replayer.send({ type: 'recordingEnded', recordingPosition, stopPosition });
       this.#signal('STOP', stopPosition);
-      const details = `recordingId=${this.recordingId} stopPosition=${stopPosition} durationMs=${this.#elapsedMs()}`;
-      logger.log('RECORDING_ENDED', `a recording has ended: ${details}${this.#reason && `: ${this.#reason}`}`);
+      const details = withFields`recordingId=${this.recordingId} stopPosition=${stopPosition} durationMs=${this.#elapsedMs()}`;
+      logger.log(
+        'RECORDING_ENDED',
+        withFields`a recording has ended: ${details}${this.#reason && `: ${this.#reason}`}`,
+      );
       recordingEvents?.stopped(this.recordingId, this.#info.image.joinPosition, stopPosition);
     }
     this.#pendingCounter?.cancel();
@@ -234,10 +237,10 @@ export class ActiveRecording implements Session {
     counter.set(joinPosition);
     this.#signal(this.#info.startSignal, joinPosition);
     this.#elapsedMs = logger.startTimer();
-    const details = `recordingId=${this.recordingId} position=${joinPosition} streamId=${recording.streamId} channel=${recording.strippedChannel}`;
+    const details = withFields`recordingId=${this.recordingId} position=${joinPosition} streamId=${recording.streamId} channel=${recording.strippedChannel}`;
     logger.log(
       'RECORDING_STARTED',
-      `a recording ${this.#info.startSignal === 'START' ? 'has begun' : 'goes on'}: ${details}`,
+      withFields`a recording ${this.#info.startSignal === 'START' ? 'has begun' : 'goes on'}: ${details}`,
     );
     recordingEvents?.started(recording, image);
     this.#state.transition('RECORDING');

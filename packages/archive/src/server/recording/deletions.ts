@@ -4,7 +4,7 @@
  * one file at a time, in the background, so that thousands of files don't delay other clients.
  */
 
-import { type FileSync, type Task, until } from '@aeron/core/internal';
+import { type FileSync, type Task, until, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { isOutOfSpace } from '../../recorder/next-segment.ts';
 import type { RecordingChanges } from '../../storage/catalog.ts';
@@ -223,7 +223,7 @@ export class Deletions {
     yield* until('AWAIT_DELETION', () => deletion.state !== 'pending' || undefined);
     const { error } = deletion;
     if (error !== undefined && (error as { readonly code?: unknown }).code !== 'ENOENT') {
-      const text = `unable to delete segment file: path=${path}: ${error.message}`;
+      const text = withFields`unable to delete segment file: path=${path}: ${error.message}`;
       const failure = new ArchiveError('GENERIC', text, { cause: error });
       request.fail(failure);
       onError(failure);

@@ -6,7 +6,7 @@
 
 import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
 import { RecordingDamageFlyweight } from '@aeron/codecs/internal-archive';
-import { AtomicBuffer, toError } from '@aeron/core/internal';
+import { AtomicBuffer, toError, withFields } from '@aeron/core/internal';
 import type { EpochSpan } from '../../checksum/frame-checksums.ts';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { type Damage, damageText } from '../../storage/commit-file.ts';
@@ -65,7 +65,7 @@ export class Integrity {
     if (outcome === undefined) {
       throw new ArchiveError(
         'INVALID_POSITION',
-        `no frame begins here: recordingId=${recordingId} position=${position}`,
+        withFields`no frame begins here: recordingId=${recordingId} position=${position}`,
       );
     }
     const known = catalog.commitRecords.get(recordingId)?.damage;

@@ -3,8 +3,10 @@
  * Delays the answer to an `AwaitPositionRequest` until the position is reached, so that clients need not poll. See
  * docs/internals/archive.md#syncs.
  */
+
 import { CounterWatch } from '@aeron/client/internal';
 import { PeerQuotas } from '@aeron/codecs/internal';
+import { withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { type PositionReport, TRUNCATED } from '../../common/position-report.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
@@ -248,7 +250,7 @@ class RecordingWaits implements Session {
     if (cutCount === report.cutCount) {
       request.session.responses.positionReport(request.correlationId, report);
     } else {
-      request.fail(new ArchiveError('GENERIC', `${TRUNCATED}: recordingId=${this.#awaited.recordingId}`));
+      request.fail(new ArchiveError('GENERIC', withFields`${TRUNCATED}: recordingId=${this.#awaited.recordingId}`));
     }
   }
 }

@@ -3,7 +3,7 @@
 
 import type { Image, Subscription } from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
-import { toError } from '@aeron/core/internal';
+import { toError, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { NULL_POSITION, NULL_TIMESTAMP, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import { withOwner } from '../../storage/recording-owner.ts';
@@ -146,7 +146,7 @@ export class RecordingSubscription implements Session {
   close(): void {
     if (!this.#request.isAnswered) {
       this.#request.fail(
-        new ArchiveError('GENERIC', `recording was stopped before it began: channel=${this.info.channel}`),
+        new ArchiveError('GENERIC', withFields`recording was stopped before it began: channel=${this.info.channel}`),
       );
     }
     this.#pending.cancel();

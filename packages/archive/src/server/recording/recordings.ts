@@ -3,7 +3,7 @@
 
 import { ChannelUri, type Identity, PeerQuotas, quotaBoundsOf } from '@aeron/codecs/internal';
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
-import { OpenProblems } from '@aeron/core/internal';
+import { OpenProblems, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { losslessChannel } from '../../common/lossless-channel.ts';
 import type { StorageSpace } from '../../common/storage-space.ts';
@@ -94,13 +94,18 @@ export class Recordings {
     const owner = rights.name;
     rights.confine(uri);
     if (isLocal && !rights.isUnlimited) {
-      rights.refuse(`it can't spy on the archive's driver. Record with the source location REMOTE: channel=${channel}`);
+      rights.refuse(
+        withFields`it can't spy on the archive's driver. Record with the source location REMOTE: channel=${channel}`,
+      );
     }
     const key = requested.key ?? recordingKey(streamId, uri);
     // Refuse a second subscription to a channel only for the same owner. Otherwise one owner could block another from
     // recording. Two owners don't interfere, because each gets only its own publications.
     if (this.subscriptions.some(({ info }) => info.key === key && info.owner === owner)) {
-      throw new ArchiveError('ACTIVE_SUBSCRIPTION', `recording exists for streamId=${streamId} channel=${channel}`);
+      throw new ArchiveError(
+        'ACTIVE_SUBSCRIPTION',
+        withFields`recording exists for streamId=${streamId} channel=${channel}`,
+      );
     }
     const stripped = strippedChannel(uri);
     checkDescribable(stripped, channel);
@@ -133,7 +138,10 @@ export class Recordings {
     const matching = this.subscriptions.filter(({ info }) => info.key === key && request.rights.mayChange(info));
     const subscription = matching.find(({ info }) => info.owner === request.rights.name) ?? matching[0];
     if (subscription === undefined) {
-      throw new ArchiveError('UNKNOWN_SUBSCRIPTION', `no recording found for streamId=${streamId} channel=${channel}`);
+      throw new ArchiveError(
+        'UNKNOWN_SUBSCRIPTION',
+        withFields`no recording found for streamId=${streamId} channel=${channel}`,
+      );
     }
     subscription.stop('stop recording');
     return () => subscription.isDone;
@@ -145,7 +153,7 @@ export class Recordings {
     if (subscription === undefined || !mayStop(request, subscription)) {
       throw new ArchiveError(
         'UNKNOWN_SUBSCRIPTION',
-        `no recording subscription found for subscriptionId=${subscriptionId}`,
+        withFields`no recording subscription found for subscriptionId=${subscriptionId}`,
       );
     }
     subscription.stop('stop recording');
@@ -264,15 +272,18 @@ export class Recordings {
   #checkExtendable(recordingId: number, streamId: number): void {
     const recording = knownRecording(this.#dependencies.catalog, recordingId);
     if (recording.streamId !== streamId) {
-      const details = `with streamId=${streamId} for existing streamId=${recording.streamId}`;
-      throw new ArchiveError('UNKNOWN_RECORDING', `cannot extend recording ${recordingId} ${details}`);
+      const details = withFields`with streamId=${streamId} for existing streamId=${recording.streamId}`;
+      throw new ArchiveError('UNKNOWN_RECORDING', withFields`cannot extend recording ${recordingId} ${details}`);
     }
     if (this.find(recordingId) !== undefined) {
       throw new ArchiveError('ACTIVE_RECORDING', `cannot extend active recording ${recordingId}`);
     }
     const damage = this.#dependencies.catalog.commitRecords.get(recordingId)?.damage;
     if (damage !== undefined && damage.end !== 'intact') {
-      throw new ArchiveError('GENERIC', `cannot extend before it is truncated: ${damageText(recordingId, damage)}`);
+      throw new ArchiveError(
+        'GENERIC',
+        withFields`cannot extend before it is truncated: ${damageText(recordingId, damage)}`,
+      );
     }
     this.#deletions.checkEndIdle(recordingId);
   }
@@ -290,8 +301,8 @@ export class Recordings {
       ? Math.floor(CLUSTER_THRESHOLD_FRACTION * lowStorageSpaceThreshold)
       : lowStorageSpaceThreshold;
     if (usableSpace <= threshold) {
-      const details = `threshold=${threshold} <= usableSpace=${usableSpace}`;
-      throw new ArchiveError('STORAGE_SPACE', `low storage ${details}: directory=${archiveDirectoryName}`);
+      const details = withFields`threshold=${threshold} <= usableSpace=${usableSpace}`;
+      throw new ArchiveError('STORAGE_SPACE', withFields`low storage ${details}: directory=${archiveDirectoryName}`);
     }
   }
 }

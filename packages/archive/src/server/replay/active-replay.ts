@@ -8,7 +8,7 @@
 import type { ExclusivePublication } from '@aeron/client';
 import { addPublication, type PendingResource } from '@aeron/client/internal';
 import { DRIVER_COUNTERS, producerPosition } from '@aeron/codecs/internal';
-import { counterValueOf, StateMachine, type Transitions } from '@aeron/core/internal';
+import { counterValueOf, StateMachine, type Transitions, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ReplayEndedReply, ReplayerReply, StartReplayCommand } from '../../replayer/replayer-commands.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
@@ -157,7 +157,9 @@ export class ActiveReplay implements Session {
     const hasOwnEnd = this.#reason !== '' || this.#isComplete;
     if (hasOwnEnd && !this.#request.isAnswered) {
       const { recordingId } = this.info.recording;
-      this.#request.fail(new ArchiveError('GENERIC', `replay was stopped before it began: recordingId=${recordingId}`));
+      this.#request.fail(
+        new ArchiveError('GENERIC', withFields`replay was stopped before it began: recordingId=${recordingId}`),
+      );
     }
     // The publication of an incomplete replay is normally revoked. Revoking signals the end of the stream, so the
     // publication is just closed if the client wants no such signal. If unsent data remains, the publication is revoked

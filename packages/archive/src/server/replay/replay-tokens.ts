@@ -6,7 +6,7 @@
  */
 
 import type { PeerQuotas } from '@aeron/codecs/internal';
-import { NS_PER_MS, type Platform } from '@aeron/core/internal';
+import { NS_PER_MS, type Platform, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ControlSession } from '../control/control-session.ts';
 
@@ -47,7 +47,10 @@ export class ReplayTokens {
     const nowNs = this.#platform.clock.nanoTime();
     const { identity } = session.info.image;
     if (!this.#quotas.spend(identity, nowNs / NS_PER_MS)) {
-      throw new ArchiveError('GENERIC', `too many replay tokens in one second: identity=${identity}: ask again later`);
+      throw new ArchiveError(
+        'GENERIC',
+        withFields`too many replay tokens in one second: identity=${identity}: ask again later`,
+      );
     }
     for (const [token, { deadlineNs }] of this.#issued) {
       if (deadlineNs >= nowNs) {

@@ -11,7 +11,7 @@ import {
   uriParameter,
 } from '@aeron/codecs/internal';
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
-import { type CounterReference, counterReference, readCounter, toError } from '@aeron/core/internal';
+import { type CounterReference, counterReference, readCounter, toError, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ReplayerReply } from '../../replayer/replayer-commands.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
@@ -117,7 +117,7 @@ export class Replays {
   stop(request: ControlRequest, replaySessionId: bigint): Completion {
     const session = this.#find(replaySessionId);
     if (session !== undefined && !this.#mayStop(request, 'StopReplayRequest', session)) {
-      request.rights.refuse(`it may not stop this replay: replaySessionId=${replaySessionId}`);
+      request.rights.refuse(withFields`it may not stop this replay: replaySessionId=${replaySessionId}`);
     }
     session?.stop('stop replay');
     return () => session?.isDone !== false;

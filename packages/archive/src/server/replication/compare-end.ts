@@ -5,7 +5,14 @@
  */
 import { NULL_COUNTER_ID } from '@aeron/client/low-level';
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH, FRAME_ALIGNMENT, isPaddingFrame } from '@aeron/codecs/internal';
-import { AeronError, AtomicBuffer, counterReference, GuardedCounter, type Task } from '@aeron/core/internal';
+import {
+  AeronError,
+  AtomicBuffer,
+  counterReference,
+  GuardedCounter,
+  type Task,
+  withFields,
+} from '@aeron/core/internal';
 import type { ArchiveSession } from '../../client/control/archive-session.ts';
 import type { RecordingDescriptor as SourceDescriptor } from '../../client/control/recording-descriptor.ts';
 import {
@@ -44,7 +51,7 @@ export function* compareEnd(
     return;
   }
   const { platform, config } = dependencies;
-  const details = `comparedFrom=${span[0]} stopPosition=${span[1]}`;
+  const details = withFields`comparedFrom=${span[0]} stopPosition=${span[1]}`;
   const deadlineNs = platform.clock.nanoTime() + config.replicationTimeoutNs;
   const task = isInSource(source, recording.recordingId, plan, span);
   try {
@@ -53,12 +60,12 @@ export function* compareEnd(
       yield 'REPLICATE_DESCRIPTOR';
     }
     if (!step.done || step.value === undefined) {
-      throw new AeronError('TIMEOUT', `the source archive does not replay the end of the copy: ${details}`);
+      throw new AeronError('TIMEOUT', withFields`the source archive does not replay the end of the copy: ${details}`);
     }
     if (!step.value) {
       const text = `source recording ${recording.recordingId} does not continue recording ${destination.recordingId}`;
       const advice = 'The source was restored or truncated. Replicate it into a new recording';
-      throw new ArchiveError('GENERIC', `${text}: their data differs: ${details}. ${advice}`);
+      throw new ArchiveError('GENERIC', withFields`${text}: their data differs: ${details}. ${advice}`);
     }
   } finally {
     task.return(undefined);

@@ -4,7 +4,7 @@
  * Java archive has no time index. If it is the source, the copy's index holds the times at which the copied data
  * arrived. See docs/internals/archive.md#readers-and-copies.
  */
-import { type Task, toError, until } from '@aeron/core/internal';
+import { type Task, toError, until, withFields } from '@aeron/core/internal';
 import type { ArchiveRequest } from '../../client/control/archive-request.ts';
 import type { ArchiveSession } from '../../client/control/archive-session.ts';
 import { ArchiveError } from '../../common/archive-error.ts';
@@ -103,8 +103,8 @@ export class CopiedTimes {
       this.#timedPosition = appendTimes(store, dstRecordingId, bytes, { position, endPosition: copiedPosition() });
     } catch (thrown) {
       this.#hasFailed = true;
-      const details = `recordingId=${dstRecordingId} position=${position}: ${toError(thrown).message}`;
-      const text = `a copy lacks its times from this position on, until it is replicated again: ${details}`;
+      const details = withFields`recordingId=${dstRecordingId} position=${position}: ${toError(thrown).message}`;
+      const text = withFields`a copy lacks its times from this position on, until it is replicated again: ${details}`;
       onError(new ArchiveError('GENERIC', text, { category: 'WARN' }));
     }
     return this.#timedPosition > position;

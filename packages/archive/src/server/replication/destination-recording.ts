@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The recording that a replication writes. */
+
 import { NULL_VALUE } from '@aeron/codecs/internal';
+import { joinMessages, withFields } from '@aeron/core/internal';
 import type { RecordingDescriptor as SourceDescriptor } from '../../client/control/recording-descriptor.ts';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { segmentBasePosition } from '../../common/segment-files.ts';
@@ -61,18 +63,18 @@ function deleteEmptySegment({ store }: ConductorDependencies, recording: Recordi
 
 function checkContinuation(destination: RecordingDescriptor, source: SourceDescriptor): void {
   const differences = SHARED_INFO.filter((name) => destination[name] !== source[name]).map(
-    (name) => `${name}=${source[name]} expected=${destination[name]}`,
+    (name) => withFields`${name}=${source[name]} expected=${destination[name]}`,
   );
   const { stopPosition, recordingId } = destination;
   const isMissing = stopPosition < source.startPosition;
   const isAhead = source.stopPosition !== NULL_POSITION && stopPosition > source.stopPosition;
   if (isMissing || isAhead) {
     differences.push(
-      `startPosition=${source.startPosition} stopPosition=${source.stopPosition} wanted=${stopPosition}`,
+      withFields`startPosition=${source.startPosition} stopPosition=${source.stopPosition} wanted=${stopPosition}`,
     );
   }
   if (differences.length > 0) {
     const text = `source recording ${source.recordingId} does not continue recording ${recordingId}`;
-    throw new ArchiveError('GENERIC', `${text}: ${differences.join(' ')}`);
+    throw new ArchiveError('GENERIC', withFields`${text}: ${joinMessages(differences)}`);
   }
 }

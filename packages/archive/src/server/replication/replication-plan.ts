@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Checks a requested replication, and derives the channels that it needs. Pure functions. */
+
 import { ChannelUri, NULL_VALUE } from '@aeron/codecs/internal';
+import { withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 
@@ -68,7 +70,7 @@ export function planReplication(requested: RequestedReplication, replicationId: 
   const isMultiDestination = isTagged || isLive;
   if (isMultiDestination && uri.get('endpoint') === undefined) {
     const text = 'tagged replication and live destinations need a replication channel with an endpoint';
-    throw new ArchiveError('GENERIC', `${text}: channel=${replicationChannel}`);
+    throw new ArchiveError('GENERIC', withFields`${text}: channel=${replicationChannel}`);
   }
   // Treat a stop position beyond the safe integers as none. No recording reaches it, and after rounding it would
   // overflow in the replay request.

@@ -3,7 +3,7 @@
 import type { Subscription } from '@aeron/client';
 import type { CredentialsSupplier } from '@aeron/client/low-level';
 import { ChannelUri, NULL_VALUE } from '@aeron/codecs/internal';
-import { AeronError, type Task, toError, until } from '@aeron/core/internal';
+import { AeronError, type MessageText, type Task, toError, until, withFields } from '@aeron/core/internal';
 import { resolveArchiveClientOptions } from '../../client/control/archive-client-options.ts';
 import type { ArchiveProxy } from '../../client/control/archive-proxy.ts';
 import type { ArchiveRequest } from '../../client/control/archive-request.ts';
@@ -57,7 +57,7 @@ export function* connectToSource(
     connecting = attempt;
     return yield* until('CONNECT', () => attempt.poll());
   } catch (error) {
-    const text = `Replication connection failed=${toError(error).message}`;
+    const text = withFields`Replication connection failed=${toError(error).message}`;
     throw new ArchiveError('REPLICATION_CONNECTION_FAILURE', text, { cause: error });
   } finally {
     connecting?.close(); // no-op once it is connected
@@ -115,7 +115,7 @@ export function* replayFromSource(
       replayToken = token.relevantIdExact;
       requestStream = yield* openRequestStream(source, subscription, 'GET_ARCHIVE_PROXY');
     }
-    const notOpened = `replication channel can't be opened: is it an address of this machine? channel=${replicationChannel}`;
+    const notOpened = withFields`replication channel can't be opened: is it an address of this machine? channel=${replicationChannel}`;
     const endpoint = uri.isUdp
       ? yield* untilTimeout(source, 'REPLAY', () => subscription.resolvedEndpoint, notOpened)
       : undefined;
@@ -130,7 +130,7 @@ export function* replayFromSource(
     const request = source.request('ReplayRequest', fields, { proxy: requestStream, onLaterError });
     onRequest(request);
     yield* settled('REPLAY', request);
-    const notArrived = `replay does not arrive: can the source archive reach this channel? channel=${channel}`;
+    const notArrived = withFields`replay does not arrive: can the source archive reach this channel? channel=${channel}`;
     yield* untilTimeout(source, 'AWAIT_IMAGE', () => hasArrived() || undefined, notArrived);
   } finally {
     requestStream?.publication.close();
@@ -142,7 +142,7 @@ function untilTimeout<Result>(
   { config }: ArchiveSession,
   state: ReplicationState,
   probe: () => Result | undefined | null,
-  problem: string,
+  problem: MessageText,
 ): ReplicationTask<Result> {
   const { clock } = config.platform;
   const deadlineNs = clock.nanoTime() + config.settings.messageTimeoutNs;

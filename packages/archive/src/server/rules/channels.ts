@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reduces the channels in requests to what identifies a stream. Pure functions. */
+
 import {
   type ChannelUri,
   type ChannelUriOptions,
@@ -8,6 +9,7 @@ import {
   type UriParameterKey,
   uriParameter,
 } from '@aeron/codecs/internal';
+import { withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 
 /** Parameters that say where a stream is. All others belong to one publication or subscription and are left out. */
@@ -78,7 +80,10 @@ export function requesterParameters(uri: ChannelUri, identity: Identity): Pick<P
 export function checkDescribable(stripped: string, original: string): void {
   const length = stripped.length + original.length;
   if (length > MAX_CHANNELS_LENGTH) {
-    throw new ArchiveError('GENERIC', `channel is too long to be listed: length=${length} max=${MAX_CHANNELS_LENGTH}`);
+    throw new ArchiveError(
+      'GENERIC',
+      withFields`channel is too long to be listed: length=${length} max=${MAX_CHANNELS_LENGTH}`,
+    );
   }
 }
 

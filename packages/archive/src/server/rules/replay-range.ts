@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Finds the range of a replay request, and checks that the recording has it. Pure function. */
+
 import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
+import { withFields } from '@aeron/core/internal';
 import { FROM_START, REPLAY_ALL_AND_STOP } from '../../client/control/replay-params.ts';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
@@ -36,33 +38,36 @@ export function replayRange(
   const isLive = limitPosition !== undefined;
   const endPosition = limitPosition ?? stopPosition;
   const replayPosition = position === FROM_START ? startPosition : position;
-  const requested = `requested replay start position=${replayPosition}`;
+  const requested = withFields`requested replay start position=${replayPosition}`;
   if (replayPosition % FRAME_ALIGNMENT !== 0) {
     const text = `is not a multiple of FRAME_ALIGNMENT (${FRAME_ALIGNMENT}) for recording ${recordingId}`;
-    throw new ArchiveError('GENERIC', `${requested} ${text}`);
+    throw new ArchiveError('GENERIC', withFields`${requested} ${text}`);
   }
   if (replayPosition < startPosition) {
-    const text = `is less than recording start position=${startPosition} for recording ${recordingId}`;
-    throw new ArchiveError('INVALID_POSITION', `${requested} ${text}`);
+    const text = withFields`is less than recording start position=${startPosition} for recording ${recordingId}`;
+    throw new ArchiveError('INVALID_POSITION', withFields`${requested} ${text}`);
   }
   // A replay may start at the end of a live recording, because more data may come. It may not start at the end of a
   // stopped recording. The value FROM_START always passes this check, so it is the only way to replay an empty stopped
   // recording.
   const isBehindStop = stopPosition !== NULL_POSITION && position >= stopPosition;
   if (!isBehindStop && fileIoMaxLength > 0 && fileIoMaxLength < mtuLength) {
-    throw new ArchiveError('GENERIC', `fileIoMaxLength=${fileIoMaxLength} < mtuLength=${mtuLength}`);
+    throw new ArchiveError('GENERIC', withFields`fileIoMaxLength=${fileIoMaxLength} < mtuLength=${mtuLength}`);
   }
   if (isBehindStop || replayPosition > endPosition) {
-    const text = `must be less than the limit position=${isBehindStop ? stopPosition : endPosition} for recording ${recordingId}`;
-    throw new ArchiveError('INVALID_POSITION', `${requested} ${text}`);
+    const text = withFields`must be less than the limit position=${isBehindStop ? stopPosition : endPosition} for recording ${recordingId}`;
+    throw new ArchiveError('INVALID_POSITION', withFields`${requested} ${text}`);
   }
   if (length === REPLAY_ALL_AND_STOP && endPosition === replayPosition) {
-    const text = `when replaying and stopping the replay length must be non-zero, recordingId=${recordingId}`;
+    const text = withFields`when replaying and stopping the replay length must be non-zero, recordingId=${recordingId}`;
     throw new ArchiveError('EMPTY_RECORDING', text);
   }
   if (length < REPLAY_ALL_AND_STOP) {
-    const details = `replayLength=${length}, length=${length}, stopPosition=${endPosition}, replayPosition=${replayPosition}`;
-    throw new ArchiveError('GENERIC', `replay length must be positive: ${details} for recording ${recordingId}`);
+    const details = withFields`replayLength=${length}, length=${length}, stopPosition=${endPosition}, replayPosition=${replayPosition}`;
+    throw new ArchiveError(
+      'GENERIC',
+      withFields`replay length must be positive: ${details} for recording ${recordingId}`,
+    );
   }
   const lastPosition = isLive && length !== REPLAY_ALL_AND_STOP ? NO_LIMIT : endPosition;
   return { replayPosition, replayLimit: length < 0 ? lastPosition : Math.min(replayPosition + length, lastPosition) };

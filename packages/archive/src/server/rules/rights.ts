@@ -3,8 +3,10 @@
  * Decides, without I/O, which rights a client has in an archive because of its security key. An authorisation service
  * can only take rights away, and only a grant adds rights. See docs/internals/archive.md#rights.
  */
+
 import type { AuthorisationSubject } from '@aeron/client/low-level';
 import { type ChannelUri, type Identity, keyNameOf, keyRoleOf, uriParameter } from '@aeron/codecs/internal';
+import { type MessageText, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { type Grant, KEYLESS, parseGrant } from '../../config/grants.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
@@ -95,7 +97,7 @@ export class Rights {
     if (this.isUnlimited) {
       return;
     }
-    const refuse = (problem: string): never => this.refuse(`${problem}: channel=${uri}`);
+    const refuse = (problem: string): never => this.refuse(withFields`${problem}: channel=${uri}`);
     if (!uri.isUdp || uri.prefix) {
       refuse("it can't use the shared memory of the archive's machine. Name a UDP channel");
     }
@@ -114,8 +116,8 @@ export class Rights {
   }
 
   /** @throws ArchiveError UNAUTHORISED_ACTION, always. */
-  refuse(problem: string): never {
-    throw new ArchiveError('UNAUTHORISED_ACTION', `unauthorised action of ${this.#identity}: ${problem}`);
+  refuse(problem: MessageText): never {
+    throw new ArchiveError('UNAUTHORISED_ACTION', withFields`unauthorised action of ${this.#identity}: ${problem}`);
   }
 }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Checks whether segments may be removed from a recording, or moved to another one. Pure functions. */
+
 import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
+import { withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { segmentBasePosition } from '../../common/segment-files.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
@@ -34,8 +36,8 @@ export function checkTruncate(recording: RecordingDescriptor, position: number):
   checkStopped(recording, 'truncate');
   const { startPosition, stopPosition } = recording;
   if (!(position >= startPosition && position <= stopPosition && position % FRAME_ALIGNMENT === 0)) {
-    const details = `start=${startPosition} stop=${stopPosition} alignment=${FRAME_ALIGNMENT}`;
-    throw new ArchiveError('INVALID_POSITION', `invalid position ${position}: ${details}`);
+    const details = withFields`start=${startPosition} stop=${stopPosition} alignment=${FRAME_ALIGNMENT}`;
+    throw new ArchiveError('INVALID_POSITION', withFields`invalid position ${position}: ${details}`);
   }
 }
 
@@ -51,16 +53,16 @@ export function checkNewStart(recording: RecordingDescriptor, newStartPosition: 
   const firstPosition = segmentBasePosition(recording, startPosition) + segmentFileLength;
   const lastPosition = segmentBasePosition(recording, endPosition);
   const basePosition = segmentBasePosition(recording, newStartPosition);
-  const start = `newStartPosition=${newStartPosition}`;
+  const start = withFields`newStartPosition=${newStartPosition}`;
   if (newStartPosition !== basePosition) {
-    throw new ArchiveError('GENERIC', `invalid segment start: ${start}`);
+    throw new ArchiveError('GENERIC', withFields`invalid segment start: ${start}`);
   }
   if (newStartPosition < firstPosition) {
-    throw new ArchiveError('GENERIC', `invalid detach: ${start} lowerBound=${firstPosition}`);
+    throw new ArchiveError('GENERIC', withFields`invalid detach: ${start} lowerBound=${firstPosition}`);
   }
   if (newStartPosition > lastPosition) {
-    const details = `upperBound=${lastPosition}`;
-    throw new ArchiveError('GENERIC', `invalid detach: in use, ${start} ${details}`);
+    const details = withFields`upperBound=${lastPosition}`;
+    throw new ArchiveError('GENERIC', withFields`invalid detach: in use, ${start} ${details}`);
   }
 }
 
@@ -84,18 +86,18 @@ export function checkMigration(source: RecordingDescriptor, destination: Recordi
   }
   const isBefore = source.stopPosition === destination.startPosition;
   if (!isBefore && source.startPosition !== destination.stopPosition) {
-    const src = `srcStartPosition=${source.startPosition} srcStopPosition=${source.stopPosition}`;
-    const dst = `dstStartPosition=${destination.startPosition} dstStopPosition=${destination.stopPosition}`;
-    throw new ArchiveError('GENERIC', `invalid migrate: src and dst are not contiguous ${src} ${dst}`);
+    const src = withFields`srcStartPosition=${source.startPosition} srcStopPosition=${source.stopPosition}`;
+    const dst = withFields`dstStartPosition=${destination.startPosition} dstStopPosition=${destination.stopPosition}`;
+    throw new ArchiveError('GENERIC', withFields`invalid migrate: src and dst are not contiguous ${src} ${dst}`);
   }
   const joinPosition = isBefore ? source.stopPosition : source.startPosition;
   for (const [label, recording] of Object.entries({ src: source, dst: destination })) {
     if (segmentBasePosition(recording, joinPosition) !== joinPosition) {
       const problem = `join position is not on segment boundary of ${label} recording`;
-      const range = `startPosition=${recording.startPosition} stopPosition=${recording.stopPosition}`;
-      const lengths = `termBufferLength=${recording.termBufferLength} segmentFileLength=${recording.segmentFileLength}`;
-      const details = `seamPosition=${joinPosition} ${range} ${lengths}`;
-      throw new ArchiveError('GENERIC', `invalid migrate: ${problem} ${details}`);
+      const range = withFields`startPosition=${recording.startPosition} stopPosition=${recording.stopPosition}`;
+      const lengths = withFields`termBufferLength=${recording.termBufferLength} segmentFileLength=${recording.segmentFileLength}`;
+      const details = withFields`seamPosition=${joinPosition} ${range} ${lengths}`;
+      throw new ArchiveError('GENERIC', withFields`invalid migrate: ${problem} ${details}`);
     }
   }
 }

@@ -4,6 +4,7 @@
 import { formatVersion } from '@aeron/codecs/internal';
 import { ClusterTimeUnit } from '@aeron/codecs/internal-cluster';
 import { AgentTerminationError } from '@aeron/core';
+import { type MessageText, withFields } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { acceptsAppVersion } from '../../config/versions.ts';
 import { enumNames } from '../../protocol/enum-names.ts';
@@ -19,12 +20,12 @@ interface FoundFormat {
 const timeUnitName = enumNames(ClusterTimeUnit);
 
 /** @returns a description of the difference, or undefined. */
-export function formatDifference(own: EntryFormat, { appVersion, timeUnit }: FoundFormat): string | undefined {
+export function formatDifference(own: EntryFormat, { appVersion, timeUnit }: FoundFormat): MessageText | undefined {
   if (timeUnit !== ClusterTimeUnit[own.timeUnit]) {
-    return `another time unit (aeron.cluster.clock): found=${timeUnitName(timeUnit) ?? timeUnit} own=${own.timeUnit}`;
+    return withFields`another time unit (aeron.cluster.clock): found=${timeUnitName(timeUnit) ?? timeUnit} own=${own.timeUnit}`;
   }
   if (!acceptsAppVersion(own, appVersion)) {
-    return `an incompatible version of the services (appVersion): found=${formatVersion(appVersion)} own=${formatVersion(own.appVersion)}`;
+    return withFields`an incompatible version of the services (appVersion): found=${formatVersion(appVersion)} own=${formatVersion(own.appVersion)}`;
   }
   return undefined;
 }
@@ -33,6 +34,6 @@ export function formatDifference(own: EntryFormat, { appVersion, timeUnit }: Fou
 export function checkCompatible(own: EntryFormat, found: FoundFormat): void {
   const difference = formatDifference(own, found);
   if (difference !== undefined) {
-    throw new AgentTerminationError(`the cluster has ${difference}`);
+    throw new AgentTerminationError(withFields`the cluster has ${difference}`);
   }
 }

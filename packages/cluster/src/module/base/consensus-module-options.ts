@@ -23,6 +23,7 @@ import {
   splitOptions,
   standardLogger,
   type ThreadUse,
+  withFields,
 } from '@aeron/core/internal';
 import {
   type ConsensusModuleConfig,
@@ -185,7 +186,7 @@ async function resolveExtension(
   const hasExtension = given !== undefined || extensionModule !== undefined;
   if (hasExtension !== (serviceCount === 0)) {
     throw new ConfigurationError(
-      `a member has either services or an extension: aeron.cluster.service.count=${serviceCount} hasExtension=${hasExtension}`,
+      withFields`a member has either services or an extension: aeron.cluster.service.count=${serviceCount} hasExtension=${hasExtension}`,
     );
   }
   return given !== undefined || extensionModule === undefined

@@ -3,7 +3,9 @@
  * The members of the cluster as this member has stored them. All parts of the consensus module take them from here. A
  * service has its own view of them, in `service/membership.ts`.
  */
+
 import { AeronError } from '@aeron/core';
+import { withFields } from '@aeron/core/internal';
 import { type ClusterMember, memberWith } from '../../config/cluster-members.ts';
 import { type MemberConfiguration, type StoredMembership, withMovesOf } from '../../consensus/addresses.ts';
 import { type Voters, votersOf } from '../../consensus/configuration.ts';
@@ -49,7 +51,7 @@ export class CurrentMembership {
   get(memberId: number): ClusterMember {
     const member = this.members.find(({ id }) => id === memberId);
     if (member === undefined) {
-      throw new AeronError('CLUSTER', `not a member: memberId=${memberId}`);
+      throw new AeronError('CLUSTER', withFields`not a member: memberId=${memberId}`);
     }
     return member;
   }

@@ -2,6 +2,7 @@
 /** The event log of a member. All events stay off unless the process has loaded @aeron/agent. */
 
 import type { clusterEvents, EventSource, EventValues } from '@aeron/codecs/internal';
+import { plainText } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Effect, ElectionStateChanged } from '../../consensus/effects.ts';
@@ -119,7 +120,7 @@ export class RuleEvents {
     const dependencies = this.#dependencies;
     switch (effect.type) {
       case 'electionStarted':
-        logEvent(dependencies, 'NEW_ELECTION', { ...this.#positions(), reason: effect.reason });
+        logEvent(dependencies, 'NEW_ELECTION', { ...this.#positions(), reason: plainText(effect.reason) });
         break;
       case 'electionStateChanged':
         this.#onElectionState(effect);
@@ -141,7 +142,9 @@ export class RuleEvents {
     }
   }
 
-  #onElectionState({ from, to, reason }: ElectionStateChanged): void {
+  #onElectionState(change: ElectionStateChanged): void {
+    const { from, to } = change;
+    const reason = plainText(change.reason);
     const { leaderMemberId, role } = this.#view;
     this.#state = to;
     logEvent(this.#dependencies, 'ELECTION_STATE_CHANGE', {

@@ -3,7 +3,7 @@
 
 import type { Aeron } from '@aeron/client';
 import type { ErrorHandler } from '@aeron/core';
-import type { ComponentLogger, Platform } from '@aeron/core/internal';
+import { type ComponentLogger, joinMessages, type MessageText, type Platform, withFields } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { MemberPolicy } from '../../config/member-policy.ts';
 import type { MemberFiles } from '../../files/member-files.ts';
@@ -50,7 +50,10 @@ export function usableBytesOf({ config, platform: { files } }: ModuleDependencie
 export function logCommand(
   { logger }: Pick<ModuleDependencies, 'logger'>,
   command: string,
-  ...details: string[]
+  ...details: MessageText[]
 ): void {
-  logger.log('OPERATOR_COMMAND', [`an operator has sent a command: command=${command}`, ...details].join(' '));
+  logger.log(
+    'OPERATOR_COMMAND',
+    joinMessages([withFields`an operator has sent a command: command=${command}`, ...details]),
+  );
 }

@@ -6,7 +6,7 @@
  *
  * @source aeron-cluster/ServiceAck
  */
-import { AgentTerminationError } from '@aeron/core/internal';
+import { AgentTerminationError, type MessageText, withFields } from '@aeron/core/internal';
 
 export interface ServiceAck {
   readonly serviceId: number;
@@ -58,8 +58,8 @@ export class ServiceAcks {
   onSnapshotWritten(snapshot: WrittenSnapshot): void {
     const written = this.#written[snapshot.serviceId];
     if (written === undefined) {
-      const details = `serviceId=${snapshot.serviceId} serviceCount=${this.#written.length}`;
-      throw new AgentTerminationError(`an unknown service has written a snapshot: ${details}`);
+      const details = withFields`serviceId=${snapshot.serviceId} serviceCount=${this.#written.length}`;
+      throw new AgentTerminationError(withFields`an unknown service has written a snapshot: ${details}`);
     }
     if (written.push(snapshot) > KEPT_SNAPSHOTS) {
       written.shift();
@@ -83,7 +83,7 @@ export class ServiceAcks {
     }
     const expectedId = this.#nextAckId + queue.length;
     if (ack.ackId !== expectedId) {
-      throw invalid(ack, ack.ackId === 0 ? 'two services have this id' : `expected ackId=${expectedId}`);
+      throw invalid(ack, ack.ackId === 0 ? 'two services have this id' : withFields`expected ackId=${expectedId}`);
     }
     queue.push(ack);
   }
@@ -119,7 +119,7 @@ export class ServiceAcks {
     }
     const other = acks.find(({ logPosition }) => logPosition !== first.logPosition);
     if (other !== undefined) {
-      throw invalid(other, `service ${first.serviceId} is at logPosition=${first.logPosition}`);
+      throw invalid(other, withFields`service ${first.serviceId} is at logPosition=${first.logPosition}`);
     }
     for (const queue of this.#queues) {
       queue.shift();
@@ -133,7 +133,7 @@ export class ServiceAcks {
  * Builds the error for an unexpected acknowledgement. The state of the services is then unknown, so the member must
  * end.
  */
-function invalid({ serviceId, ackId, logPosition }: ServiceAck, problem: string): AgentTerminationError {
-  const details = `serviceId=${serviceId} ackId=${ackId} logPosition=${logPosition}`;
-  return new AgentTerminationError(`unexpected acknowledgement of a service: ${details}: ${problem}`);
+function invalid({ serviceId, ackId, logPosition }: ServiceAck, problem: MessageText): AgentTerminationError {
+  const details = withFields`serviceId=${serviceId} ackId=${ackId} logPosition=${logPosition}`;
+  return new AgentTerminationError(withFields`unexpected acknowledgement of a service: ${details}: ${problem}`);
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Tells the services to read a log, and waits until all of them have joined it. */
-import { AeronError, type Task, until } from '@aeron/core/internal';
+import { AeronError, type Task, until, withFields } from '@aeron/core/internal';
 import { ROLES } from '../../consensus/states.ts';
 import type { CommonAck, ServiceAcks } from '../base/service-acks.ts';
 import type { ServiceLog } from '../base/service-link.ts';
@@ -31,8 +31,8 @@ export function* joinServices(
   yield* until('JOIN_SERVICES', () => serviceLink.send('JoinLog', request) || undefined);
   const { logPosition } = yield* awaitServices(serviceAcks);
   if (logPosition !== log.position) {
-    const details = `logPosition=${logPosition} expected=${log.position}`;
-    throw new AeronError('CLUSTER', `the services joined the log at an unexpected position: ${details}`);
+    const details = withFields`logPosition=${logPosition} expected=${log.position}`;
+    throw new AeronError('CLUSTER', withFields`the services joined the log at an unexpected position: ${details}`);
   }
 }
 

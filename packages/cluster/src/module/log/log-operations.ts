@@ -15,7 +15,7 @@ import { losslessChannel, openReplay } from '@aeron/archive/internal';
 import type { Image, Subscription } from '@aeron/client';
 import { addSubscription } from '@aeron/client/internal';
 import { ChannelUri, connectionAdvice } from '@aeron/codecs/internal';
-import { AeronError, AgentTerminationError, type Task, toError, until } from '@aeron/core/internal';
+import { AeronError, AgentTerminationError, type Task, toError, until, withFields } from '@aeron/core/internal';
 import type { CloseLog, Effect, JoinLogAsFollower, ReplayLog, ReplicateLog } from '../../consensus/effects.ts';
 import type {
   Input,
@@ -63,8 +63,8 @@ function* replicateLog(dependencies: LogDependencies, effect: ReplicateLog): Tas
     hasSynced,
   });
   if (!hasSynced) {
-    const details = `position=${position} stopPosition=${stopPosition}`;
-    throw new AeronError('CLUSTER', `the copy of the log is incomplete: ${details}`);
+    const details = withFields`position=${position} stopPosition=${stopPosition}`;
+    throw new AeronError('CLUSTER', withFields`the copy of the log is incomplete: ${details}`);
   }
   return { type: 'replicationEnded', position };
 }
@@ -86,9 +86,13 @@ function* joinLogAsFollower(dependencies: LogDependencies, effect: JoinLogAsFoll
   const image = yield* until('AWAIT_LOG', () => {
     if (platform.clock.nanoTime() >= deadlineNs) {
       const causes = connectionAdvice(destination);
-      throw new AeronError('TIMEOUT', `timed out waiting for the log image: destination=${destination}${causes}`, {
-        category: 'WARN',
-      });
+      throw new AeronError(
+        'TIMEOUT',
+        withFields`timed out waiting for the log image: destination=${destination}${causes}`,
+        {
+          category: 'WARN',
+        },
+      );
     }
     return subscription.imageBySessionId(logSessionId);
   });
@@ -97,10 +101,14 @@ function* joinLogAsFollower(dependencies: LogDependencies, effect: JoinLogAsFoll
     return { type: 'liveLogMissed' };
   }
   if (image.joinPosition !== position) {
-    const details = `joinPosition=${image.joinPosition} expected=${position}`;
-    throw new AeronError('LOG_GAP', `the log image does not begin at this member's append position: ${details}`, {
-      category: 'WARN',
-    });
+    const details = withFields`joinPosition=${image.joinPosition} expected=${position}`;
+    throw new AeronError(
+      'LOG_GAP',
+      withFields`the log image does not begin at this member's append position: ${details}`,
+      {
+        category: 'WARN',
+      },
+    );
   }
   checkFormat(image, recording);
   const { channel, streamId } = subscription;
@@ -322,8 +330,8 @@ function* replayLog(dependencies: LogDependencies, { position, stopPosition }: R
     reader.image = image;
     yield* until('REPLAY_LOG', () => {
       if (image.isClosed && image.position < stopPosition) {
-        const details = `position=${image.position} stopPosition=${stopPosition}`;
-        throw new AeronError('CLUSTER', `the replay of the log has ended too early: ${details}`);
+        const details = withFields`position=${image.position} stopPosition=${stopPosition}`;
+        throw new AeronError('CLUSTER', withFields`the replay of the log has ended too early: ${details}`);
       }
       return image.position >= stopPosition || undefined;
     });

@@ -13,7 +13,7 @@ import {
 import { DATA_HEADER_BEGIN_FLAG, DATA_HEADER_END_FLAG, newerMessage } from '@aeron/codecs/internal';
 import { CLUSTER_SCHEMA, ClusterAction } from '@aeron/codecs/internal-cluster';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
-import { AgentTerminationError } from '@aeron/core/internal';
+import { AgentTerminationError, withFields } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { ClusterActionName, Input } from '../../consensus/inputs.ts';
@@ -61,9 +61,12 @@ export class ModuleLogReader {
       isWhole = true;
       const cause = skipsPayload ? undefined : newerMessage(CLUSTER_SCHEMA, buffer, offset, length);
       if (cause !== undefined) {
-        throw new AgentTerminationError(`an entry can't be applied: logPosition=${header.position}: ${cause.message}`, {
-          cause,
-        });
+        throw new AgentTerminationError(
+          withFields`an entry can't be applied: logPosition=${header.position}: ${cause.message}`,
+          {
+            cause,
+          },
+        );
       }
       return toExtension !== undefined && isForeignMessage(buffer, offset, length)
         ? ControlledAction.CONTINUE

@@ -161,15 +161,18 @@ export function repairServiceMessages(
   logVersions.splice(0, logVersions.length - 1);
   for (const messages of serviceMessages.filter(({ missingCount }) => missingCount > 0)) {
     const { serviceId, missingCount, loggedCount } = messages;
-    const details = `serviceId=${serviceId} missingCount=${missingCount} sentCount=${loggedCount - missingCount} loggedCount=${loggedCount}`;
+    const details = withFields`serviceId=${serviceId} missingCount=${missingCount} sentCount=${loggedCount - missingCount} loggedCount=${loggedCount}`;
     const advice = 'the count is corrected, but the service must call cluster.offer in the same way on all members';
     messages.skipMissing();
     counters.skippedServiceMessages.getAndAdd(missingCount);
     if (config.acceptsChangedCode) {
-      logger.log('CODE_CHANGED', `the service has sent fewer messages in the replay than the log has: ${details}`);
+      logger.log(
+        'CODE_CHANGED',
+        withFields`the service has sent fewer messages in the replay than the log has: ${details}`,
+      );
       continue;
     }
-    const finding = `a service has sent fewer messages than on the leader: ${details}; ${advice}`;
+    const finding = withFields`a service has sent fewer messages than on the leader: ${details}; ${advice}`;
     onError(divergenceError(finding, config.appVersion, otherVersion));
   }
 }

@@ -4,7 +4,7 @@
 import { findHeartbeatCounterId, isHeartbeatActive } from '@aeron/client/low-level';
 import { CLUSTER_COUNTERS, DRIVER_COUNTERS, readStreamCounterKey } from '@aeron/codecs/internal';
 import { AeronError, AgentTerminationError, type CountersReader, type ErrorHandler } from '@aeron/core';
-import { NS_PER_MS, readCounters } from '@aeron/core/internal';
+import { NS_PER_MS, readCounters, withFields } from '@aeron/core/internal';
 import type { Readiness } from '../../status/readiness.ts';
 
 const CHECKS_PER_TIMEOUT = 20;
@@ -33,7 +33,9 @@ export class ServiceWatch {
   constructor(counters: CountersReader, clientIds: readonly number[]) {
     const failed = clientIds.indexOf(-1);
     if (failed !== -1) {
-      throw new AgentTerminationError(`a service could not start, its error log says why: serviceId=${failed}`);
+      throw new AgentTerminationError(
+        withFields`a service could not start, its error log says why: serviceId=${failed}`,
+      );
     }
     this.#counters = counters;
     this.#clients = clientIds.map((clientId, serviceId) => ({
@@ -61,9 +63,9 @@ export class ServiceWatch {
     for (const { serviceId, clientId, counterId } of this.#clients) {
       if (counterId === -1 || !isHeartbeatActive(this.#counters, counterId, clientId)) {
         // Keep this wording and the category WARN: programs written for Java Aeron look for both.
-        const problem = `Aeron client in service closed unexpectedly: serviceId=${serviceId} clientId=${clientId}`;
+        const problem = withFields`Aeron client in service closed unexpectedly: serviceId=${serviceId} clientId=${clientId}`;
         const cause = 'the service has ended, or has blocked its thread for longer than aeron.client.liveness.timeout';
-        throw new AgentTerminationError(`${problem}; ${cause}`, { category: 'WARN' });
+        throw new AgentTerminationError(withFields`${problem}; ${cause}`, { category: 'WARN' });
       }
     }
   }
@@ -115,11 +117,11 @@ export class HangWatch {
       if (service.checkCount === 0) {
         readiness.clear(`hang ${serviceId}`);
       } else if (service.checkCount === HANG_SECONDS) {
-        const problem = `a service hangs on an entry of the log: serviceId=${serviceId} logPosition=${position}`;
+        const problem = withFields`a service hangs on an entry of the log: serviceId=${serviceId} logPosition=${position}`;
         const breakpoint = platform.host.isDebugged() ? 'That is harmless at a breakpoint. ' : '';
-        const advice = `${breakpoint}If it never ends on any member, start all of them with aeron.cluster.service.skip.positions=${position}`;
+        const advice = withFields`${breakpoint}If it never ends on any member, start all of them with aeron.cluster.service.skip.positions=${position}`;
         readiness.report(`hang ${serviceId}`, 'SERVICE_HANGS', problem);
-        onError(new AeronError('SERVICE_HANGS', `${problem}. ${advice}`));
+        onError(new AeronError('SERVICE_HANGS', withFields`${problem}. ${advice}`));
       }
     });
   }
@@ -175,11 +177,13 @@ export class ServiceProgress {
     this.#stalledChecks = position === this.#position && stepCount === this.#stepCount ? this.#stalledChecks + 1 : 0;
     this.#stepCount = stepCount;
     this.#position = position;
-    const details = `serviceId=${serviceId} position=${position} commitPosition=${commitPosition} aeron.cluster.service.stall.timeout=${this.#timeoutNs / NS_PER_MS}ms`;
+    const details = withFields`serviceId=${serviceId} position=${position} commitPosition=${commitPosition} aeron.cluster.service.stall.timeout=${this.#timeoutNs / NS_PER_MS}ms`;
     if (this.#stalledChecks === CHECKS_PER_TIMEOUT / 2) {
-      this.#onWarning(new AeronError('SERVICE_BEHIND', `a service does not read the log: ${details}`));
+      this.#onWarning(new AeronError('SERVICE_BEHIND', withFields`a service does not read the log: ${details}`));
     } else if (this.#stalledChecks > CHECKS_PER_TIMEOUT) {
-      throw new AgentTerminationError(`a service hangs, so this member ends and another one will lead: ${details}`);
+      throw new AgentTerminationError(
+        withFields`a service hangs, so this member ends and another one will lead: ${details}`,
+      );
     }
   }
 

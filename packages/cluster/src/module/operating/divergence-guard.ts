@@ -210,8 +210,8 @@ export class DivergenceGuard {
     if (difference !== undefined && this.#reported.get(key) !== own.startPosition) {
       this.#reported.set(key, own.startPosition);
       const who = `service ${own.serviceId} has diverged between members ${own.memberId} and ${other.memberId}`;
-      const details = `fromPosition=${own.startPosition} toPosition=${own.logPosition}`;
-      const finding = `${who}: ${DIFFERENCES[difference]}: ${details}`;
+      const details = withFields`fromPosition=${own.startPosition} toPosition=${own.logPosition}`;
+      const finding = withFields`${who}: ${DIFFERENCES[difference]}: ${details}`;
       this.#dependencies.onError(divergenceError(finding, own.appVersion, other.appVersion));
     }
   }
@@ -220,11 +220,11 @@ export class DivergenceGuard {
     const { memberFiles, onError, readiness, recordingLog } = this.#dependencies;
     const { digests } = this.#member;
     const who = `service ${own.serviceId} has diverged from members ${majority.map(({ memberId }) => memberId).sort()}`;
-    const details = `fromPosition=${digests.agreedBefore(own)} toPosition=${own.logPosition}`;
-    const finding = `${who}: ${DIFFERENCES[difference]}: ${details}`;
+    const details = withFields`fromPosition=${digests.agreedBefore(own)} toPosition=${own.logPosition}`;
+    const finding = withFields`${who}: ${DIFFERENCES[difference]}: ${details}`;
     const otherVersion = otherVersionIn(majority, own);
-    const { code, message: reason } = divergenceError(finding, own.appVersion, otherVersion ?? own.appVersion);
-    readiness.report(SUBJECT, code, reason);
+    const { code, message: reason, fields } = divergenceError(finding, own.appVersion, otherVersion ?? own.appVersion);
+    readiness.report(SUBJECT, code, { text: reason, fields });
     try {
       const previous = memberFiles.record.divergence;
       const divergence = { logPosition: own.logPosition, count: (previous?.count ?? 0) + 1, otherVersion };
@@ -234,7 +234,7 @@ export class DivergenceGuard {
       // together. Only votes among members of one version count for this.
       const isDamaged = digests.isRebuilding && otherVersion === undefined && previous?.otherVersion === undefined;
       if (isDamaged && !majority.some(({ isRebuilding }) => isRebuilding)) {
-        return requestInstall(this.#dependencies, { kind: 'DAMAGED', reason: finding });
+        return requestInstall(this.#dependencies, { kind: 'DAMAGED', reason: finding.text });
       }
     } catch (error) {
       onError(toError(error));

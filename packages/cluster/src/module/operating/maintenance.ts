@@ -8,10 +8,13 @@ import {
   ConfigurationError,
   formatDurationNs,
   isAeronError,
+  joinMessages,
+  type MessageText,
   NS_PER_MS,
   type Task,
   toError,
   until,
+  withFields,
 } from '@aeron/core/internal';
 import type { Configuration } from '../../consensus/configuration.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
@@ -47,7 +50,7 @@ export class Maintenance {
   readonly #started: StartedMember;
   readonly #transfers = new TaskQueue();
   readonly #diskTasks = new TaskQueue();
-  #transferFailure: string | undefined;
+  #transferFailure: MessageText | undefined;
   #retainedNs = Number.NEGATIVE_INFINITY;
   /** Since when retention has waited for a copy. */
   #heldSinceNs: number | undefined;
@@ -101,13 +104,13 @@ export class Maintenance {
       const advice = 'name it, or set aeron.cluster.retention.snapshots';
       outcome.reject(
         new ConfigurationError(
-          `the number of snapshot sets to keep must be 1 or more: count=${snapshotCount}; ${advice}`,
+          withFields`the number of snapshot sets to keep must be 1 or more: count=${snapshotCount}; ${advice}`,
         ),
       );
     }
   }
 
-  onLeadershipTransferFailed(reason: string): void {
+  onLeadershipTransferFailed(reason: MessageText): void {
     this.#transferFailure = reason;
   }
 
@@ -150,7 +153,7 @@ export class Maintenance {
     if (!hasNewLeader() || view.role === 'LEADER') {
       throw new AeronError(
         'CLUSTER',
-        `no leadership transfer: ${this.#transferFailure ?? 'this member was elected again'}`,
+        withFields`no leadership transfer: ${this.#transferFailure ?? 'this member was elected again'}`,
       );
     }
     return view.leaderMemberId;
@@ -164,8 +167,8 @@ export class Maintenance {
       // A disk that is slower than the heartbeat timeout has stalled, and is not waited for.
       const diskNs = syncNs < config.leaderHeartbeatTimeoutNs ? TRANSFER_SYNC_COUNT * syncNs : 0;
       if (platform.clock.nanoTime() - startNs > config.leadershipTransferTimeoutNs + diskNs) {
-        const details = `step=${step} timeout=${formatDurationNs(config.leadershipTransferTimeoutNs)}`;
-        throw new AeronError('TIMEOUT', `timed out waiting for the leadership transfer: ${details}`);
+        const details = withFields`step=${step} timeout=${formatDurationNs(config.leadershipTransferTimeoutNs)}`;
+        throw new AeronError('TIMEOUT', withFields`timed out waiting for the leadership transfer: ${details}`);
       }
       yield step;
     }
@@ -199,7 +202,7 @@ export class Maintenance {
         this.#purgedSnapshotCount = snapshotCount;
       }
       if (result.deletedSnapshotPositions.length > 0 || result.deletedLogBytes > 0) {
-        logger.log('RETENTION', `retention ${purgeLines(result, false).join('; ')}`);
+        logger.log('RETENTION', withFields`retention ${joinMessages(purgeLines(result, false), '; ')}`);
       }
     };
     const run = (): void => this.purge({}, { resolve, reject: this.#report });
@@ -274,12 +277,16 @@ export class Operator {
   toolHandlers(link: ServiceLink, logger: ComponentLogger): ToolRequestHandlers {
     return {
       TransferLeadershipRequest: ({ correlationId, transfereeMemberId }) => {
-        logCommand({ logger }, 'TRANSFER_LEADERSHIP', `to=${transfereeMemberId < 0 ? 'any' : transfereeMemberId}`);
+        logCommand(
+          { logger },
+          'TRANSFER_LEADERSHIP',
+          withFields`to=${transfereeMemberId < 0 ? 'any' : transfereeMemberId}`,
+        );
         const outcome = answer(link, correlationId, (leaderId: number) => `member ${leaderId} leads`);
         this.#started(outcome.reject)?.transferLeadership(transfereeMemberId, outcome);
       },
       PurgeRequest: ({ correlationId, isDryRun, snapshotCount }) => {
-        logCommand({ logger }, 'PURGE', `isDryRun=${isDryRun}`);
+        logCommand({ logger }, 'PURGE', withFields`isDryRun=${isDryRun}`);
         const outcome = answer(link, correlationId, (result: PurgeResult) => purgeLines(result, isDryRun).join('\n'));
         this.#started(outcome.reject)?.purge({ isDryRun, snapshotCount: snapshotCount || undefined }, outcome);
       },

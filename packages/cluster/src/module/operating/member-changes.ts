@@ -13,7 +13,7 @@
 import { ALLOW_ALL_AUTHENTICATOR } from '@aeron/client/low-level';
 import type { Identity } from '@aeron/codecs/internal';
 import type { MemberJoinRequestFields } from '@aeron/codecs/internal-cluster';
-import { AeronError, NS_PER_MS } from '@aeron/core/internal';
+import { AeronError, NS_PER_MS, withFields } from '@aeron/core/internal';
 import { addressOf, type ClusterMember, memberWith } from '../../config/cluster-members.ts';
 import { SUPPORTED_LEVELS } from '../../config/feature-levels.ts';
 import { policyDifference } from '../../config/member-policy.ts';
@@ -228,7 +228,7 @@ export class MemberChanges {
     const { endpoints, isStandby } = message;
     const { configurations, links } = this.#peers;
     if (identity.startsWith('client:')) {
-      throw new AeronError('SECURITY', `the key of a client can't join the cluster: sender=${identity}`);
+      throw new AeronError('SECURITY', withFields`the key of a client can't join the cluster: sender=${identity}`);
     }
     checkLength(endpoints);
     const joining = memberWith({ id: 0, endpoints });

@@ -6,7 +6,7 @@
  */
 
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import type { Task } from '@aeron/core/internal';
+import { type Task, withFields } from '@aeron/core/internal';
 import { describeRecording } from '../../recordings/archive-calls.ts';
 import { logEvent } from '../base/member-events.ts';
 import { logCommand, type ModuleDependencies } from '../base/module-dependencies.ts';
@@ -83,7 +83,7 @@ function* validateSnapshots(dependencies: ModuleDependencies, archive: ArchiveSe
       recordingLog.invalidate((each) => each === entry);
       logger.log(
         'SNAPSHOT_DISCARDED',
-        `snapshot without recording: recordingId=${recordingId} logPosition=${logPosition} serviceId=${serviceId}`,
+        withFields`snapshot without recording: recordingId=${recordingId} logPosition=${logPosition} serviceId=${serviceId}`,
       );
     }
   }

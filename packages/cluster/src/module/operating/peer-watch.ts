@@ -3,7 +3,7 @@
  * Logs when another member stops, goes silent, or returns. Only a leader can notice silence, because followers talk
  * only to it.
  */
-import { NS_PER_MS } from '@aeron/core/internal';
+import { NS_PER_MS, withFields } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import { USUAL_WAIT_MS } from '../../status/readiness.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
@@ -79,8 +79,8 @@ export class PeerWatch {
   #onHeard(id: number, peer: Peer, { imageId }: Contact): void {
     const { followerIdsInStep, leaderMemberId } = this.#view;
     if (peer.state !== 'HEARD') {
-      const details = `peerId=${id} durationMs=${Math.round(this.#nowMs - peer.awaySinceMs)}`;
-      this.#dependencies.logger.log('MEMBER_BACK', `member ${id} is heard again: ${details}`);
+      const details = withFields`peerId=${id} durationMs=${Math.round(this.#nowMs - peer.awaySinceMs)}`;
+      this.#dependencies.logger.log('MEMBER_BACK', withFields`member ${id} is heard again: ${details}`);
     }
     // A member that has just started is silent while it loads its snapshot.
     if (imageId !== peer.contact?.imageId) {
@@ -96,7 +96,7 @@ export class PeerWatch {
 
   #onStopped(id: number, peer: Peer): void {
     if (peer.state !== 'STOPPED') {
-      this.#dependencies.logger.log('MEMBER_STOPPED', `member ${id} stops in order: peerId=${id}`);
+      this.#dependencies.logger.log('MEMBER_STOPPED', withFields`member ${id} stops in order: peerId=${id}`);
     }
     peer.state = 'STOPPED';
     this.#excuse(peer);
@@ -118,7 +118,7 @@ export class PeerWatch {
     peer.state = 'SILENT';
     logger.log(
       'MEMBER_SILENT',
-      `member ${id} ${text}: peerId=${id} silentMs=${Math.round(this.#nowMs - peer.awaySinceMs)}`,
+      withFields`member ${id} ${text}: peerId=${id} silentMs=${Math.round(this.#nowMs - peer.awaySinceMs)}`,
     );
   }
 }

@@ -2,7 +2,7 @@
 /** Deletes the snapshots and the part of the log that `planRetention` does not keep. */
 
 import { segmentBasePosition } from '@aeron/archive/internal';
-import { assert, type Task } from '@aeron/core/internal';
+import { assert, type MessageText, type Task, withFields } from '@aeron/core/internal';
 import { DISK_OK } from '../../consensus/disk-levels.ts';
 import { usableSets } from '../../consensus/plan-recovery.ts';
 import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
@@ -97,14 +97,14 @@ export function* purge(
   };
 }
 
-export function purgeLines(result: PurgeResult, isDryRun: boolean): string[] {
+export function purgeLines(result: PurgeResult, isDryRun: boolean): MessageText[] {
   const verb = isDryRun ? 'would delete' : 'deleted';
-  const sets = (positions: readonly number[]): string =>
-    `count=${positions.length} logPositions=[${positions.slice(0, LISTED_MAX)}${positions.length > LISTED_MAX ? ',...' : ''}]`;
+  const sets = (positions: readonly number[]): MessageText =>
+    withFields`count=${positions.length} logPositions=[${positions.slice(0, LISTED_MAX)}${positions.length > LISTED_MAX ? ',...' : ''}]`;
   return [
-    `${verb} snapshot sets: ${sets(result.deletedSnapshotPositions)}`,
-    `${verb} log: length=${result.deletedLogBytes} newStartPosition=${result.logStartPosition}`,
-    `kept snapshot sets: ${sets(result.keptSnapshotPositions)}`,
+    withFields`${verb} snapshot sets: ${sets(result.deletedSnapshotPositions)}`,
+    withFields`${verb} log: length=${result.deletedLogBytes} newStartPosition=${result.logStartPosition}`,
+    withFields`kept snapshot sets: ${sets(result.keptSnapshotPositions)}`,
     ...result.awaitedMemberIds.map((id) => `kept log for member ${id}: it is catching up, or can't install a snapshot`),
   ];
 }

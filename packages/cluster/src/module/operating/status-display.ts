@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Publishes the member's state in counters, and logs its changes and pauses. */
+
 import { AeronError } from '@aeron/core';
+import { withFields } from '@aeron/core/internal';
 import { longestParkNs } from '../../config/consensus-module-config.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { ElectionStarted, ElectionStateChanged, ModuleStateChanged } from '../../consensus/effects.ts';
@@ -88,7 +90,10 @@ export class StatusDisplay {
     const durationNs = (watch.lagEndNs ?? nowNs) - Math.max(this.#laggingSinceNs, pauses.stallEndNs);
     if (this.#laggingPosition !== undefined && durationNs > config.cycleThresholdNs) {
       const work = syncLevel ? 'write and sync' : 'write';
-      pauses.report(durationNs, `its archive took that long to ${work} the log: logPosition=${this.#laggingPosition}`);
+      pauses.report(
+        durationNs,
+        withFields`its archive took that long to ${work} the log: logPosition=${this.#laggingPosition}`,
+      );
     }
     this.#laggingPosition = position;
     this.#laggingSinceNs = nowNs;
@@ -140,8 +145,8 @@ export class StatusDisplay {
       this.#endSessionWarning = undefined;
     } else if (fraction >= NEARLY_FULL && this.#endSessionWarning === undefined && this.#view.isAppending) {
       this.#endSessionWarning = logger.beginProblem('SESSIONS_NEAR_LIMIT');
-      const details = `sessionCount=${sessionCount} aeron.cluster.max.sessions=${config.maxConcurrentSessions}`;
-      onError(new AeronError('SESSIONS_NEAR_LIMIT', `the cluster is near its limit of sessions: ${details}`));
+      const details = withFields`sessionCount=${sessionCount} aeron.cluster.max.sessions=${config.maxConcurrentSessions}`;
+      onError(new AeronError('SESSIONS_NEAR_LIMIT', withFields`the cluster is near its limit of sessions: ${details}`));
     }
   }
 
@@ -156,8 +161,8 @@ export class StatusDisplay {
     this.#timeoutCount += count;
     this.#timeoutsSinceNs = undefined;
     if (count >= MANY_TIMEOUTS) {
-      const details = `count=${count} periodMs=${TIMEOUT_PERIOD_NS / 1e6} sessionCount=${sessionCount}`;
-      logger.log('SESSIONS_LOST', `many clients have timed out: ${details}`);
+      const details = withFields`count=${count} periodMs=${TIMEOUT_PERIOD_NS / 1e6} sessionCount=${sessionCount}`;
+      logger.log('SESSIONS_LOST', withFields`many clients have timed out: ${details}`);
     }
   }
 
@@ -198,11 +203,11 @@ export class StatusDisplay {
     if (counters.electionState.get() === ELECTION_STATES.CLOSED) {
       this.#electionMs = logger.startTimer();
     }
-    const text = this.#leaderId < 0 ? reason : `${reason} (lastLeaderId=${this.#leaderId})`;
+    const text = this.#leaderId < 0 ? reason : withFields`${reason} (lastLeaderId=${this.#leaderId})`;
     if (isPlanned || (this.#leaderId >= 0 && this.#isExplainedByStops())) {
-      logger.log('TERM_LEFT', `member ${config.clusterMemberId} leaves its term: ${text}`);
+      logger.log('TERM_LEFT', withFields`member ${config.clusterMemberId} leaves its term: ${text}`);
     } else {
-      onError(new AeronError('CLUSTER_ELECTION', `election started: ${text}`, { category: 'WARN' }));
+      onError(new AeronError('CLUSTER_ELECTION', withFields`election started: ${text}`, { category: 'WARN' }));
     }
   }
 
@@ -211,9 +216,9 @@ export class StatusDisplay {
     counters.electionState.set(ELECTION_STATES[to]);
     if (to === 'CLOSED') {
       const { commitPosition, leaderMemberId, leadershipTermId } = this.#view;
-      const details = `leadershipTermId=${leadershipTermId} leaderId=${leaderMemberId} logPosition=${commitPosition} durationMs=${this.#electionMs()}`;
+      const details = withFields`leadershipTermId=${leadershipTermId} leaderId=${leaderMemberId} logPosition=${commitPosition} durationMs=${this.#electionMs()}`;
       this.#leaderId = leaderMemberId;
-      logger.log('TERM_JOINED', `member ${config.clusterMemberId} ${reason}: ${details}`);
+      logger.log('TERM_JOINED', withFields`member ${config.clusterMemberId} ${reason}: ${details}`);
     }
   }
 
@@ -224,7 +229,7 @@ export class StatusDisplay {
       this.#suspensionMs = logger.startTimer();
       logger.log('SUSPENDED', 'the cluster is suspended, and takes no messages');
     } else if (to === 'ACTIVE' && this.#suspensionMs !== undefined) {
-      logger.log('RESUMED', `the cluster takes messages again: durationMs=${this.#suspensionMs()}`);
+      logger.log('RESUMED', withFields`the cluster takes messages again: durationMs=${this.#suspensionMs()}`);
       this.#suspensionMs = undefined;
     }
   }

@@ -5,7 +5,7 @@
  * continues to run the calls that need no space. Any other service gets no messages meanwhile. See
  * docs/internals/recovery.md#low-disks.
  */
-import { AeronError, OpenProblems } from '@aeron/core/internal';
+import { AeronError, OpenProblems, withFields } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import {
   DISK_LEVEL_TIMER_IDS,
@@ -151,7 +151,7 @@ export class StorageReserve {
       readiness.report(
         SUBJECT,
         'STORAGE_SPACE',
-        `${problem} aeron.cluster.storage.reserve.bytes: memberIds=${this.lowMemberIds}`,
+        withFields`${problem} aeron.cluster.storage.reserve.bytes: memberIds=${this.lowMemberIds}`,
       );
     } else {
       readiness.clear(SUBJECT);
@@ -165,13 +165,20 @@ export class StorageReserve {
     const isNear = usableBytes < WARNING_FACTOR * config.storageReserveBytes;
     if (level > this.ownLevel || (isNear && !this.isNear)) {
       const problem = ['the disk is filling up', 'the disk is nearly full', 'the disk is full'][level];
-      const details = `usableSpace=${usableBytes} aeron.cluster.storage.reserve.bytes=${config.storageReserveBytes}`;
+      const details = withFields`usableSpace=${usableBytes} aeron.cluster.storage.reserve.bytes=${config.storageReserveBytes}`;
       const category = level === DISK_OK ? 'WARN' : 'ERROR';
-      onError(new AeronError('STORAGE_SPACE', `${problem}: memberId=${membership.memberId} ${details}`, { category }));
+      onError(
+        new AeronError('STORAGE_SPACE', withFields`${problem}: memberId=${membership.memberId} ${details}`, {
+          category,
+        }),
+      );
       this.#problems.begin('member', logger, 'STORAGE_SPACE');
       this.#wantsSnapshot = true;
     } else if (level === DISK_OK && (this.ownLevel !== DISK_OK || (this.isNear && !isNear))) {
-      this.#problems.end('member', `member ${membership.memberId} has disk space again: usableSpace=${usableBytes}`);
+      this.#problems.end(
+        'member',
+        withFields`member ${membership.memberId} has disk space again: usableSpace=${usableBytes}`,
+      );
     }
     this.#usableBytes = usableBytes;
     this.ownLevel = level;
@@ -200,7 +207,7 @@ export class StorageReserve {
       const typedEffect = level === DISK_LOW ? 'refuses commands that need space' : 'can only read and delete';
       const problem = `the disks are low, so the cluster ${isShut ? 'takes no messages' : typedEffect}`;
       const advice = isShut ? 'Give these members more space' : 'Delete data, or give these members more space';
-      onError(new AeronError('STORAGE_SPACE', `${problem}: memberIds=${lowIds}. ${advice}`));
+      onError(new AeronError('STORAGE_SPACE', withFields`${problem}: memberIds=${lowIds}. ${advice}`));
       this.#problems.begin('cluster', logger, 'STORAGE_SPACE');
     } else if (level === DISK_OK && this.clusterLevel !== DISK_OK) {
       this.#problems.end('cluster', 'a majority has disk space again, so the cluster takes all messages');

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Decides when a member takes a set of snapshots, and writes, verifies and registers the set. */
 
-import { AeronError, assert, NS_PER_MS, type Task, until } from '@aeron/core/internal';
+import { AeronError, assert, NS_PER_MS, type Task, until, withFields } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { TakeSnapshot } from '../../consensus/effects.ts';
 import { CONSENSUS_MODULE_ID, type RecordingLogEntry } from '../../files/recording-log-entry.ts';
@@ -114,7 +114,7 @@ function* storeSet(
       yield* purgeRecording(archive, recordingId);
     }
     const problem = 'no majority of the members has confirmed the contents of the snapshot';
-    throw new AeronError('SNAPSHOT_FAILED', `${problem}: logPosition=${logPosition}`);
+    throw new AeronError('SNAPSHOT_FAILED', withFields`${problem}: logPosition=${logPosition}`);
   }
   for (const [serviceId, recordingId] of [...serviceRecordingIds.entries()].reverse()) {
     recordingLog.appendSnapshot({ ...place, serviceId, recordingId });
@@ -136,7 +136,10 @@ function* awaitWritten(acks: ServiceAcks, logPosition: number, acknowledgedIds: 
   }
   const serviceId = recordingIds.findIndex((id) => id < 0);
   if (serviceId !== -1) {
-    throw new AeronError('SNAPSHOT_FAILED', `a service has failed to write its snapshot: serviceId=${serviceId}`);
+    throw new AeronError(
+      'SNAPSHOT_FAILED',
+      withFields`a service has failed to write its snapshot: serviceId=${serviceId}`,
+    );
   }
   return recordingIds;
 }

@@ -7,7 +7,7 @@
  * shows a different configuration, and repeatedly to members that it has lost touch with. The receiver answers if it
  * has newer information.
  */
-import { AeronError, AgentTerminationError } from '@aeron/core/internal';
+import { AeronError, AgentTerminationError, withFields } from '@aeron/core/internal';
 import { addressOf, type ClusterMember, memberWith } from '../../config/cluster-members.ts';
 import { type MemberConfiguration, memberLike, withMove } from '../../consensus/addresses.ts';
 import { chooseConfiguration } from '../../consensus/choose-configuration.ts';
@@ -221,8 +221,8 @@ export class ConfigurationExchange {
       }
       if (nowNs >= this.#state.noticeAtNs && !this.#state.hasServed) {
         this.#state.noticeAtNs = Number.POSITIVE_INFINITY;
-        const problem = `this member has moved, and reaches no other: addresses=${membership.others.map(addressOf).join(' ')}`;
-        onError(new AeronError('MOVED_MEMBER_ALONE', `${problem}. ${REMEDIES.NAME_PEERS}`));
+        const problem = withFields`this member has moved, and reaches no other: addresses=${membership.others.map(addressOf).join(' ')}`;
+        onError(new AeronError('MOVED_MEMBER_ALONE', withFields`${problem}. ${REMEDIES.NAME_PEERS}`));
       }
     }
   }

@@ -8,7 +8,14 @@ import { pollUntil } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { CLUSTER_SCHEMA, ClusterTimeUnit } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { AeronError, type ErrorHandler, type MarkFile, toError } from '@aeron/core/internal';
+import {
+  AeronError,
+  type ErrorHandler,
+  type MarkFile,
+  type MessageText,
+  toError,
+  withFields,
+} from '@aeron/core/internal';
 import { addressOf, formatEndpoints } from '../../config/cluster-members.ts';
 import { memberLike, type StoredMembership, withMove } from '../../consensus/addresses.ts';
 import { REMEDIES } from '../../consensus/refusals.ts';
@@ -62,7 +69,10 @@ export async function joinCluster(
   const step = (): StoredMembership | undefined => {
     const nowNs = platform.clock.nanoTime();
     if (aeron.isClosed) {
-      throw new AeronError('CLOSED', `this member has lost its media driver: aeron.dir=${aeron.aeronDirectory}`);
+      throw new AeronError(
+        'CLOSED',
+        withFields`this member has lost its media driver: aeron.dir=${aeron.aeronDirectory}`,
+      );
     }
     if (nowNs >= repeatAtNs) {
       repeatAtNs = nowNs + REPEAT_INTERVAL_NS;
@@ -87,7 +97,7 @@ export async function joinCluster(
         'It needs a leader that is no Java member, and must reach this address, and trust its key if it has keys';
       logger.log(
         'WAITING_FOR_MEMBERS',
-        `the new member waits for the cluster: join=${config.join} address=${addressOf(config.member)}. ${needs}`,
+        withFields`the new member waits for the cluster: join=${config.join} address=${addressOf(config.member)}. ${needs}`,
       );
     }
     return readAnswer();
@@ -108,7 +118,7 @@ function answerReader(
   joinId: number,
 ) {
   let membership: StoredMembership | undefined;
-  let refusal: string | undefined;
+  let refusal: MessageText | undefined;
   let strangerNoticeAtNs = platform.clock.nanoTime() + NOTICE_DELAY_NS;
   const trailer = new ClusterTrailer(config, policy);
   const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, boolean>(CLUSTER_SCHEMA, {
@@ -125,9 +135,9 @@ function answerReader(
       if (fields.joinId !== joinId && !config.join.includes(sender.ingressEndpoint)) {
         if (platform.clock.nanoTime() >= strangerNoticeAtNs) {
           strangerNoticeAtNs = Number.POSITIVE_INFINITY;
-          const details = `address=${addressOf(sender)} join=${config.join}`;
-          const problem = `the new member waits for the cluster, and ignores a member that join does not name: ${details}`;
-          onError(new AeronError('JOIN_UNKNOWN_MEMBER', `${problem}. ${REMEDIES.UPDATE_JOIN}`));
+          const details = withFields`address=${addressOf(sender)} join=${config.join}`;
+          const problem = withFields`the new member waits for the cluster, and ignores a member that join does not name: ${details}`;
+          onError(new AeronError('JOIN_UNKNOWN_MEMBER', withFields`${problem}. ${REMEDIES.UPDATE_JOIN}`));
         }
         return;
       }
@@ -139,7 +149,7 @@ function answerReader(
         // automatically. It accepts the role of voter, because it may have been promoted on purpose.
         if (config.isStandby && own.role === 'learner') {
           const advice = 'Remove it, and add it as a standby, or unset aeron.cluster.standby';
-          refusal = `it is set up as a standby, but was added as a member that would vote: memberId=${own.id}. ${advice}`;
+          refusal = withFields`it is set up as a standby, but was added as a member that would vote: memberId=${own.id}. ${advice}`;
         } else {
           membership = { memberId: own.id, configuration: withMove(configuration, { ...config.member, id: own.id }) };
         }
@@ -153,7 +163,7 @@ function answerReader(
           buffer,
           offset,
           length,
-          [undefined, OTHER_CONFIGURATION].includes(trailer.difference(buffer, offset, length)),
+          (trailer.difference(buffer, offset, length) ?? OTHER_CONFIGURATION) === OTHER_CONFIGURATION,
         );
       }
     } catch (error) {
@@ -163,7 +173,9 @@ function answerReader(
   return (): StoredMembership | undefined => {
     consensusSubscription.poll(onFragment, FRAGMENT_LIMIT);
     if (membership === undefined && refusal !== undefined) {
-      throw new AeronError('CLUSTER', `the cluster refuses to add this member: ${refusal}`, { category: 'FATAL' });
+      throw new AeronError('CLUSTER', withFields`the cluster refuses to add this member: ${refusal}`, {
+        category: 'FATAL',
+      });
     }
     return membership;
   };

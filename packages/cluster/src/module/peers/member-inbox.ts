@@ -27,7 +27,7 @@ import {
   type NewLeadershipTermFlyweight,
 } from '@aeron/codecs/internal-cluster';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
-import { AeronError, isAeronError, type Job } from '@aeron/core/internal';
+import { AeronError, isAeronError, type Job, withFields } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { Voters } from '../../consensus/configuration.ts';
 import type {
@@ -188,13 +188,13 @@ function checkLogFormat({ memberId, mtuLength, snapshots, termBufferLength }: Di
   if (termBufferLength === 0 && snapshots.length === 0) {
     return; // the sender is still starting, and offers no data
   }
-  const problem = `the disk report of a member is ignored, because its log format is invalid: memberId=${memberId}`;
+  const problem = withFields`the disk report of a member is ignored, because its log format is invalid: memberId=${memberId}`;
   if (!isTermLength(termBufferLength)) {
-    throw new AeronError('INVALID_MESSAGE', `${problem} termBufferLength=${termBufferLength}`);
+    throw new AeronError('INVALID_MESSAGE', withFields`${problem} termBufferLength=${termBufferLength}`);
   }
   const maxMtuLength = Math.min(MAX_UDP_PAYLOAD_LENGTH, computeMaxMessageLength(termBufferLength));
   if (mtuLength < 2 * FRAME_ALIGNMENT || mtuLength > maxMtuLength || mtuLength % FRAME_ALIGNMENT !== 0) {
-    throw new AeronError('INVALID_MESSAGE', `${problem} mtuLength=${mtuLength}`);
+    throw new AeronError('INVALID_MESSAGE', withFields`${problem} mtuLength=${mtuLength}`);
   }
 }
 

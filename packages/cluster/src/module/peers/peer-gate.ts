@@ -8,7 +8,7 @@ import type { Header, Image } from '@aeron/client';
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import { CLUSTER_SCHEMA, ClusterTimeUnit } from '@aeron/codecs/internal-cluster';
 import { AeronError, AtomicBuffer, type ErrorHandler } from '@aeron/core';
-import { FNV_OFFSET_BASIS, fnv1a } from '@aeron/core/internal';
+import { FNV_OFFSET_BASIS, fnv1a, type MessageText, withFields } from '@aeron/core/internal';
 import { memberWith } from '../../config/cluster-members.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { type MemberPolicy, POLICY_NAMES, policyDifference } from '../../config/member-policy.ts';
@@ -140,7 +140,7 @@ export class PeerGate {
    * member is new. Between established members, a difference only causes a warning, because otherwise a rolling restart
    * could not change any setting.
    */
-  #policyRefusal(buffer: AtomicBuffer, offset: number, length: number, header: Header): string | undefined {
+  #policyRefusal(buffer: AtomicBuffer, offset: number, length: number, header: Header): MessageText | undefined {
     const difference = this.#trailer.policyDifference(buffer, offset, length);
     if (
       difference === undefined ||
@@ -152,8 +152,8 @@ export class PeerGate {
     const image = header.context as Image;
     if (!this.#differing.has(image)) {
       this.#differing.add(image);
-      const text = `the member at ${image.sourceIdentity} would answer clients differently: it has ${difference}`;
-      this.#onError(new AeronError('SETTINGS_DIFFER', `${text}. Give all members the same settings`));
+      const text = withFields`the member at ${image.sourceIdentity} would answer clients differently: it has ${difference}`;
+      this.#onError(new AeronError('SETTINGS_DIFFER', withFields`${text}. Give all members the same settings`));
     }
     return undefined;
   }
@@ -167,25 +167,28 @@ export class PeerGate {
     const image = header.context as Image;
     if (!this.#foreign.has(image)) {
       this.#foreign.add(image);
-      const problem = `it belongs to another cluster: foundIncarnationId=${incarnationText(found)} ownIncarnationId=${incarnationText(own)}`;
+      const problem = withFields`it belongs to another cluster: foundIncarnationId=${incarnationText(found)} ownIncarnationId=${incarnationText(own)}`;
       const advice = `If most members have the other id, this one has a wrong volume. ${REMEDIES.OWN_DIRECTORIES}`;
       this.#onError(
-        new AeronError('CLUSTER_PEER_REFUSED', `the peer at ${image.sourceIdentity} is refused: ${problem}. ${advice}`),
+        new AeronError(
+          'CLUSTER_PEER_REFUSED',
+          withFields`the peer at ${image.sourceIdentity} is refused: ${problem}. ${advice}`,
+        ),
       );
     }
     return RECOVERY_PROBE_TEMPLATE_IDS.includes(CLUSTER_SCHEMA.header.templateId(buffer, offset));
   }
 
-  #difference(message: CheckedFields, senderId: number | undefined): string | undefined {
+  #difference(message: CheckedFields, senderId: number | undefined): MessageText | undefined {
     if (senderId !== undefined && !this.#otherIds.has(senderId)) {
       const advice =
         this.#memberFiles.record.incarnationId === undefined
           ? `. If this member has lost its disk, it has only guessed its id. ${REMEDIES.JOIN}`
           : '';
-      return `an id that no other member has (aeron.cluster.member.id): found=${senderId}${advice}`;
+      return withFields`an id that no other member has (aeron.cluster.member.id): found=${senderId}${advice}`;
     }
     if (!hasValidNumbers(message)) {
-      return `sent a term or position out of range: message=${message.type}`;
+      return withFields`sent a term or position out of range: message=${message.type}`;
     }
     if (message.appVersion !== undefined) {
       // The message has no time unit, so this member's own is used.
@@ -195,17 +198,20 @@ export class PeerGate {
     // Old releases send no version, which reads as 0.
     const { protocolVersion = 0 } = message;
     if (majorVersion(protocolVersion) > majorVersion(MEMBER_PROTOCOL_VERSION)) {
-      return `another protocol version: found=${formatVersion(protocolVersion)} own=${formatVersion(MEMBER_PROTOCOL_VERSION)}`;
+      return withFields`another protocol version: found=${formatVersion(protocolVersion)} own=${formatVersion(MEMBER_PROTOCOL_VERSION)}`;
     }
     return undefined;
   }
 
-  #judge(difference: string | undefined, header: Header): boolean {
+  #judge(difference: MessageText | undefined, header: Header): boolean {
     if (difference !== undefined) {
       const image = header.context as Image;
       this.#refused.add(image);
       this.#onError(
-        new AeronError('CLUSTER_PEER_REFUSED', `the peer at ${image.sourceIdentity} is refused: it has ${difference}`),
+        new AeronError(
+          'CLUSTER_PEER_REFUSED',
+          withFields`the peer at ${image.sourceIdentity} is refused: it has ${difference}`,
+        ),
       );
     }
     return difference === undefined;
@@ -315,7 +321,7 @@ export class ClusterTrailer {
    * @returns how the sender's policy differs from this member's. Undefined if the policies are equal, or if the message
    * has no trailer.
    */
-  policyDifference(buffer: AtomicBuffer, offset: number, length: number): string | undefined {
+  policyDifference(buffer: AtomicBuffer, offset: number, length: number): MessageText | undefined {
     const start = offset + length - TRAILER_LENGTH;
     let isSame = true;
     for (let at = OFFSETS.policy; start >= offset && at < OFFSETS.marker; at += Int32Array.BYTES_PER_ELEMENT) {
@@ -331,7 +337,7 @@ export class ClusterTrailer {
   }
 
   /** @returns how the sender differs from this member. Undefined if it does not, or if the message has no trailer. */
-  difference(buffer: AtomicBuffer, offset: number, length: number): string | undefined {
+  difference(buffer: AtomicBuffer, offset: number, length: number): MessageText | undefined {
     const start = offset + length - TRAILER_LENGTH;
     if (!hasTrailer(buffer, offset, length)) {
       return undefined;
@@ -344,7 +350,7 @@ export class ClusterTrailer {
     return undefined;
   }
 
-  #compare(buffer: AtomicBuffer, start: number): string | undefined {
+  #compare(buffer: AtomicBuffer, start: number): MessageText | undefined {
     const found = (field: keyof typeof OFFSETS): number => buffer.getInt32(start + OFFSETS[field]);
     const settings = { clusterId: found('clusterId'), appVersion: found('appVersion'), timeUnit: found('timeUnit') };
     return settingsDifference(this.#config, settings) ?? this.membersDifference(buffer, start);
@@ -376,14 +382,14 @@ export class ClusterTrailer {
 export function settingsDifference(
   own: TrailerSettings,
   found: { readonly clusterId: number; readonly appVersion: number; readonly timeUnit: number },
-): string | undefined {
+): MessageText | undefined {
   if (found.clusterId !== own.clusterId) {
-    return `another cluster id (aeron.cluster.id): found=${found.clusterId} own=${own.clusterId}`;
+    return withFields`another cluster id (aeron.cluster.id): found=${found.clusterId} own=${own.clusterId}`;
   }
   const difference = formatDifference(own, found);
   if (difference === undefined && hasOtherRules(own, found.appVersion)) {
-    const versions = `found=${formatVersion(found.appVersion)} own=${formatVersion(own.appVersion)}`;
-    return `another minor version of the services (aeron.cluster.app.version): ${versions}; such an upgrade needs all members on the old version, and then on the leader: cluster-tool CLUSTER_DIR shutdown`;
+    const versions = withFields`found=${formatVersion(found.appVersion)} own=${formatVersion(own.appVersion)}`;
+    return withFields`another minor version of the services (aeron.cluster.app.version): ${versions}; such an upgrade needs all members on the old version, and then on the leader: cluster-tool CLUSTER_DIR shutdown`;
   }
   return difference;
 }

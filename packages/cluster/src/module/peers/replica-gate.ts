@@ -4,8 +4,10 @@
  * sender may make a backup, and follow the log as a standby. It can't vote, lead, speak for a voter or change the
  * members. See docs/internals/transport.md#keys-and-identities.
  */
+
 import type { Image } from '@aeron/client';
 import { AeronError } from '@aeron/core';
+import { withFields } from '@aeron/core/internal';
 import type { GateDependencies } from './peer-gate.ts';
 
 /** The fields that the gate reads. */
@@ -91,8 +93,8 @@ export class ReplicaGate {
   #report(type: string, senderId: number | undefined, image: Image): void {
     if (!this.#reported.has(image)) {
       this.#reported.add(image);
-      const details = `sender=${image.identity} message=${type} memberId=${senderId ?? 'none'}`;
-      const text = `the peer at ${image.sourceIdentity} is ignored: the key of a replica serves only a backup or a standby: ${details}`;
+      const details = withFields`sender=${image.identity} message=${type} memberId=${senderId ?? 'none'}`;
+      const text = withFields`the peer at ${image.sourceIdentity} is ignored: the key of a replica serves only a backup or a standby: ${details}`;
       this.#dependencies.onError(new AeronError('CLUSTER_PEER_REFUSED', text));
     }
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The two clocks of a member: cluster time, which the log records, and the time of the consensus rules. */
 
-import { AeronError, elapsedNs, NS_PER_MS, OpenProblems } from '@aeron/core/internal';
+import { AeronError, elapsedNs, NS_PER_MS, OpenProblems, withFields } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Effect } from '../../consensus/effects.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
@@ -97,8 +97,8 @@ export class TimeKeeper {
       const doubt = offsetMs < 0 && memberId !== config.clusterMemberId ? ', unless its messages only arrive late' : '';
       const text =
         offsetMs < 0 && aheadMs >= WRONG_OFFSET_MS
-          ? `cluster time is ahead of the wall clock of member ${memberId}: aheadMs=${-offsetMs}. ${AHEAD_ADVICE}`
-          : `the wall clock of member ${memberId} differs from cluster time: offsetMs=${offsetMs}; check its time service${doubt}`;
+          ? withFields`cluster time is ahead of the wall clock of member ${memberId}: aheadMs=${-offsetMs}. ${AHEAD_ADVICE}`
+          : withFields`the wall clock of member ${memberId} differs from cluster time: offsetMs=${offsetMs}; check its time service${doubt}`;
       this.#problems.begin(memberId, logger, 'CLUSTER_CLOCK');
       onError(new AeronError('CLUSTER_CLOCK', text, { category: 'WARN' }));
     } else {

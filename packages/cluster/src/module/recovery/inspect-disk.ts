@@ -11,7 +11,7 @@ import type { ArchiveSession } from '@aeron/archive/low-level';
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
 import { CLUSTER_SCHEMA, NewLeadershipTermEventFlyweight } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import type { Platform, Task } from '@aeron/core/internal';
+import { type Platform, plainText, type Task } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { LogTerm } from '../../consensus/log-terms.ts';
 import {
@@ -161,7 +161,7 @@ export function* checkLog(disk: Disk, log: Range): Task<Partial<DiskInfo>> {
       ) ?? (yield* verifyRecording(disk.archive, recordingId, startPosition));
     return found === undefined
       ? { terms: [...(yield* readTermStart(disk, log)), ...(yield* readLastTerm(disk, log))] }
-      : { logDamage: { reason: damageText('the log', found), isEndKnown: found.confirmedPosition >= 0 } };
+      : { logDamage: { reason: plainText(damageText('the log', found)), isEndKnown: found.confirmedPosition >= 0 } };
   } catch (error) {
     if (error instanceof ArchiveError && error.errorCode === 'INVALID_POSITION') {
       const reason = `the log does not fit the positions that the member has stored: ${error.message}`;

@@ -12,7 +12,7 @@
 
 import { RegistrationError } from '@aeron/client';
 import { addPublication } from '@aeron/client/internal';
-import { AeronError, isAeronError, type Task, toError, until } from '@aeron/core/internal';
+import { AeronError, isAeronError, type Task, toError, until, withFields } from '@aeron/core/internal';
 import { type DiskReport, NULL_VALUE, type ReportedSnapshot } from '../../consensus/messages.ts';
 import type { RepairCause } from '../../consensus/plan-recovery.ts';
 import type { RejoinPlan } from '../../consensus/plan-rejoin.ts';
@@ -130,7 +130,7 @@ function* fetchSnapshots(disk: Disk, { disks, plan, files, room }: Installation)
     const logRecordingId = yield* createLog(disk, logPosition, source);
     logger.log(
       'REPAIR_PROGRESS',
-      `member ${config.clusterMemberId} has copied the snapshots of member ${memberId}: logPosition=${logPosition}`,
+      withFields`member ${config.clusterMemberId} has copied the snapshots of member ${memberId}: logPosition=${logPosition}`,
     );
     return { snapshots, logRecordingId };
   }
@@ -154,10 +154,12 @@ export function* createLog(disk: Disk, position: number, format: LogFormat | und
   } catch (cause) {
     // The driver advises a smaller term length, which this member can't choose.
     if (format !== undefined && cause instanceof RegistrationError && cause.errorCode === 'STORAGE_SPACE') {
-      const problem = `the driver has no room for the cluster's log: term-length=${format.termBufferLength}`;
+      const problem = withFields`the driver has no room for the cluster's log: term-length=${format.termBufferLength}`;
       const advice =
         "This member's own setting can't change that length, so enlarge the file system of aeron.dir, or the memory limit if the driver names it";
-      throw new AeronError('STORAGE_SPACE', `${problem}. ${advice}. The driver says: ${cause.message}`, { cause });
+      throw new AeronError('STORAGE_SPACE', withFields`${problem}. ${advice}. The driver says: ${cause.message}`, {
+        cause,
+      });
     }
     throw cause;
   } finally {
@@ -176,7 +178,7 @@ export function* purgeRetired(disk: Disk): Task<void> {
   disk.memberFiles.change({ retiredRecordingIds: [] });
   disk.logger.log(
     'REPAIR_PROGRESS',
-    `the repair is complete, and the old recordings are deleted: recordingIds=${retiredRecordingIds}`,
+    withFields`the repair is complete, and the old recordings are deleted: recordingIds=${retiredRecordingIds}`,
   );
 }
 

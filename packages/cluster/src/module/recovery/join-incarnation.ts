@@ -4,7 +4,7 @@
  * incarnation's id.
  */
 
-import type { Task } from '@aeron/core/internal';
+import { type Task, withFields } from '@aeron/core/internal';
 import { type DiskReport, NULL_VALUE } from '../../consensus/messages.ts';
 import { incarnationText, NO_INCARNATION, type ProbeResult } from '../../consensus/plan-rejoin.ts';
 import { awaitsIncarnation } from '../../consensus/plan-start.ts';
@@ -33,7 +33,7 @@ export function* findIncarnation(dependencies: ModuleDependencies, member: Start
   if (isAwaited && origin !== undefined) {
     dependencies.logger.log(
       'RESTORED',
-      `the member starts from restored data, and begins a new incarnation of the cluster: sourceId=${origin.sourceId}`,
+      withFields`the member starts from restored data, and begins a new incarnation of the cluster: sourceId=${origin.sourceId}`,
     );
   }
   const nextProbe = member.beginProbes({ isBootstrapping: record.incarnationId === undefined }, undefined);
@@ -71,7 +71,7 @@ export function joinIncarnation(
   if (isNew && incarnationId !== NO_INCARNATION) {
     logger.log(
       'MEMBERSHIP',
-      `member ${config.clusterMemberId} belongs to the cluster with incarnationId=${incarnationText(incarnationId)}`,
+      withFields`member ${config.clusterMemberId} belongs to the cluster with incarnationId=${incarnationText(incarnationId)}`,
     );
   }
 }

@@ -8,7 +8,7 @@
 import { ArchiveError } from '@aeron/archive';
 import { segmentBasePosition } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import { AeronError, type Task, withOpenFile } from '@aeron/core/internal';
+import { AeronError, type Task, withFields, withOpenFile } from '@aeron/core/internal';
 import { DISK_LOW, DISK_OK, EXHAUSTED_FRACTION } from '../../consensus/disk-levels.ts';
 import { type FileLists, filePath, namesOnDisk, serviceFilesDirectory } from '../../files/service-file-list.ts';
 import { describeRecording, purgeRecording, purgeSegments } from '../../recordings/archive-calls.ts';
@@ -95,10 +95,10 @@ export class RepairRoom {
       readiness.clear(SUBJECT);
     } else if (!this.#isWaiting) {
       const problem = `the disk of member ${membership.memberId} has no room for the data of the cluster`;
-      const details = `neededBytes=${neededBytes} usableSpace=${usableBytesOf(this.#disk)}`;
+      const details = withFields`neededBytes=${neededBytes} usableSpace=${usableBytesOf(this.#disk)}`;
       const advice = 'Delete data in the cluster, or give this member more space. It then goes on by itself';
       readiness.report(SUBJECT, 'STORAGE_SPACE', problem);
-      onError(new AeronError('STORAGE_SPACE', `${problem}: ${details}. ${advice}`));
+      onError(new AeronError('STORAGE_SPACE', withFields`${problem}: ${details}. ${advice}`));
     }
     this.#isWaiting = !fits;
   }

@@ -6,7 +6,15 @@
  */
 
 import { listDamage, type RecordingDamage } from '@aeron/archive/internal';
-import { AeronError, isAeronError, type Task, until } from '@aeron/core/internal';
+import {
+  AeronError,
+  isAeronError,
+  type MessageText,
+  plainText,
+  type Task,
+  until,
+  withFields,
+} from '@aeron/core/internal';
 import { formatClusterMembers, formatEndpoints } from '../../config/cluster-members.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import { DISK_EXHAUSTED } from '../../consensus/disk-levels.ts';
@@ -50,7 +58,7 @@ export function invalidateSnapshots(dependencies: ModuleDependencies, unusable: 
     memberFiles.change({ lostSnapshotPosition }, () =>
       recordingLog.invalidate((entry) => entry.type === 'SNAPSHOT' && entry.logPosition === logPosition),
     );
-    const text = `the snapshots at logPosition=${logPosition} are no longer used: ${reason}`;
+    const text = withFields`the snapshots at logPosition=${logPosition} are no longer used: ${reason}`;
     onError(new AeronError('SNAPSHOT_DISCARDED', text));
   }
 }
@@ -189,14 +197,19 @@ export class RecoveryWatch {
       this.#checkRoom(disks, logPosition);
       return;
     }
-    const details = `logStartPosition=${other.logStartPosition} needed=${logPosition}`;
-    const reason = `member ${other.memberId} has deleted a part of the log that this member needs: ${details}`;
+    const details = withFields`logStartPosition=${other.logStartPosition} needed=${logPosition}`;
+    const reason = withFields`member ${other.memberId} has deleted a part of the log that this member needs: ${details}`;
     if (canRepair(this.#dependencies) && other.snapshots.length > 0) {
-      throw requestInstall(this.#dependencies, { kind: 'OUTDATED', reason });
+      throw requestInstall(this.#dependencies, { kind: 'OUTDATED', reason: reason.text });
     }
-    if (reason !== this.#lastReason) {
-      this.#lastReason = reason;
-      onError(new AeronError('CLUSTER', `${reason}; no snapshot can be installed, see aeron.cluster.rejoin.enabled`));
+    if (reason.text !== this.#lastReason) {
+      this.#lastReason = reason.text;
+      onError(
+        new AeronError(
+          'CLUSTER',
+          withFields`${reason}; no snapshot can be installed, see aeron.cluster.rejoin.enabled`,
+        ),
+      );
     }
   }
 
@@ -242,7 +255,7 @@ export class RecoveryWatch {
       recoveryBases(recordingLog.entries, { startPosition, stopPosition: recording.position }, config.serviceCount);
     const unusable = bases().flatMap(({ logPosition, recordingIds }) => {
       const damage = damages.find(({ recordingId }) => recordingIds.includes(recordingId));
-      return damage === undefined ? [] : [{ logPosition, reason: damageText('a snapshot', damage) }];
+      return damage === undefined ? [] : [{ logPosition, reason: plainText(damageText('a snapshot', damage)) }];
     });
     invalidateSnapshots(this.#dependencies, unusable);
     const [base] = bases();
@@ -260,10 +273,10 @@ export class RecoveryWatch {
    * @param isNeeded whether the next start needs the damaged data. If not, the data matters only to other members that
    * may ask for it.
    */
-  *#repair(reason: string, isNeeded: boolean): Task<void> {
+  *#repair(reason: MessageText, isNeeded: boolean): Task<void> {
     const { clusterClock, counters, onError, readiness, membership } = this.#dependencies;
-    const isNew = reason !== this.#lastReason;
-    this.#lastReason = reason;
+    const isNew = plainText(reason) !== this.#lastReason;
+    this.#lastReason = plainText(reason);
     if (isNew) {
       onError(new AeronError('CLUSTER', reason));
     }
@@ -276,7 +289,7 @@ export class RecoveryWatch {
         canRepair(this.#dependencies) && isTurnToLeave(ids.indexOf(memberId), ids.length, clusterClock.timeMs());
       const disks = mayAsk ? yield* this.#recoveryProbe.ask() : undefined;
       if (disks !== undefined && canLeaveForRepair(membership.repairIds.length, disks)) {
-        throw requestInstall(this.#dependencies, { kind: 'DAMAGED', reason });
+        throw requestInstall(this.#dependencies, { kind: 'DAMAGED', reason: plainText(reason) });
       }
     } else if (membership.voters.otherIds.length === 0 && this.#view.electionState === 'CLOSED') {
       // No other voter can repair this member. Its services have the only intact copy of the state, so it takes a

@@ -8,7 +8,13 @@
  */
 
 import { isOutOfSpace } from '@aeron/archive/internal';
-import { AeronError, type AgentTerminationError, ConfigurationError, type Task } from '@aeron/core/internal';
+import {
+  AeronError,
+  type AgentTerminationError,
+  ConfigurationError,
+  type Task,
+  withFields,
+} from '@aeron/core/internal';
 import { NULL_VALUE } from '../../consensus/messages.ts';
 import { NO_LOG_REASON, type RepairCause } from '../../consensus/plan-recovery.ts';
 import { mayDiscardEarly, planRejoin } from '../../consensus/plan-rejoin.ts';
@@ -118,7 +124,7 @@ export function* repairMember(
 function checkDirectory({ config, platform }: Disk, { kind }: RepairCause): void {
   const path = config.storageDirectoryName;
   if (kind !== 'EMPTY' && path !== undefined && platform.files.kind(path) === 'none') {
-    const text = `the directory of the archive is gone; the next start repairs the member: path=${path}`;
+    const text = withFields`the directory of the archive is gone; the next start repairs the member: path=${path}`;
     throw new AeronError('FILE_ACCESS', text, { category: 'FATAL' });
   }
 }

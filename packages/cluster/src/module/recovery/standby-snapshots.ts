@@ -2,7 +2,7 @@
 /** Receives the announcements of snapshots that standby nodes have taken, and copies those snapshots to this member. */
 
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import { AeronError, ignoring, type Task, toError, until } from '@aeron/core/internal';
+import { AeronError, ignoring, type Task, toError, until, withFields } from '@aeron/core/internal';
 import type { RecordingLogEntry } from '../../files/recording-log-entry.ts';
 import { latestSnapshots, standbyCandidates } from '../../files/recording-log-entry.ts';
 import { FileCopier } from '../../recordings/copy-files.ts';
@@ -107,7 +107,7 @@ export function* fetchStandbySnapshots(
       copies = yield* copySnapshots(archive, source, set, dependencies.memberFiles);
       yield* completeFiles(dependencies, archive, copies, isStarting ? source : undefined);
     } catch (cause) {
-      const text = `standby snapshots can't be copied: archiveEndpoint=${archiveEndpoint}: ${toError(cause).message}`;
+      const text = withFields`standby snapshots can't be copied: archiveEndpoint=${archiveEndpoint}: ${toError(cause).message}`;
       onError(new AeronError('COPY_FAILED', text, { cause }));
       continue;
     }

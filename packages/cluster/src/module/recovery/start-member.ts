@@ -16,12 +16,14 @@ import {
   assert,
   ConfigurationError,
   isAeronError,
+  joinMessages,
   NS_PER_MS,
   parseSize,
   polling,
   type Task,
   toError,
   until,
+  withFields,
 } from '@aeron/core/internal';
 import type { RecoveredState } from '../../consensus/member-setup.ts';
 import {
@@ -150,7 +152,7 @@ export function* startMember(
   };
   dependencies.logger.log(
     'STATE_LOADED',
-    `the member starts from its disk: snapshotPosition=${snapshots?.logPosition ?? 'none'} logPosition=${recording.position}`,
+    withFields`the member starts from its disk: snapshotPosition=${snapshots?.logPosition ?? 'none'} logPosition=${recording.position}`,
   );
   const started = { archive, syncLevel, recording, recovered, ...peers };
   counters.commitPosition.set(recovered.commitPosition);
@@ -170,8 +172,8 @@ export function* startMember(
   try {
     const { logPosition, relevantIds } = yield* polling(archive, awaitServices(serviceAcks));
     if (logPosition !== recovered.commitPosition) {
-      const details = `logPosition=${logPosition} expected=${recovered.commitPosition}`;
-      throw new AeronError('CLUSTER', `the services loaded a snapshot of an unexpected position: ${details}`);
+      const details = withFields`logPosition=${logPosition} expected=${recovered.commitPosition}`;
+      throw new AeronError('CLUSTER', withFields`the services loaded a snapshot of an unexpected position: ${details}`);
     }
     const serviceWatch = new ServiceWatch(aeron.countersReader, relevantIds);
     const isGreeted = state.timers.expiries.knowsPositions;
@@ -245,16 +247,21 @@ function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
  */
 function checkServiceCount({ config, logger }: Disk, { entries, base }: InspectedDisk, { row }: Verdict): void {
   const storedCount = snapshotServiceCount(entries) ?? config.serviceCount;
-  const problem = `the member has more services than its newest snapshot: aeron.cluster.service.count=${config.serviceCount} snapshotServiceCount=${storedCount}`;
+  const problem = withFields`the member has more services than its newest snapshot: aeron.cluster.service.count=${config.serviceCount} snapshotServiceCount=${storedCount}`;
   if (storedCount < config.serviceCount && row === 'NO_BASE') {
     throw new ConfigurationError(
-      `${problem}. A new service would need the log from its beginning, which is gone. Start the member with ` +
-        'its earlier services, and see "Add a service" in the guide to clustered services. But if a majority already ' +
+      joinMessages([
+        withFields`${problem}. A new service would need the log from its beginning, which is gone. Start the member with`,
+        'its earlier services, and see "Add a service" in the guide to clustered services. But if a majority already',
         'serves with the new service, take a snapshot there, and start only this member with empty directories',
+      ]),
     );
   }
   if (storedCount < config.serviceCount && base !== undefined) {
-    logger.log('SETTINGS', `${problem}. All services therefore replay the log from position ${base.logPosition}`);
+    logger.log(
+      'SETTINGS',
+      withFields`${problem}. All services therefore replay the log from position ${base.logPosition}`,
+    );
   }
 }
 
@@ -294,9 +301,9 @@ function* findFileDamage(
   for (const [serviceId, list] of lists.entries()) {
     const path = serviceFilesDirectory(config.servicesDirectoryName, serviceId);
     if (list.some((file) => neededStretches(file).length > 0) && platform.files.kind(path) === 'none') {
-      const problem = `the directory with ALL files of a service is missing: path=${path} fileCount=${list.length}`;
+      const problem = withFields`the directory with ALL files of a service is missing: path=${path} fileCount=${list.length}`;
       const advice = 'If its disk is not mounted, or it was moved, stop this member now, and put it back';
-      onError(new AeronError('FILE_ACCESS', `${problem}. ${advice}`));
+      onError(new AeronError('FILE_ACCESS', withFields`${problem}. ${advice}`));
     }
     reason ??= missingDataText(path, yield* findIncompleteFiles(platform.files, path, list));
   }
@@ -399,7 +406,7 @@ function invalidateLostSnapshots({ logger, recordingLog }: ModuleDependencies, s
   for (const entry of lost) {
     logger.log(
       'SNAPSHOT_DISCARDED',
-      `a snapshot is beyond the end of the log, and is not used: logPosition=${entry.logPosition} stopPosition=${stopPosition}`,
+      withFields`a snapshot is beyond the end of the log, and is not used: logPosition=${entry.logPosition} stopPosition=${stopPosition}`,
     );
   }
   if (lost.length > 0) {

@@ -4,7 +4,7 @@
  * snapshots that it has copied. See docs/internals/recovery.md#service-files.
  */
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import { AeronError, type Task } from '@aeron/core/internal';
+import { AeronError, plainText, type Task, withFields } from '@aeron/core/internal';
 import { type FileLists, filePath, fileRemedy } from '../../files/service-file-list.ts';
 import { type CopiedFiles, copiedText, FileCopier, incompleteText } from '../../recordings/copy-files.ts';
 import { SourcePool } from '../../recordings/fetch-file.ts';
@@ -64,7 +64,7 @@ export class StartupFileRepair {
       if (copied.fileCount > 0) {
         logger.log(
           'REPAIR_PROGRESS',
-          `member ${config.clusterMemberId} has copied files of its services: ${copiedText(copied)}`,
+          withFields`member ${config.clusterMemberId} has copied files of its services: ${copiedText(copied)}`,
         );
       }
       return { ...copied, hasFirstAnswered: copied.incomplete.length === 0 || sources[0]?.poll() === true };
@@ -95,10 +95,10 @@ export class StartupFileRepair {
       return true;
     }
     this.#lastMissingData = hasFirstAnswered ? missingData : undefined;
-    const failure = incompleteText(first).replace(/correlationId=\d+/g, '');
+    const failure = plainText(incompleteText(first)).replace(/correlationId=\d+/g, '');
     if (failure !== this.#lastFailure) {
       const remedy = needed === undefined ? '' : `. ${fileRemedy(config.clusterDirectoryName)}`;
-      const text = `${incompleteText(first)}. The member tries again, also with newer snapshots${remedy}`;
+      const text = withFields`${incompleteText(first)}. The member tries again, also with newer snapshots${remedy}`;
       onError(new AeronError('COPY_FAILED', text));
     }
     this.#lastFailure = failure;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Tells the operator why a starting member still waits for the others, and what would end the wait. */
 
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, joinMessages, plainText } from '@aeron/core/internal';
 import { addressOf } from '../../config/cluster-members.ts';
 import { explainWait, type Wait, type WaitInfo } from '../../consensus/explain-wait.ts';
 import type { RepairCause } from '../../consensus/plan-recovery.ts';
@@ -40,14 +40,14 @@ export class WaitReporter {
     }
     const isIntact = info.repairCause === undefined || info.repairCause.kind === 'EMPTY';
     readiness.report(SUBJECT, code, text, code === 'WAITING_FOR_MEMBERS' && isIntact);
-    if (text === this.#reportedText) {
+    if (plainText(text) === this.#reportedText) {
       return;
     }
-    this.#reportedText = text;
+    this.#reportedText = plainText(text);
     const advice = this.#adviceFor(code, info.repairCause);
     if (advice.length > 0) {
       const category = code === 'WAITING_FOR_RESTORE' ? 'WARN' : 'ERROR';
-      onError(new AeronError(code, [text, ...advice].join('. '), { category }));
+      onError(new AeronError(code, joinMessages([text, ...advice], '. '), { category }));
     }
   }
 

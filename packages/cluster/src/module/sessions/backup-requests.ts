@@ -8,7 +8,7 @@
 
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import { type BackupSummaryFields, CLUSTER_SCHEMA, EventCode } from '@aeron/codecs/internal-cluster';
-import { NS_PER_MS, toError } from '@aeron/core/internal';
+import { NS_PER_MS, toError, withFields } from '@aeron/core/internal';
 import { formatClusterMembers } from '../../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/versions.ts';
 import { isSeed } from '../../consensus/plan-recovery.ts';
@@ -177,7 +177,7 @@ export class BackupRequests {
       this.#lastBackupChannel = responseChannel;
       logger.log(
         'BACKUP_PROGRESS',
-        `a backup asks for the snapshots and the log: logPosition=${view.commitPosition} responseChannel=${responseChannel}`,
+        withFields`a backup asks for the snapshots and the log: logPosition=${view.commitPosition} responseChannel=${responseChannel}`,
       );
     }
   }

@@ -20,7 +20,7 @@ import {
   uriParameter,
 } from '@aeron/codecs/internal';
 import { EventCode } from '@aeron/codecs/internal-cluster';
-import { AeronError, NS_PER_MS, toError } from '@aeron/core/internal';
+import { AeronError, NS_PER_MS, toError, withFields } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/versions.ts';
 import { EGRESS_ADDS_AT_ONCE } from '../../protocol/concurrent-publication.ts';
 import { incarnationIdOf, isReaderInfo, replacedSession, sessionOwner } from '../../state/session-owner.ts';
@@ -83,8 +83,8 @@ export class ConnectingClients {
     const { config, state, view } = this.#dependencies;
     // The lengths are limited, because the member keeps the request in memory while the client connects.
     if (request.clientInfo.length > MAX_CLIENT_INFO_LENGTH || request.responseChannel.length > MAX_URI_LENGTH) {
-      const details = `maxClientInfoLength=${MAX_CLIENT_INFO_LENGTH} maxChannelLength=${MAX_URI_LENGTH} identity=${request.identity}`;
-      const text = `a connect request is ignored, because one of its texts is too long: ${details}`;
+      const details = withFields`maxClientInfoLength=${MAX_CLIENT_INFO_LENGTH} maxChannelLength=${MAX_URI_LENGTH} identity=${request.identity}`;
+      const text = withFields`a connect request is ignored, because one of its texts is too long: ${details}`;
       this.#dependencies.warn(request.identity, () => new AeronError('REQUEST_REFUSED', text));
       return;
     }

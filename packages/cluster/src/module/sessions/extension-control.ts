@@ -4,7 +4,7 @@ import { defaultPrincipal } from '@aeron/client/internal';
 import { ALLOW_ALL_AUTHENTICATOR } from '@aeron/client/low-level';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 import { AeronError } from '@aeron/core';
-import { checkArgument, Expect, SCHEMA_ID_OFFSET } from '@aeron/core/internal';
+import { checkArgument, Expect, SCHEMA_ID_OFFSET, withFields } from '@aeron/core/internal';
 import { sessionOwner } from '../../state/session-owner.ts';
 import type { ConsensusModuleControl } from '../base/consensus-module-extension.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
@@ -60,7 +60,7 @@ function checkSchema(message: Uint8Array): void {
   if (message.length < CLUSTER_SCHEMA.header.length || schemaId === CLUSTER_SCHEMA.id) {
     throw new AeronError(
       'INVALID_ARGUMENT',
-      `a message of an extension must begin with an SBE header of its own schema: schemaId=${schemaId} length=${message.length}`,
+      withFields`a message of an extension must begin with an SBE header of its own schema: schemaId=${schemaId} length=${message.length}`,
     );
   }
 }

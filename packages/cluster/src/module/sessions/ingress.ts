@@ -20,7 +20,7 @@ import {
 } from '@aeron/codecs/internal-cluster';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import type { AtomicBuffer } from '@aeron/core';
-import { AeronError, type Job, NS_PER_MS, toError } from '@aeron/core/internal';
+import { AeronError, type Job, NS_PER_MS, toError, withFields } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { isSecure, withSecurity } from '../../protocol/client-security.ts';
 import { type MemberReport, requestOf } from '../../protocol/member-request.ts';
@@ -393,8 +393,8 @@ export class ClientRequests {
   #refuseTooLong(clusterSessionId: number, length: number): void {
     const { onError, publisher, state } = this.#dependencies;
     state.sessions.close(clusterSessionId, 'SERVICE_ACTION');
-    const details = `clusterSessionId=${clusterSessionId} length=${length} maxMessageLength=${publisher.publication?.maxMessageLength}`;
-    const text = `a message is too long for the log, so its session is closed. Raise term-length in aeron.cluster.log.channel: ${details}`;
+    const details = withFields`clusterSessionId=${clusterSessionId} length=${length} maxMessageLength=${publisher.publication?.maxMessageLength}`;
+    const text = withFields`a message is too long for the log, so its session is closed. Raise term-length in aeron.cluster.log.channel: ${details}`;
     onError(new AeronError('REQUEST_REFUSED', text));
   }
 
@@ -423,8 +423,8 @@ export class ClientRequests {
     if (this.#open.get(clusterSessionId)?.imageId === image.correlationId || this.#tryBind(clusterSessionId, image)) {
       return true;
     }
-    const details = `clusterSessionId=${clusterSessionId} sender=${image.identity}`;
-    const text = `ingress ignored, because its session belongs to another publication: ${details}`;
+    const details = withFields`clusterSessionId=${clusterSessionId} sender=${image.identity}`;
+    const text = withFields`ingress ignored, because its session belongs to another publication: ${details}`;
     this.#dependencies.warn(image.identity, () => new AeronError('REQUEST_REFUSED', text));
     return false;
   }

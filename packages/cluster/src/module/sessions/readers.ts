@@ -7,7 +7,7 @@
  * cost the rest of the cluster nothing.
  */
 import type { Image } from '@aeron/client';
-import { AeronError, elapsedNs, NS_PER_MS, toError } from '@aeron/core/internal';
+import { AeronError, elapsedNs, NS_PER_MS, toError, withFields } from '@aeron/core/internal';
 import type { ReadPosition } from '../../consensus/messages.ts';
 import { QUERY_MARK } from '../../protocol/session-header.ts';
 import { firstReaderId, isReaderId } from '../../state/session-owner.ts';
@@ -133,7 +133,7 @@ export class Readers {
         return serviceLink.sendReaderQuery({ clusterSessionId, timeMs, queryId, payload });
       });
     }
-    const text = `a standby takes only queries, so the session is closed: clusterSessionId=${clusterSessionId}`;
+    const text = withFields`a standby takes only queries, so the session is closed: clusterSessionId=${clusterSessionId}`;
     warn(image.identity, () => new AeronError('REQUEST_REFUSED', text));
     this.#sessions.close(clusterSessionId, 'SERVICE_ACTION');
     return true;

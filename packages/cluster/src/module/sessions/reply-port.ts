@@ -6,7 +6,7 @@
 import type { Publication } from '@aeron/client';
 import { addPublication, type PendingResource } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError, toError } from '@aeron/core/internal';
+import { AeronError, toError, withFields } from '@aeron/core/internal';
 import { withSecurity } from '../../protocol/client-security.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
@@ -42,7 +42,7 @@ export class ReplyPort {
       this.#pending = undefined;
       this.#pollAtNs = nowNs + RETRY_DELAY_NS;
       const problem = 'clients behind NAT or a firewall get no answers until the reply endpoint can be opened';
-      const text = `${problem}: replyEndpoint=${this.#endpoint}: ${toError(cause).message}`;
+      const text = withFields`${problem}: replyEndpoint=${this.#endpoint}: ${toError(cause).message}`;
       this.#dependencies.onError(new AeronError('ENDPOINT_UNAVAILABLE', text, { cause }));
     }
   }

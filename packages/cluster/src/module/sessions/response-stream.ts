@@ -10,7 +10,7 @@
 import { ADMIN_ACTION, type Publication } from '@aeron/client';
 import type { PendingResource } from '@aeron/client/internal';
 import { ChannelUri, type Identity } from '@aeron/codecs/internal';
-import { AeronError, type ErrorHandler, toError } from '@aeron/core/internal';
+import { AeronError, type ErrorHandler, toError, withFields } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { isSecure, withSecurity } from '../../protocol/client-security.ts';
 import { addConcurrentPublication } from '../../protocol/concurrent-publication.ts';
@@ -205,17 +205,20 @@ function requestedChannel(channel: string, isRestricted: boolean, isRemote: bool
 function checkRemoteReplies({ ingressStreamId }: ConsensusModuleConfig, channel: string, streamId: number): void {
   // A remote client may not get its replies over IPC, because the parts of a node talk to each other over IPC.
   if (ChannelUri.parse(channel).isIpc) {
-    const details = `responseChannel=${channel} responseStreamId=${streamId}`;
+    const details = withFields`responseChannel=${channel} responseStreamId=${streamId}`;
     const advice = 'Give that client a UDP egress channel, or let it connect over IPC';
     throw new AeronError(
       'SECURITY',
-      `a client that has connected over UDP asks for replies over IPC: ${details}. ${advice}`,
+      withFields`a client that has connected over UDP asks for replies over IPC: ${details}. ${advice}`,
     );
   }
   // A reply has the same header as a request. On the ingress stream it could loop back as a request with the key of
   // this member, even after the client's key is revoked.
   if (streamId === ingressStreamId) {
-    throw new AeronError('SECURITY', `a client asks for replies on the stream of ingress: streamId=${streamId}`);
+    throw new AeronError(
+      'SECURITY',
+      withFields`a client asks for replies on the stream of ingress: streamId=${streamId}`,
+    );
   }
 }
 

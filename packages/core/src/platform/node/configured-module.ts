@@ -28,7 +28,8 @@ export async function importConfigured(
   try {
     loaded = await load(specifier);
   } catch (cause) {
-    throw new ConfigurationError(`module can't be loaded: ${property}=${module}: ${String(cause)}`, { cause });
+    const text = `module can't be loaded: ${property}=${module}: ${String(cause)}`;
+    throw new ConfigurationError({ text, fields: { property, module } }, { cause });
   }
   // A CommonJS module may appear with only a default export, which then holds its named exports.
   return loaded[exportName] ?? (loaded['default'] as typeof loaded | undefined)?.[exportName];

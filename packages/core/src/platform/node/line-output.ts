@@ -4,8 +4,9 @@
  * queue without limit, block on files and terminals, end the process after an error, and need the main thread.
  */
 
-import { constants, fstatSync, openSync, write, writeSync } from 'node:fs';
+import { constants, fstatSync, openSync, writeSync } from 'node:fs';
 import { realTime } from '@aeron/base/internal';
+import { type WriteResult, WriterThread } from './writer-thread.ts';
 
 const MAX_QUEUED_BYTES = 1024 * 1024;
 const RETRY_MS = 100;
@@ -21,7 +22,8 @@ interface QueuedText {
 
 class LineOutput {
   readonly #descriptor: number;
-  readonly #mayBlock: boolean;
+  /** Undefined if writes can't block, or if this process can't have the thread. */
+  #writer: WriterThread | undefined;
   readonly #queue: QueuedText[] = [];
   #queuedBytes = 0;
   #droppedCount = 0;
@@ -29,10 +31,10 @@ class LineOutput {
   /** Whether the output ends in the middle of a line, as it can when the disk fills up. */
   #isInLine = false;
 
-  /** @param mayBlock if true, Node's thread pool does the writing. */
+  /** @param mayBlock if true, a thread of its own does the writing. */
   constructor(descriptor: number, mayBlock: boolean) {
     this.#descriptor = descriptor;
-    this.#mayBlock = mayBlock;
+    this.#writer = mayBlock ? this.#startWriter() : undefined;
   }
 
   /** @param describeLoss gives the line that goes first if earlier ones were dropped. */
@@ -54,8 +56,8 @@ class LineOutput {
 
   /** Writes what is left without the event loop. */
   flushAtExit(): void {
-    if (this.#state === 'WRITING') {
-      this.#queue.shift(); // the thread pool has it
+    if (this.#state === 'WRITING' && !this.#writer?.takeBack(EXIT_WAIT_MS)) {
+      this.#queue.shift();
     }
     const sleeper = new Int32Array(new SharedArrayBuffer(4));
     for (let waitedMs = 0; !this.#writeNow() && waitedMs < EXIT_WAIT_MS; waitedMs += 10) {
@@ -63,14 +65,32 @@ class LineOutput {
     }
   }
 
+  #startWriter(): WriterThread | undefined {
+    const onResult = (result: WriteResult): void => {
+      const [first] = this.#queue;
+      if (first === undefined || this.#onResult(first, result)) {
+        this.#drain();
+      } else {
+        this.#retryLater();
+      }
+    };
+    const onFailure = (): void => {
+      this.#writer = undefined;
+      this.#drain();
+    };
+    try {
+      return new WriterThread(this.#descriptor, onResult, onFailure);
+    } catch {
+      return undefined; // Node's permission model can forbid threads
+    }
+  }
+
   #drain(): void {
     const first = this.#queue[0];
     this.#state = 'IDLE';
-    if (first !== undefined && this.#mayBlock) {
+    if (first !== undefined && this.#writer !== undefined) {
       this.#state = 'WRITING';
-      write(this.#descriptor, first.bytes, (error, length) =>
-        this.#onResult(first, error ?? length) ? this.#drain() : this.#retryLater(),
-      );
+      this.#writer.write(first.bytes);
     } else if (!this.#writeNow()) {
       this.#retryLater();
     }
@@ -97,8 +117,8 @@ class LineOutput {
     return true;
   }
 
-  /** @param result the written length, or the error. @returns false if the reader is behind. */
-  #onResult(first: QueuedText, result: number | NodeJS.ErrnoException): boolean {
+  /** @returns false if the reader is behind. */
+  #onResult(first: QueuedText, result: WriteResult): boolean {
     if (typeof result === 'number' ? result === 0 : result.code === 'EAGAIN') {
       return false;
     }

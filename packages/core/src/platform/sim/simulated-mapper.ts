@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The mapping API of a simulated process. All mappings of a file on a host share its memory. */
-import { AeronError } from '@aeron/base/internal';
+import { AeronError, withFields } from '@aeron/base/internal';
 import { asFileError, checkedMapRange, checkNewLength, isInside } from '../map-range.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../platform.ts';
 import type { Inode } from './inode.ts';
@@ -60,10 +60,10 @@ export class SimulatedMapper implements FileMapper {
     const { offset, length } = range;
     const pinned = inode.pin(offset, length, range.access === 'read-write');
     if (pinned === undefined) {
-      const where = `path=${path} offset=${offset} length=${length}`;
+      const where = withFields`path=${path} offset=${offset} length=${length}`;
       throw new AeronError(
         'MAPPING',
-        `the simulation can't map a range that partly overlaps another mapping: ${where}`,
+        withFields`the simulation can't map a range that partly overlaps another mapping: ${where}`,
       );
     }
     const release = this.#process.own(pinned.release);

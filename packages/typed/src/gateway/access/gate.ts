@@ -6,7 +6,7 @@
 
 import type { IncomingMessage } from 'node:http';
 import { BlockList, isIP } from 'node:net';
-import { AeronError } from '@aeron/base/internal';
+import { AeronError, type MessageText, withFields } from '@aeron/base/internal';
 import type { ComponentLogger } from '@aeron/core/internal';
 import { type CallError, isPlainLoopback } from '@aeron/thin-client/internal';
 import { GATEWAY_LIMITS } from '../plan/limits.ts';
@@ -52,7 +52,7 @@ export class Gate {
     this.slices = new TimeSlices(threadHost(onError));
     this.opens = new OpenRate(plan.maxConnections);
     this.unauthenticated = new Unauthenticated(plan.tls !== undefined, (network) =>
-      this.warnOfFull(`unauthenticatedBytes=${GATEWAY_LIMITS.unauthenticatedBytes} network=${network}`),
+      this.warnOfFull(withFields`unauthenticatedBytes=${GATEWAY_LIMITS.unauthenticatedBytes} network=${network}`),
     );
     plan.proxies.forEach((network) => void this.#proxies.addSubnet(...network));
   }
@@ -64,11 +64,14 @@ export class Gate {
     this.opens.onSecond();
   }
 
-  warnOfFull(details: string): void {
+  warnOfFull(details: MessageText): void {
     if (performance.now() > this.#warnedMs + WARNING_INTERVAL_MS) {
       this.#warnedMs = performance.now();
       this.onError(
-        new AeronError('LIMIT_REACHED', `the gateway is full, and ends connections that no caller uses: ${details}`),
+        new AeronError(
+          'LIMIT_REACHED',
+          withFields`the gateway is full, and ends connections that no caller uses: ${details}`,
+        ),
       );
     }
   }

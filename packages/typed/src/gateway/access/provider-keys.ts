@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The public keys of an identity provider, from a file or a URL. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { AeronError, ConfigurationError } from '@aeron/base/internal';
+import { AeronError, ConfigurationError, withFields } from '@aeron/base/internal';
 import { messageOf } from '@aeron/thin-client/internal';
 import {
   createLocalJWKSet,
@@ -45,7 +45,9 @@ export function providerKeys(jwks: string, onError: OnError): ProviderKeys {
   }
   const file = new Watched([jwks], (text) => createLocalJWKSet(JSON.parse(text)));
   if (!file.value.jwks().keys.some(({ kty, use = 'sig', d }) => kty !== 'oct' && use === 'sig' && d === undefined)) {
-    throw new ConfigurationError(`the key set has no public key for signatures, so no token can match: jwks=${jwks}`);
+    throw new ConfigurationError(
+      withFields`the key set has no public key for signatures, so no token can match: jwks=${jwks}`,
+    );
   }
   return { find: (header, token) => file.value(header, token), check: () => file.check(onError) };
 }
@@ -138,9 +140,12 @@ class FetchedKeys implements ProviderKeys {
       this.#isDown = false;
     } catch (error) {
       if (!this.#isDown) {
-        const details = `jwks=${this.#url}: ${messageOf((error as Error).cause ?? error)}`;
+        const details = withFields`jwks=${this.#url}: ${messageOf((error as Error).cause ?? error)}`;
         this.#onError(
-          new AeronError('GATEWAY_KEYS', `the gateway can't fetch the keys of the identity provider: ${details}`),
+          new AeronError(
+            'GATEWAY_KEYS',
+            withFields`the gateway can't fetch the keys of the identity provider: ${details}`,
+          ),
         );
       }
       this.#isDown = true;

@@ -37,8 +37,8 @@ export function asCallError(thrown: unknown, onError: OnError): CallError {
  * The message without the code and the outcome, which travel in fields of their own. It is cut, because it may quote
  * what a client has sent.
  */
-export function textOf({ message }: CallError): string {
-  return message.replace(/: code=\S+ outcome=\S+$/, '').slice(0, MAX_TEXT_LENGTH);
+export function textOf({ text }: CallError): string {
+  return text.slice(0, MAX_TEXT_LENGTH);
 }
 
 /** @returns undefined unless the client asks for a newer version than this release has. */

@@ -3,7 +3,7 @@ import { RefusedTokens } from './refused-tokens.ts';
 
 it('sums up refused tokens once a minute, in a record whose size does not grow with them', () => {
   const texts: string[] = [];
-  const refused = new RefusedTokens({ log: (_, message) => texts.push(message) });
+  const refused = new RefusedTokens({ log: (_, message) => texts.push(String(message)) });
   refused.report(0);
   refused.add('10.0.0.1', 'the token has expired');
   refused.report(1000);

@@ -3,7 +3,7 @@
  * Sums up the refused tokens for the log. Anybody can send a token, so none gets a record of its own, and the summary
  * is no error for the application's `errorHandler`.
  */
-import { type ComponentLogger, printable } from '@aeron/core/internal';
+import { type ComponentLogger, joinMessages, printable, withFields } from '@aeron/core/internal';
 
 const REPORT_INTERVAL_MS = 60_000;
 const MAX_NETWORK_COUNT = 1024;
@@ -38,10 +38,10 @@ export class RefusedTokens {
       .sort(([, a], [, b]) => b.count - a.count)
       .slice(0, SHOWN_NETWORK_COUNT)
       .map(([network, { count, reason }]) => `${count} from ${network}, the last because ${printable(reason)}`);
-    const head = `the gateway has refused tokens: count=${this.#count} networkCount=${this.#byNetwork.size}`;
+    const head = withFields`the gateway has refused tokens: count=${this.#count} networkCount=${this.#byNetwork.size}`;
     this.#count = 0;
     this.#byNetwork.clear();
     this.#nextReportMs = nowMs + REPORT_INTERVAL_MS;
-    this.#logger?.log('TOKENS_REFUSED', [head, ...lines].join('\n'));
+    this.#logger?.log('TOKENS_REFUSED', joinMessages([head, ...lines], '\n'));
   }
 }

@@ -6,7 +6,7 @@
 
 import { createPublicKey, type KeyObject } from 'node:crypto';
 import { BlockList, isIPv6 } from 'node:net';
-import { AeronError, isName } from '@aeron/base/internal';
+import { AeronError, isName, withFields } from '@aeron/base/internal';
 import {
   audienceOf,
   clustersOf,
@@ -75,11 +75,21 @@ export interface Bearer {
 
 const ANYBODY: Pass = { token: '', caller: '', expiresMs: Number.POSITIVE_INFINITY };
 
-const UNKNOWN_PEER = 'the key of the token is revoked, or was never in the peers file of the gateway';
 const EXPIRED = 'the token has expired';
 
-const unauthenticated = (text: string): CallError =>
-  text.startsWith(EXPIRED) ? new PassingRefusal('expired', text) : refusal('UNAUTHENTICATED', text);
+function unauthenticated(problem: string, caller?: string): CallError {
+  const text = caller === undefined ? problem : `${problem}: caller=${caller}`;
+  return problem === EXPIRED ? new PassingRefusal('expired', text) : refusal('UNAUTHENTICATED', text);
+}
+
+/** The key of a token is not in the peers file as it was last read. */
+class UnknownPeerRefusal extends CallError {
+  constructor() {
+    const text = 'the key of the token is revoked, or was never in the peers file of the gateway';
+    super('UNAUTHENTICATED', text, { outcome: 'not-applied' });
+  }
+}
+
 export const familyOf = (address: string) => (isIPv6(address) ? 'ipv6' : 'ipv4');
 
 export class Tokens {
@@ -112,7 +122,7 @@ export class Tokens {
         onError(
           new AeronError(
             'GATEWAY_KEYS',
-            `the gateway does not trust some keys: file=${peersFile}: ${problems.slice(0, 5).join('; ')}`,
+            withFields`the gateway does not trust some keys: file=${peersFile}: ${problems.slice(0, 5).join('; ')}`,
           ),
         );
       }
@@ -148,7 +158,7 @@ export class Tokens {
     const { caller } = this.#bearers.get(bearer) ?? pass;
     const problem = caller === pass.caller ? this.#problemOf(pass, bearer) : 'the new token names another caller';
     if (problem !== undefined) {
-      throw unauthenticated(`${problem}: caller=${pass.caller}`);
+      throw unauthenticated(problem, pass.caller);
     }
     if (!bearer.hasEnded) {
       this.#bearers.set(bearer, pass);
@@ -173,7 +183,7 @@ export class Tokens {
     for (const [bearer, pass] of this.#bearers) {
       const problem = this.#problemOf(pass, bearer);
       if (problem !== undefined) {
-        bearer.end(unauthenticated(`${problem}: caller=${pass.caller}`));
+        bearer.end(unauthenticated(problem, pass.caller));
       } else if (hasNewProviderKeys && pass.key === undefined) {
         this.#inTurn(bearer, pass.token, 'the gateway').catch((error) => {
           if (this.#bearers.get(bearer)?.token === pass.token) {
@@ -222,7 +232,7 @@ export class Tokens {
       if (error instanceof PassingRefusal && error.reason === 'unknown-key') {
         // The fetch begins even if this token may not wait, or a stranger's tokens could keep a new key unknown.
         refresh = this.#providerKeys?.refresh?.();
-      } else if (!messageOf(error).startsWith(UNKNOWN_PEER)) {
+      } else if (!(error instanceof UnknownPeerRefusal)) {
         throw error;
       }
     }
@@ -281,7 +291,7 @@ export class Tokens {
   async #verifyByKey(token: string, key: string): Promise<Pass> {
     const entry = this.#peers?.value.get(key);
     if (entry === undefined) {
-      throw unauthenticated(UNKNOWN_PEER);
+      throw new UnknownPeerRefusal();
     }
     entry.verifyingKey ??= createPublicKey({
       format: 'jwk',

@@ -2,7 +2,7 @@
 /** Reloads the files with keys, certificates and revocations, which can change while a gateway runs. */
 
 import { readFileSync, statSync } from 'node:fs';
-import { AeronError, ConfigurationError } from '@aeron/base/internal';
+import { AeronError, ConfigurationError, type MessageText, plainText, withFields } from '@aeron/base/internal';
 import { messageOf } from '@aeron/thin-client/internal';
 import type { OnError } from './refusal.ts';
 
@@ -52,16 +52,16 @@ export class Watched<Value> {
       return hasChanged;
     } catch (cause) {
       const problem = this.#describe(cause);
-      if (problem !== this.#problem) {
-        onError(new AeronError('GATEWAY_KEYS', `${problem}. It goes on with what it has read before`));
+      if (plainText(problem) !== this.#problem) {
+        onError(new AeronError('GATEWAY_KEYS', withFields`${problem}. It goes on with what it has read before`));
       }
-      this.#problem = problem;
+      this.#problem = plainText(problem);
       return false;
     }
   }
 
-  #describe(cause: unknown): string {
-    return `the gateway can't use a file: file=${this.#paths.join()}: ${messageOf(cause)}`;
+  #describe(cause: unknown): MessageText {
+    return withFields`the gateway can't use a file: file=${this.#paths.join()}: ${messageOf(cause)}`;
   }
 }
 

@@ -8,7 +8,7 @@ import { createServer, type IncomingMessage, type Server, STATUS_CODES } from 'n
 import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import { createSecureContext } from 'node:tls';
-import { AeronError, ConfigurationError } from '@aeron/base/internal';
+import { AeronError, ConfigurationError, withFields } from '@aeron/base/internal';
 import { type ComponentLogger, FORMATS } from '@aeron/core/internal';
 import { type CallError, GATEWAY_PROTOCOL, MAX_FRAME_LENGTH, messageOf } from '@aeron/thin-client/internal';
 import { WebSocketServer } from 'ws';
@@ -139,7 +139,7 @@ function watchConnections(server: Server, gate: Gate): void {
   }
   server.on('connection', (socket: Socket) => {
     if (!sockets.add(socket)) {
-      gate.warnOfFull(`maxConnections=${plan.maxConnections} address=${socket.remoteAddress}`);
+      gate.warnOfFull(withFields`maxConnections=${plan.maxConnections} address=${socket.remoteAddress}`);
     }
     const line = sockets.find(socket);
     if (line !== undefined) {
@@ -179,7 +179,8 @@ async function bind(server: Server, plan: GatewayPlan, onError: OnError): Promis
     await once(server.listen({ host: address, port, backlog: BACKLOG }), 'listening');
     return (server.address() as AddressInfo).port;
   } catch (cause) {
-    const problem = `the gateway can't listen: address=${host}:${port}: ${messageOf(cause)}`;
+    const address = `${host}:${port}`;
+    const problem = withFields`the gateway can't listen: address=${address}: ${messageOf(cause)}`;
     if (!isDefaultPort) {
       throw new ConfigurationError(problem, { cause });
     }
@@ -187,7 +188,7 @@ async function bind(server: Server, plan: GatewayPlan, onError: OnError): Promis
     onError(
       new AeronError(
         'ENDPOINT_UNAVAILABLE',
-        `${problem}. It listens at ${host}:${freePort} instead. Give it an address of its own`,
+        withFields`${problem}. It listens at ${host}:${freePort} instead. Give it an address of its own`,
       ),
     );
     return freePort;

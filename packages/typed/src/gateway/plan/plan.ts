@@ -2,7 +2,7 @@
 /** Checks the options of a gateway before anything starts, and refuses those that are unsafe. See ADR 283. */
 import { randomUUID } from 'node:crypto';
 import { BlockList, isIP } from 'node:net';
-import { ConfigurationError } from '@aeron/base/internal';
+import { ConfigurationError, type MessageText, withFields } from '@aeron/base/internal';
 import { PORT_MAX } from '@aeron/core/internal';
 import { isPlainLoopback, type Rules } from '@aeron/thin-client/internal';
 import { GATEWAY_LIMITS } from './limits.ts';
@@ -78,12 +78,12 @@ export const TOKEN_ADVICE =
  */
 export function planGateway(option: true | string | GatewayOptions, info: MemberInfo): GatewayPlan {
   const options: GatewayOptions = option === true ? {} : typeof option === 'string' ? { address: option } : option;
-  check(OBJECT[1](options), `expected true, host:port or an object: gateway=${option}`);
+  check(OBJECT[1](options), withFields`expected true, host:port or an object: gateway=${option}`);
   checkOptions('gateway', options, OPTIONS);
   const { tls, provider, revokedFile, proxies = [], origins = [], peersFile = info.securityPeersFile } = options;
   const { address = `localhost:${info.defaultPort > PORT_MAX ? 0 : info.defaultPort}` } = options;
   const [, host = '', port] = /^(\[[\da-f:.]+\]|[\w.-]+):(\d{1,5})$/i.exec(address) ?? [];
-  check(Number(port) <= PORT_MAX, `the address of a gateway must be host:port: address=${address}`);
+  check(Number(port) <= PORT_MAX, withFields`the address of a gateway must be host:port: address=${address}`);
   if (tls !== undefined) {
     checkOptions('gateway.tls', tls, { certFile: TEXT, keyFile: TEXT });
     check(!`${tls.certFile}${tls.keyFile}`.includes('-----'), 'gateway.tls must name files, but it contains PEM text');
@@ -95,13 +95,16 @@ export function planGateway(option: true | string | GatewayOptions, info: Member
   const needsTokens = hasIssuer || info.hasAuthenticator || info.securityKeyFile !== undefined;
   check(
     hasIssuer || (isPlainLoopback(host) && proxies.length === 0),
-    `a gateway beyond loopback or behind a proxy needs tokens, but nobody could issue any: address=${address}. ${TOKEN_ADVICE}`,
+    withFields`a gateway beyond loopback or behind a proxy needs tokens, but nobody could issue any: address=${address}. ${TOKEN_ADVICE}`,
   );
   check(
     isPlainLoopback(host) || tls !== undefined || proxies.length > 0,
-    `a gateway beyond loopback needs TLS, or its tokens could be read: address=${address}. Give it tls (--gateway-cert and --gateway-key), or name the proxies that end TLS (--gateway-proxies)`,
+    withFields`a gateway beyond loopback needs TLS, or its tokens could be read: address=${address}. Give it tls (--gateway-cert and --gateway-key), or name the proxies that end TLS (--gateway-proxies)`,
   );
-  check(hasIssuer || revokedFile === undefined, `the gateway has no tokens to revoke: revokedFile=${revokedFile}`);
+  check(
+    hasIssuer || revokedFile === undefined,
+    withFields`the gateway has no tokens to revoke: revokedFile=${revokedFile}`,
+  );
   for (const origin of origins) {
     check(origin !== '*' || needsTokens, `without tokens, every web page could use the gateway: origins=*`);
     if (origin !== '*') {
@@ -110,7 +113,7 @@ export function planGateway(option: true | string | GatewayOptions, info: Member
   }
   check(
     !isPlainLoopback(host) || proxies.length === 0 || proxies.map(networkOf).some(hasLoopback),
-    `no proxy can reach a gateway that listens on loopback: address=${address} proxies=${proxies}. Give it another address (--gateway)`,
+    withFields`no proxy can reach a gateway that listens on loopback: address=${address} proxies=${proxies}. Give it another address (--gateway)`,
   );
   return {
     host,
@@ -137,11 +140,14 @@ export function isUrl(text: string): boolean {
 
 /** The gate compares origins as texts, so an origin must be spelt as a browser sends it. */
 function checkOrigin(origin: string): void {
-  check(!origin.includes('*'), `an origin can't be a pattern: origin=${origin}. List each origin, or allow all with *`);
+  check(
+    !origin.includes('*'),
+    withFields`an origin can't be a pattern: origin=${origin}. List each origin, or allow all with *`,
+  );
   const { protocol = '', host = '' } = URL.canParse(origin) ? new URL(origin) : {};
   check(
     /^[\w.:[\]-]+$/.test(host) && !/^(wss?|file):/.test(protocol) && origin === `${protocol}//${host}`,
-    `expected the origin of a page, in lower case and without a path or a default port, such as https://app.example.com or capacitor://localhost: origin=${origin}`,
+    withFields`expected the origin of a page, in lower case and without a path or a default port, such as https://app.example.com or capacitor://localhost: origin=${origin}`,
   );
 }
 
@@ -163,7 +169,7 @@ function checkProvider(provider: IdentityProvider): void {
   const url = URL.canParse(jwks) ? new URL(jwks) : undefined;
   check(
     !isUrl(jwks) || url?.protocol === 'https:' || (url?.protocol === 'http:' && isPlainLoopback(url.hostname)),
-    `the keys of an identity provider must come by https, or from a file: jwks=${jwks}`,
+    withFields`the keys of an identity provider must come by https, or from a file: jwks=${jwks}`,
   );
 }
 
@@ -173,11 +179,11 @@ function networkOf(text: string): Network {
   const prefixLength = Number(length ?? bitCount);
   check(
     isIP(address) !== 0 && prefixLength <= bitCount,
-    `a proxy must be an IP address, or a network such as 10.0.0.0/8: proxy=${text}`,
+    withFields`a proxy must be an IP address, or a network such as 10.0.0.0/8: proxy=${text}`,
   );
   check(
     prefixLength < bitCount || /[^0.:]/.test(address),
-    `no proxy has this address: proxy=${text}. Name the address or the network from which the proxy connects`,
+    withFields`no proxy has this address: proxy=${text}. Name the address or the network from which the proxy connects`,
   );
   return [address, prefixLength, family];
 }
@@ -190,7 +196,7 @@ function checkOptions(path: string, options: object, kinds: Readonly<Record<stri
   const unknown = Object.keys(options).find((name) => !Object.hasOwn(kinds, name));
   check(
     unknown === undefined,
-    `${path} has no such option: option=${unknown}. It has ${Object.keys(kinds).join(', ')}`,
+    withFields`${path} has no such option: option=${unknown}. It has ${Object.keys(kinds).join(', ')}`,
   );
   for (const [name, [expected, accepts]] of Object.entries(kinds)) {
     const value: unknown = Reflect.get(options, name);
@@ -199,7 +205,7 @@ function checkOptions(path: string, options: object, kinds: Readonly<Record<stri
   }
 }
 
-function check(isValid: boolean, problem: string): void {
+function check(isValid: boolean, problem: MessageText): void {
   if (!isValid) {
     throw new ConfigurationError(problem);
   }

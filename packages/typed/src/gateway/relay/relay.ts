@@ -5,7 +5,7 @@
  * See docs/internals/typed-services.md#the-gateway.
  */
 
-import { AeronError } from '@aeron/base/internal';
+import { AeronError, withFields } from '@aeron/base/internal';
 import {
   ANSWER_FRAME,
   answerFields,
@@ -148,9 +148,9 @@ export class Relay implements Entrance {
 
   #evict(connection: RelayedConnection): void {
     const { caller, heldBytes } = connection;
-    const details = `caller=${JSON.stringify(caller)} heldBytes=${heldBytes}`;
-    const text = `the gateway has closed a connection whose answers and requests took too much memory: ${details}`;
-    connection.onClosed('LIMIT_REACHED', text);
+    const details = withFields`caller=${JSON.stringify(caller)} heldBytes=${heldBytes}`;
+    const text = withFields`the gateway has closed a connection whose answers and requests took too much memory: ${details}`;
+    connection.onClosed('LIMIT_REACHED', text.text);
     if (!this.#hasWarned) {
       this.#hasWarned = true;
       this.#host.report(new AeronError('LIMIT_REACHED', text));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The topics to which the handlers of a service publish. See docs/internals/typed-services.md#consumers. */
 import { AeronError } from '@aeron/core';
-import { fail } from '@aeron/core/internal';
+import { fail, withFields } from '@aeron/core/internal';
 import { type Rules, type RulesInForce, recordOf, refuseUnknown } from '@aeron/thin-client/internal';
 import { type Execution, Rejection } from '../../machine/budgets.ts';
 import { DEFAULT_SETTINGS, rootOf } from '../store/topic.ts';
@@ -57,7 +57,7 @@ export function claimServiceTopics(topics: Topics, host: TopicHost): void {
 export function serviceRecordOf(rules: Rules, topic: string, value: unknown, options: object = {}): Uint8Array {
   const schema = rules.publishes.get(topic);
   if (schema === undefined) {
-    throw new AeronError('INVALID_ARGUMENT', `the service names no such topic in publishes: topic=${topic}`);
+    throw new AeronError('INVALID_ARGUMENT', withFields`the service names no such topic in publishes: topic=${topic}`);
   }
   refuseUnknown('publish', options, ['key', 'headers']);
   return recordOf(schema === 'bytes' ? undefined : schema, value, options, false);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a member shows of its topics: how full their resources are, and which topics and consumers get metrics. */
+import { withFields } from '@aeron/core/internal';
 import { EVENTS_TOPIC, RESOURCES, type Resource, type RulesInForce } from '@aeron/thin-client/internal';
 import { fullestOf, inTurns, type Usage } from '../../machine/caller-quotas.ts';
 import { type Consumer, deadLetterCountOf, lagOf, type Topic } from '../store/topic.ts';
@@ -38,7 +39,7 @@ export function topicUsage({ topics, keys }: TopicState, rules: RulesInForce) {
     consumerNames: ownerUsage.consumerNames.usage(RESOURCES.consumerNames.limit),
     topicConsumers: {
       ...crowded.consumerQuotas.usage(RESOURCES.topicConsumers.limit),
-      details: `topic=${crowded.name}`,
+      details: withFields`topic=${crowded.name}`,
     },
     grants: { identity: undefined, used: grants.count, limit: RESOURCES.grants.limit },
     // This names the owner with the most lagging consumers. `inTurns` lets the owners take turns, so the last item
@@ -96,6 +97,6 @@ function eventUsage({ log, consumers }: Topic, limit: number): Usage {
     identity: slowest.owner,
     used: Math.round(fraction * log.length),
     limit,
-    details: `consumer=${slowest.name}`,
+    details: withFields`consumer=${slowest.name}`,
   };
 }

@@ -4,7 +4,7 @@
  * in the code does not change the file format.
  */
 
-import { AeronError, type StoredNames, storedForm } from '@aeron/core/internal';
+import { AeronError, type StoredNames, storedForm, withFields } from '@aeron/core/internal';
 import { deadLetterTopicOf, type Grant } from '@aeron/thin-client/internal';
 import { CallerQuotas } from '../../machine/caller-quotas.ts';
 import type { RowLoader, Section } from '../../machine/sections.ts';
@@ -311,5 +311,5 @@ function loaded(topics: Topics, name: string): Topic {
 }
 
 function lacks(name: string): never {
-  throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot refers to a topic that it lacks: topic=${name}`);
+  throw new AeronError('SNAPSHOT_UNUSABLE', withFields`the snapshot refers to a topic that it lacks: topic=${name}`);
 }

@@ -3,7 +3,7 @@
  * The datagram transport for Linux. It sends and receives several datagrams per system call, without copying them. Each
  * thread has its own instance, whose memory and descriptor are released when the thread ends.
  */
-import { AeronError } from '@aeron/base/internal';
+import { AeronError, withFields } from '@aeron/base/internal';
 import type {
   DatagramOptions,
   DatagramSocket,
@@ -91,7 +91,9 @@ function createDependencies(native: NativeSockets): BatchDependencies {
 }
 
 function unusable(kind: BatchTransportKind, reason: string, cause: unknown): AeronError {
-  return new AeronError('CONFIGURATION', `datagram transport can't be used: transport=${kind}: ${reason}`, { cause });
+  return new AeronError('CONFIGURATION', withFields`datagram transport can't be used: transport=${kind}: ${reason}`, {
+    cause,
+  });
 }
 
 // Tests the kernel by sending datagrams over loopback when a transport is created. The test is needed because a sandbox

@@ -4,7 +4,7 @@
  * can select one of them.
  */
 
-import { AeronError } from '@aeron/base/internal';
+import { AeronError, withFields } from '@aeron/base/internal';
 import type { FileMapper, MapOptions, MappedFile } from '../../platform.ts';
 import type { FileAccess } from '../native/file-access.ts';
 import { nativeMemory } from '../native/native-memory.ts';
@@ -41,7 +41,7 @@ export function chooseMapper(options: ChooseMapperOptions = {}, access?: FileAcc
     return new KoffiMapper(access);
   }
   const koffiProblem = native instanceof Error ? `; koffi: ${native.message}` : '';
-  const message = `mapping provider can't be used: provider=${provider}: mmap-io: ${firstLine(mmapIo)}${koffiProblem}`;
+  const message = withFields`mapping provider can't be used: provider=${provider}: mmap-io: ${firstLine(mmapIo)}${koffiProblem}`;
   throw new AeronError('MAPPING', message, { cause: mmapIo });
 }
 

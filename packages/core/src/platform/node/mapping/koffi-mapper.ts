@@ -7,7 +7,7 @@
  * view is left. Where pages can't be replaced, as on Windows, the views are detached if the runtime can do that.
  */
 
-import { AeronError } from '@aeron/base/internal';
+import { AeronError, withFields } from '@aeron/base/internal';
 import { isInside } from '../../map-range.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../../platform.ts';
 import type { FileAccess } from '../native/file-access.ts';
@@ -60,14 +60,14 @@ export class KoffiMapper implements FileMapper {
     const isWritable = access === 'read-write';
     const address = native.map(range.length, { isWritable }, range.descriptor, range.offset, slot?.address);
     if (address === undefined) {
-      const where = `path=${path} offset=${range.offset} length=${range.length}`;
-      throw new AeronError('MAPPING', `mmap failed: ${native.errorCode()} ${where}`);
+      const where = withFields`path=${path} offset=${range.offset} length=${range.length}`;
+      throw new AeronError('MAPPING', withFields`mmap failed: ${native.errorCode()} ${where}`);
     }
     try {
       return new KoffiMappedFile(path, { native, address, length: range.length }, slot);
     } catch (cause) {
       native.unmap(address, range.length);
-      const message = `this version of Node does not support views of mapped memory: path=${path} length=${range.length}`;
+      const message = withFields`this version of Node does not support views of mapped memory: path=${path} length=${range.length}`;
       throw new AeronError('MAPPING', message, { cause });
     }
   }
@@ -110,7 +110,7 @@ class KoffiMappedFile implements MappedFile {
     if (!region.native.sync(region.address, region.length)) {
       throw new AeronError(
         'FILE_ACCESS',
-        `can't write mapped pages to the disk: ${region.native.errorCode()} path=${this.path}`,
+        withFields`can't write mapped pages to the disk: ${region.native.errorCode()} path=${this.path}`,
       );
     }
     flushDrive(this.path);

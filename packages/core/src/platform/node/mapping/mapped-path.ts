@@ -3,7 +3,7 @@
  * Opens, checks, creates and reserves files for both mapping providers, and adds the path to their errors.
  */
 import * as fs from 'node:fs';
-import { AeronError } from '@aeron/base/internal';
+import { AeronError, withFields } from '@aeron/base/internal';
 import { asFileError, checkedMapRange, checkNewLength, type MapRange } from '../../map-range.ts';
 import type { MapOptions } from '../../platform.ts';
 import { type FileAccess, openForWriting } from '../native/file-access.ts';
@@ -24,7 +24,7 @@ export function withExistingFile<T>(path: string, options: MapOptions, use: (ran
     descriptor = options.access === 'read-write' ? openForWriting(path, O_RDWR) : fs.openSync(path, 'r');
     const stats = fs.fstatSync(descriptor, { bigint: true });
     if (!stats.isFile()) {
-      throw new AeronError('FILE_ACCESS', `not a regular file: path=${path}`);
+      throw new AeronError('FILE_ACCESS', withFields`not a regular file: path=${path}`);
     }
     return use({ descriptor, ...checkedMapRange(path, options, Number(stats.size), pageSize()) });
   } catch (error) {

@@ -5,7 +5,7 @@
  */
 
 import { isMainThread } from 'node:worker_threads';
-import { AeronError } from '@aeron/base/internal';
+import { AeronError, withFields } from '@aeron/base/internal';
 import { isInside } from '../../map-range.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../../platform.ts';
 import { loadOptionalModule } from '../native/bind-koffi.ts';
@@ -100,16 +100,16 @@ export class MmapIoMapper implements FileMapper {
       countSingle(range.length);
       return new MmapIoMappedFile(this.#mmapIo, path, buffer);
     } catch (cause) {
-      const where = `path=${path} offset=${range.offset} length=${range.length}`;
-      throw new AeronError('MAPPING', `${(cause as Error).message}: ${where}`, { cause });
+      const where = withFields`path=${path} offset=${range.offset} length=${range.length}`;
+      throw new AeronError('MAPPING', withFields`${(cause as Error).message}: ${where}`, { cause });
     }
   }
 }
 
 function assertWithinLimit(path: string, { offset, length }: Pick<FileRange, 'offset' | 'length'>): void {
   if (length >= MMAP_IO_LIMIT || offset >= MMAP_IO_LIMIT) {
-    const where = `path=${path} offset=${offset} length=${length} limit=${MMAP_IO_LIMIT}`;
-    throw new AeronError('MAPPING', `range is too large for provider=mmap-io: ${where}`);
+    const where = withFields`path=${path} offset=${offset} length=${length} limit=${MMAP_IO_LIMIT}`;
+    throw new AeronError('MAPPING', withFields`range is too large for provider=mmap-io: ${where}`);
   }
 }
 
@@ -141,7 +141,9 @@ class MmapIoMappedFile implements MappedFile {
     try {
       (this.#mmapIo[FIRST_SYNC] ?? this.#mmapIo.sync)(this.#buffer, true);
     } catch (cause) {
-      throw new AeronError('FILE_ACCESS', `can't write mapped pages to the disk: path=${this.path}`, { cause });
+      throw new AeronError('FILE_ACCESS', withFields`can't write mapped pages to the disk: path=${this.path}`, {
+        cause,
+      });
     }
     flushDrive(this.path);
   }

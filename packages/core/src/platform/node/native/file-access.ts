@@ -5,7 +5,7 @@
  */
 import * as fs from 'node:fs';
 import * as path from 'node:path';
-import { AeronError } from '@aeron/base/internal';
+import { AeronError, withFields } from '@aeron/base/internal';
 
 /** Who may read and write new files. If no FileAccess is given, the parent directory decides: see `modesFor`. */
 export type FileAccess = 'owner' | 'group' | 'umask';
@@ -72,8 +72,8 @@ export function openForWriting(name: string, flags: number, access?: FileAccess)
   }
   const directory = fs.statSync(path.dirname(name), { bigint: true });
   if (isOfOtherUser(directory) || (Number(directory.mode) & (GROUP_WRITES | ALL_WRITE)) !== 0) {
-    const text = `refusing to write through a symbolic link in a directory that other users can change: path=${name}`;
-    throw new AeronError('FILE_ACCESS', `${text}. Remove the link, or use the path of its target`);
+    const text = withFields`refusing to write through a symbolic link in a directory that other users can change: path=${name}`;
+    throw new AeronError('FILE_ACCESS', withFields`${text}. Remove the link, or use the path of its target`);
   }
   refuseForeignLinks(path.resolve(name));
   return fs.openSync(name, flags, MODES.owner.file);
@@ -113,8 +113,8 @@ export function refuseForeignLinks(absolute: string, linkCount = 0): void {
     }
     if (stats.isSymbolicLink()) {
       if (isPublic && isOfOtherUser(stats)) {
-        const text = `refusing to follow a symbolic link of another user: path=${current} uid=${stats.uid}`;
-        throw new AeronError('FILE_ACCESS', `${text}. Remove the link, or use another path`);
+        const text = withFields`refusing to follow a symbolic link of another user: path=${current} uid=${stats.uid}`;
+        throw new AeronError('FILE_ACCESS', withFields`${text}. Remove the link, or use another path`);
       }
       refuseForeignLinks(path.resolve(directory, fs.readlinkSync(current), ...parts.slice(index + 1)), linkCount + 1);
       return;
@@ -146,8 +146,8 @@ export function findOwnFileAbove(moduleUrl: string, name: string): FoundFile | u
       continue;
     }
     if (isOfOtherUser(stats) && (Number(visibleStats(directory)?.mode) & ALL_WRITE) !== 0) {
-      const text = `refusing to use a ${name} of another user, in a directory in which all users can write: path=${found} uid=${stats.uid}`;
-      throw new AeronError('FILE_ACCESS', `${text}. Remove the file, or move the module`);
+      const text = withFields`refusing to use a ${name} of another user, in a directory in which all users can write: path=${found} uid=${stats.uid}`;
+      throw new AeronError('FILE_ACCESS', withFields`${text}. Remove the file, or move the module`);
     }
     return { path: found, text: fs.readFileSync(found, 'utf8') };
   }

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The messages of log records and errors. A caller passes values, and the text is made from them. So no code needs to
+ * read a value back out of a sentence, where a space in a path or a peer's text would mislead it.
+ */
+
+/** The values that a message names, such as `{ peerId: 2, path: '/data/My Orders' }`. */
+export type LogFields = Readonly<Record<string, string | number | boolean>>;
+
+/** A text together with the values that it names. */
+export interface TextWithFields {
+  readonly text: string;
+  readonly fields: LogFields;
+}
+
+/** The message of an error or a log record. A plain string has no fields, whatever it contains. */
+export type MessageText = string | TextWithFields;
+
+const NO_FIELDS: LogFields = /* @__PURE__ */ Object.freeze({});
+const NAME_CHARACTER = /[\w.-]/;
+/** For each template, the name that stands before each of its values. */
+const namesByTemplate = /* @__PURE__ */ new WeakMap<TemplateStringsArray, readonly (string | undefined)[]>();
+
+class Message implements TextWithFields {
+  readonly text: string;
+  readonly fields: LogFields;
+
+  constructor(text: string, fields: LogFields) {
+    this.text = text;
+    this.fields = fields;
+  }
+
+  toString(): string {
+    return this.text;
+  }
+}
+
+/**
+ * The tag for the template of a message. Each `name=${value}` becomes a field, and a message inside it adds its own
+ * fields. The first of a name counts. Only the template's own words are searched for names, and never a value.
+ *
+ * ```ts
+ * logger.log('FILE_DAMAGED', withFields`the catalog is damaged: path=${path} offset=${offset}`);
+ * ```
+ */
+export function withFields(literals: TemplateStringsArray, ...values: readonly unknown[]): TextWithFields {
+  const names = namesByTemplate.get(literals) ?? literals.map(nameAtEndOf);
+  namesByTemplate.set(literals, names);
+  const fields: Record<string, LogFields[string]> = {};
+  let text = literals[0] ?? '';
+  for (const [index, value] of values.entries()) {
+    const name = names[index];
+    if (name !== undefined && value !== undefined) {
+      addField(fields, name, fieldValueOf(value));
+    }
+    if (hasFields(value)) {
+      addFields(fields, value.fields);
+    }
+    text += `${hasFields(value) ? value.text : String(value)}${literals[index + 1]}`;
+  }
+  return new Message(text, fields);
+}
+
+/** Joins messages as `join` joins strings, and keeps their fields. */
+export function joinMessages(messages: readonly MessageText[], separator = ' '): TextWithFields {
+  const fields: Record<string, LogFields[string]> = {};
+  for (const message of messages) {
+    addFields(fields, fieldsOf(message));
+  }
+  return new Message(messages.map(plainText).join(separator), fields);
+}
+
+/** The text of a message, for a place that has no fields, such as a terminal or the wire. */
+export function plainText(message: MessageText): string {
+  return hasFields(message) ? message.text : message;
+}
+
+/** The fields of a message. */
+export function fieldsOf(message: MessageText): LogFields {
+  return hasFields(message) ? message.fields : NO_FIELDS;
+}
+
+/** It looks at the shape, because a message loses its class on the way to another thread. */
+function hasFields(value: unknown): value is TextWithFields {
+  return typeof value === 'object' && value !== null && 'fields' in value && 'text' in value;
+}
+
+function addFields(fields: Record<string, LogFields[string]>, added: LogFields): void {
+  for (const [name, value] of Object.entries(added)) {
+    addField(fields, name, value);
+  }
+}
+
+function addField(fields: Record<string, LogFields[string]>, name: string, value: LogFields[string]): void {
+  if (!Object.hasOwn(fields, name)) {
+    fields[name] = value;
+  }
+}
+
+/** @returns `path` for a literal that ends with `path=`. An option such as `--log-level=` is advice, and no field. */
+function nameAtEndOf(literal: string): string | undefined {
+  if (!literal.endsWith('=')) {
+    return undefined;
+  }
+  let start = literal.length - 1;
+  while (NAME_CHARACTER.test(literal[start - 1] ?? '')) {
+    start--;
+  }
+  const name = literal.slice(start, -1);
+  return /^[a-z]/.test(name) && /^[\s(]?$/.test(literal[start - 1] ?? '') ? name : undefined;
+}
+
+/** A field must survive JSON and the way between threads. */
+function fieldValueOf(value: unknown): LogFields[string] {
+  if (typeof value === 'boolean' || Number.isFinite(value)) {
+    return value as boolean | number;
+  }
+  if (typeof value === 'bigint' && Number.isSafeInteger(Number(value))) {
+    return Number(value);
+  }
+  return hasFields(value) ? value.text : String(value);
+}

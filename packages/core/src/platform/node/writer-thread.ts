@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A thread for writes that may block, such as those to a log file. Node's thread pool can't take them: syncs to a
+ * stalled data disk occupy all its threads, and the log would be silent just when it is needed.
+ */
+import { Worker } from 'node:worker_threads';
+
+/** The states of the current write. The owner and the thread each claim it with a compare-and-exchange. */
+const WRITE = { NONE: 0, POSTED: 1, RUNNING: 2 } as const;
+
+/** The program is a text, because a bundler could not find a file of its own. It imports nothing of ours. */
+const PROGRAM = `
+const { parentPort, workerData: { descriptor, state } } = require('node:worker_threads');
+const { writeSync } = require('node:fs');
+parentPort.on('message', (bytes) => {
+  if (Atomics.compareExchange(state, 0, ${WRITE.POSTED}, ${WRITE.RUNNING}) !== ${WRITE.POSTED}) return;
+  let result;
+  try {
+    result = writeSync(descriptor, bytes);
+  } catch ({ code }) {
+    result = { code };
+  }
+  Atomics.store(state, 0, ${WRITE.NONE});
+  Atomics.notify(state, 0);
+  parentPort.postMessage(result);
+});`;
+
+/** The written length, or the error. */
+export type WriteResult = number | { readonly code?: string | undefined };
+
+export class WriterThread {
+  readonly #state = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+  readonly #worker: Worker;
+
+  /**
+   * @param onResult gets the result of each write.
+   * @param onFailure is called if the thread has died.
+   * @throws Error if this process may not start threads.
+   */
+  constructor(descriptor: number, onResult: (result: WriteResult) => void, onFailure: () => void) {
+    // The options of the process would make the thread load the application's hooks.
+    const workerData = { descriptor, state: this.#state };
+    this.#worker = new Worker(PROGRAM, { eval: true, execArgv: [], env: {}, workerData, name: 'aeron-log-writer' });
+    this.#worker.on('error', onFailure).on('message', (result: WriteResult) => {
+      this.#worker.unref();
+      onResult(result);
+    });
+  }
+
+  /** Begins a write, and keeps the process alive until it has ended. Only one write may run at a time. */
+  write(bytes: Uint8Array): void {
+    Atomics.store(this.#state, 0, WRITE.POSTED);
+    this.#worker.ref();
+    this.#worker.postMessage(bytes);
+  }
+
+  /**
+   * Ends the current write without the event loop.
+   *
+   * @returns true if the thread has not begun it, so that it is left to the caller.
+   */
+  takeBack(timeoutMs: number): boolean {
+    if (Atomics.compareExchange(this.#state, 0, WRITE.POSTED, WRITE.NONE) === WRITE.POSTED) {
+      return true;
+    }
+    Atomics.wait(this.#state, 0, WRITE.RUNNING, timeoutMs);
+    return false;
+  }
+}
