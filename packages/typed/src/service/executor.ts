@@ -50,6 +50,15 @@ const TIMER_ALLOWANCE = 1.25;
 const copier = new FrozenCopier('state');
 const inputCopier = new FrozenCopier('handler');
 const resultCopier = new FrozenCopier('result');
+/**
+ * What a permission of `allow` gets in the place of an input. `allow` refuses a function with a second parameter, but
+ * can't see one with a default. Such a permission must fail, and not decide by that default.
+ */
+const NO_INPUT = new Proxy({}, { get: refuseRead, has: refuseRead, ownKeys: refuseRead });
+
+function refuseRead(): never {
+  throw new TypeError('this permission runs before the schema, so it gets no input. Use allowInput');
+}
 
 export const DISK_FULL_TEXT =
   'the disks of the cluster are nearly full, so it takes no commands that need space. Delete data, or add space';
@@ -289,7 +298,7 @@ export class Executor implements TopicHost {
     }
     return this.#run(
       caller,
-      () => this.#ask(permission, own && inputCopier.copy(value, name, MAX_VALUE_LENGTH)),
+      () => this.#ask(permission, own ? inputCopier.copy(value, name, MAX_VALUE_LENGTH) : NO_INPUT),
       isInLog,
     );
   }
@@ -361,7 +370,7 @@ export class Executor implements TopicHost {
   #forbidsAnyInput(name: string): boolean {
     const { permissions, inputPermissions } = this.rules;
     const permission = permissions.get(name) ?? (inputPermissions.has(name) ? undefined : permissions.get('*'));
-    return permission !== undefined && !this.#ask(permission, undefined);
+    return permission !== undefined && !this.#ask(permission, NO_INPUT);
   }
 
   /** One step of a migration. It needs no undo log, because a migration that fails has changed only a copy. */

@@ -158,7 +158,11 @@ it.each([3, 4, 7])('a union of ten options collects few issues for an invalid tr
   );
   const tree = (level: number): unknown => level > 0 && { left: tree(level - 1), right: tree(level - 1) };
   expect(outcomesOf(Term, tree(depth)).map(codeOf)).toEqual(refusals('INVALID_INPUT'));
-  expect(runCount).toBeLessThan(4 * 2000);
+  // The count is taken in the log. Elsewhere, the time limit starts the schema again if the machine is busy.
+  runCount = 0;
+  const client = new TestService(defineService({ version: 1 }).command('put', Term, () => 1)).connect('ann');
+  expect(codeOf(client.log(client.command('put', tree(depth))).outcome)).toBe('INVALID_INPUT');
+  expect(runCount).toBeLessThan(2000);
 });
 
 it('a schema for records does not check each byte of a byte array, and one for bytes gets real bytes', () => {

@@ -256,6 +256,14 @@ describe('a permission', () => {
     expect([1, 'ada', 'eve'].map((input) => call('set', input)?.[0])).toEqual(['INVALID_INPUT', null, 'FORBIDDEN']);
   });
 
+  it.each<[string, unknown]>([
+    ['a number', (_: unknown, amount = 0) => amount < 100],
+    ['fields', (_: unknown, { isAdmin } = { isAdmin: false }) => !isAdmin],
+  ])('of allow lets nobody in by the default of %s', (_, permission) => {
+    const { call } = start(service.allow('set', permission as never));
+    expect(call('set', 'ada')?.[0]).toEqual(expect.any(String));
+  });
+
   it('for all calls is asked before the schema, and so can take no input', () => {
     expect(start(service.allow('*', () => false)).call('set', 1)?.[0]).toBe('FORBIDDEN');
     expect(() => service.allow('*', isAda)).toThrow('gets no input');
