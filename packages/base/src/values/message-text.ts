@@ -61,6 +61,12 @@ export function withFields(literals: TemplateStringsArray, ...values: readonly u
   return new Message(text, fields);
 }
 
+/** Writes values as `name=value` pairs, for a caller that does not know their names in advance. */
+export function describeFields(values: Readonly<Record<string, unknown>>): TextWithFields {
+  const entries = Object.entries(values).map(([name, value]) => [name, fieldValueOf(value)] as const);
+  return new Message(entries.map(([name, value]) => `${name}=${value}`).join(' '), Object.fromEntries(entries));
+}
+
 /** Joins messages as `join` joins strings, and keeps their fields. */
 export function joinMessages(messages: readonly MessageText[], separator = ' '): TextWithFields {
   const fields: Record<string, LogFields[string]> = {};

@@ -23,8 +23,6 @@ it.each<[string, Partial<WaitInfo>, Partial<DiskReport>[], string]>([
   const voters: Voters = { ids: [0, 1, 2, 3, 4], otherIds: [1, 2, 3, 4], quorum: 3, includesSelf: true };
   const disks = answers.map((answer, index) => ({ ...EMPTY, ...answer, memberId: index + 1 }) as DiskReport);
   const unknown = { row: undefined, repairCause: undefined, sourceId: undefined, hasLeader: false };
-  expect(explainWait({ ...unknown, memberId: 0, voters, disks, ...own })).toEqual({
-    code,
-    text: expect.stringContaining(text),
-  });
+  const wait = explainWait({ ...unknown, memberId: 0, voters, disks, ...own });
+  expect([wait.code, String(wait.text)]).toEqual([code, expect.stringContaining(text)]);
 });

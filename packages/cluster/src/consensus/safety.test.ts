@@ -464,7 +464,7 @@ describe('a loss of synced data', () => {
       );
       expect(alarmCounts).toEqual([1, 1, 2, 3]);
       expect(member.rules).toMatchObject({ recordedPosition: END, problem: { code: 'LEADER_LACKS_ENTRIES' } });
-      expect(member.rules.problem?.text).toContain('commonPosition=608 commitPosition=640');
+      expect(String(member.rules.problem?.text)).toContain('commonPosition=608 commitPosition=640');
       expect(member.step(leaderOf(6, 640)).rules.recordedPosition).toBe(640);
     },
   );

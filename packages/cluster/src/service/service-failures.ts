@@ -59,7 +59,6 @@ export class ServiceFailures {
       // An earlier run has reported the failure of an entry that it has applied, so that needs nobody now.
       const isRepeated = logPosition > 0 && logPosition <= past.appliedPosition;
       const isReplay = isRepeated || (timeMs > 0 && timeMs < this.#startMs);
-      // Our fields come first, because the error may quote a client, and the first pair of a name counts.
       const text = withFields`at logPosition=${logPosition} (isReplay=${isReplay}), ${this.describe(place, cause)}`;
       onError(
         new AeronError('CLUSTER_SERVICE', text, { cause: plainError(cause), category: isRepeated ? 'WARN' : 'ERROR' }),

@@ -20,5 +20,7 @@ it.each([0, HEADER_LENGTH])('reads a mark file with and without a message header
 });
 
 it('names both versions for a mark file of a later major version', () => {
-  expect(markHeaderProblem(read(composeVersion(4, 0, 0), 0), OWN_VERSION)).toBe('version=4.0.0 supported=3.1.0');
+  expect(String(markHeaderProblem(read(composeVersion(4, 0, 0), 0), OWN_VERSION))).toBe(
+    'version=4.0.0 supported=3.1.0',
+  );
 });

@@ -9,9 +9,11 @@ function setUp(bounds: PeerQuotaBounds) {
 it('refuses one identity at its limit, and all at the total, until something is released', () => {
   const { quotas, counter } = setUp({ each: 2, all: 3 });
   expect(quotas.tryTake('client:a', 2)).toBeUndefined();
-  expect(quotas.tryTake('client:a')).toContain('for one peer is reached: limit=2 identity=client:a');
+  expect(String(quotas.tryTake('client:a'))).toContain('for one peer is reached: limit=2 identity=client:a');
   expect(quotas.tryTake('client:b')).toBeUndefined();
-  expect(quotas.tryTake('client:b')).toMatch(/all peers together is reached: limit=3 .*aeron.cluster.max.sessions/);
+  expect(String(quotas.tryTake('client:b'))).toMatch(
+    /all peers together is reached: limit=3 .*aeron.cluster.max.sessions/,
+  );
   quotas.release('client:a');
   expect(quotas.tryTake('client:b')).toBeUndefined();
   expect([quotas.heldBy('client:a'), quotas.heldBy('client:b'), quotas.total, counter.count]).toEqual([1, 2, 3, 2]);

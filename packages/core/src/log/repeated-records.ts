@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Folds the repeats of a warning or an error, so that a fault which lasts can't flood the log. Records count as repeats
- * if they differ only in fields that are figures, such as a position or a duration. An id, a name or an address tells them apart, so
- * the records about one peer or caller never hide those about another.
+ * if they differ only in fields that are figures, such as a position or a duration. An id, a name or an address tells
+ * them apart, so the records about one peer or caller never hide those about another.
  */
 import type { LogRecord } from '@aeron/base/internal';
 

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { withFields } from '@aeron/base/internal';
 import { printer } from './json-output.ts';
 
 function linesOf(isJson: boolean): string[] {
@@ -6,7 +7,7 @@ function linesOf(isJson: boolean): string[] {
   const print = printer(isJson, (line) => lines.push(line));
   print('pid 7', { pid: 7n, id: 2n ** 60n });
   print('', { isLeader: true });
-  print('done: position=-96 isDry=false, path=/a/1 version=1.5 count=3.');
+  print(withFields`done: position=${-96} isDry=${false}, path=${'/a b'} count=${3}.`);
   return lines;
 }
 
@@ -14,11 +15,11 @@ it('prints the texts for people, and leaves out what only scripts need', () => {
   expect(linesOf(false)).toEqual(['pid 7', expect.stringMatching(/^done: /)]);
 });
 
-it('prints the details with --json, and takes the figures of a sentence as its details', () => {
+it('prints the details with --json, and takes the fields of a sentence as its details', () => {
   expect(linesOf(true).map((line) => JSON.parse(line))).toEqual([
     { pid: 7, id: '1152921504606846976' },
     { isLeader: true },
-    { position: -96, isDry: false, count: 3, message: expect.stringMatching(/^done: /) },
+    { position: -96, isDry: false, path: '/a b', count: 3, message: expect.stringMatching(/^done: /) },
   ]);
 });
 

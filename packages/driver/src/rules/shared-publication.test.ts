@@ -39,7 +39,7 @@ describe('sharedPublicationMismatch', () => {
     ['term-id', '2', '3'],
     ['term-offset', '64', '0'],
   ])('finds a different %s', (name, existing, requested) => {
-    expect(mismatch([name])).toBe(
+    expect(String(mismatch([name]))).toBe(
       `existing publication has different '${name}': existing=${existing} requested=${requested} ` +
         `existingChannel=aeron:ipc?mtu=1408 channel=aeron:ipc?alias=new|${name}=stated`,
     );

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Logs the built-in commands by which a caller changes rights or deletes a topic. Each member logs them. */
 import type { Cluster } from '@aeron/cluster';
-import { CallerRecords, type LogCode, printable } from '@aeron/core/internal';
+import { CallerRecords, describeFields, type LogCode, printable } from '@aeron/core/internal';
 import type { Execution } from '../machine/budgets.ts';
 import type { ServiceState } from '../state/service-state.ts';
 import type { BuiltInCall } from './request-listener.ts';
@@ -73,14 +73,14 @@ export class AuditLog {
       this.#unloggedCount++;
       return;
     }
-    // The names come last, because the first field of a name counts, and a name may contain anything.
-    const details = [
-      `logPosition=${this.#cluster.logPosition} clusterTimeMs=${nowMs}`,
-      ...(this.#unloggedCount > 0 ? [`unloggedCount=${this.#unloggedCount}`] : []),
-      `by=${caller}`,
-      ...fields.map((field) => `${field}=${values[field]}`),
-    ];
+    const details = describeFields({
+      logPosition: this.#cluster.logPosition,
+      clusterTimeMs: nowMs,
+      ...(this.#unloggedCount > 0 && { unloggedCount: this.#unloggedCount }),
+      by: caller,
+      ...Object.fromEntries(fields.map((field) => [field, values[field]])),
+    });
     this.#unloggedCount = 0;
-    this.#cluster.context.logger.log(code, printable(`${text}: ${details.join(' ')}`));
+    this.#cluster.context.logger.log(code, { text: printable(`${text}: ${details.text}`), fields: details.fields });
   }
 }
