@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The one form in which all differences between members are reported. */
 import { formatVersion } from '@aeron/codecs/internal';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, type MessageText, withFields } from '@aeron/core/internal';
 
 /**
  * Makes the report of a difference between two members. If their application versions differ, the report says that
@@ -9,7 +9,10 @@ import { AeronError } from '@aeron/core/internal';
  */
 export function divergenceError(finding: MessageText, ownVersion: number, otherVersion: number): AeronError {
   if (ownVersion === otherVersion) {
-    return new AeronError('CLUSTER_DIVERGED', withFields`${finding}. If the code has changed, undo the last deployment`);
+    return new AeronError(
+      'CLUSTER_DIVERGED',
+      withFields`${finding}. If the code has changed, undo the last deployment`,
+    );
   }
   const text = withFields`${versionsDisagree(ownVersion, otherVersion)}: ${finding}. Undo the last deployment`;
   return new AeronError('CLUSTER_VERSIONS_DISAGREE', text);

@@ -2,7 +2,13 @@
 /** The checks of an input run in the order of their cost, in the log, before the log, and for queries. */
 import type { AtomicBuffer } from '@aeron/core';
 import { defineService } from '@aeron/thin-client/definition/service-definition';
-import { encode, type Schema, schemaHashOf, UNDECODED_INPUT } from '@aeron/thin-client/internal';
+import {
+  encode,
+  requireBoundedValidation,
+  type Schema,
+  schemaHashOf,
+  UNDECODED_INPUT,
+} from '@aeron/thin-client/internal';
 import * as v from 'valibot';
 import { codeOf, TestService, textOf } from './fixtures/test-service.ts';
 import { decodeMessage } from './typed-service.ts';
@@ -158,10 +164,9 @@ it.each([3, 4, 7])('a union of ten options collects few issues for an invalid tr
   );
   const tree = (level: number): unknown => level > 0 && { left: tree(level - 1), right: tree(level - 1) };
   expect(outcomesOf(Term, tree(depth)).map(codeOf)).toEqual(refusals('INVALID_INPUT'));
-  // The count is taken in the log. Elsewhere, the time limit starts the schema again if the machine is busy.
+  // The count is taken without the time limit, which starts the schema again if the machine is busy.
   runCount = 0;
-  const client = new TestService(defineService({ version: 1 }).command('put', Term, () => 1)).connect('ann');
-  expect(codeOf(client.log(client.command('put', tree(depth))).outcome)).toBe('INVALID_INPUT');
+  expect(() => requireBoundedValidation(Term, tree(depth), 10_000)).toThrow('invalid input');
   expect(runCount).toBeLessThan(2000);
 });
 

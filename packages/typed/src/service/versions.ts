@@ -6,7 +6,7 @@
 
 import type { Cluster } from '@aeron/cluster';
 import { AgentTerminationError } from '@aeron/core';
-import { printable } from '@aeron/core/internal';
+import { type MessageText, printable, withFields } from '@aeron/core/internal';
 import {
   type Announcement,
   NO_RULES,
@@ -105,7 +105,10 @@ function refuseChange({ context }: Cluster, change: MessageText, advice: string)
   if (!context.config.acceptsChangedCode) {
     throw new AgentTerminationError(withFields`${change}. ${advice}`);
   }
-  context.logger.log('CODE_CHANGED', withFields`${change}. It runs only because aeron.cluster.accept.changed.code is set`);
+  context.logger.log(
+    'CODE_CHANGED',
+    withFields`${change}. It runs only because aeron.cluster.accept.changed.code is set`,
+  );
 }
 
 /** Finds the rules that the log or a snapshot asks for. @throws AgentTerminationError that says what to do. */

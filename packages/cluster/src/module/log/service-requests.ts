@@ -5,6 +5,7 @@
  */
 
 import { AtomicBuffer } from '@aeron/core';
+import { withFields } from '@aeron/core/internal';
 import { type ClusterMember, formatClusterMembers } from '../../config/cluster-members.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';

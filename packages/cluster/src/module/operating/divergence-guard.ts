@@ -6,7 +6,7 @@
  *
  * The comparison can't tell a changed rule from a damaged member. So the last step is left out if the versions differ.
  */
-import { type Task, toError, until } from '@aeron/core/internal';
+import { type Task, toError, until, withFields } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Comparison, DigestExchange, DigestMessage, MemberDigest } from '../../divergence/digest-exchange.ts';
 import { divergenceError } from '../../divergence/divergence-error.ts';
