@@ -36,6 +36,6 @@ await runProgram('outbox', async (interruption) => {
     if (count === 0 || session.stopping.aborted) {
       break;
     }
-    console.log(`Relayed ${count} sales`);
+    console.log(`Sales relayed: ${count}`);
   }
 });
