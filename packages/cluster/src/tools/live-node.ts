@@ -179,7 +179,7 @@ export async function askModule<Name extends ClusterMessageName, Answer>(
 ): Promise<Answer | undefined> {
   const subscription = await aeron.addSubscription(header.controlChannel, header.serviceStreamId);
   const publication = await aeron.addPublication(header.controlChannel, header.consensusModuleStreamId);
-  const router = new SbeRouter(CLUSTER_SCHEMA, handlers);
+  const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, void, Answer | undefined>(CLUSTER_SCHEMA, handlers);
   let answer: Answer | undefined;
   const assembler = new FragmentAssembler((buffer, offset, length) => {
     answer ??= router.route(buffer, offset, length, undefined);

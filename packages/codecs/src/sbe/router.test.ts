@@ -48,10 +48,9 @@ describe('SbeRouter', () => {
     expect(session.requests).toEqual([]);
   });
 
-  it('infers the types of its context and of its result', () => {
+  it('infers the type of its context', () => {
     const { buffer, length } = startRecording();
-    const count: number | undefined = router.route(buffer, OFFSET, length, { requests: [] });
-    expect(count).toBe(1);
+    expect(router.route(buffer, OFFSET, length, { requests: [] })).toBe(1);
     // @ts-expect-error The context is a Session.
     expect(() => router.route(buffer, OFFSET, length, 5)).toThrow(TypeError);
   });

@@ -46,11 +46,12 @@ export type SbeHandlers<M extends SbeMessages, Context, Result> = {
 
 /**
  * The same as {@link SbeHandlers}. TypeScript infers nothing through that mapped type, so it gets the first branch to
- * infer `Context` and `Result` from. That branch is never chosen.
+ * infer `Context` from. That branch is never chosen. `Result` is not inferred, because handlers whose results nobody
+ * uses may return different types.
  */
 export type SbeInferredHandlers<M extends SbeMessages, Context, Result> = [M] extends [never]
-  ? Readonly<Record<string, ((message: never, context: Context) => Result) | undefined>>
-  : SbeHandlers<NoInfer<M>, Context, Result>;
+  ? Readonly<Record<string, ((message: never, context: Context) => unknown) | undefined>>
+  : SbeHandlers<NoInfer<M>, Context, NoInfer<Result>>;
 
 interface Route<Context, Result> {
   readonly name: string;
@@ -65,6 +66,7 @@ export class SbeRouter<M extends SbeMessages, Context = void, Result = void> {
 
   /**
    * @param handlers by the names of the messages. The type of the context is that of their second parameter.
+   * State it in each handler that has one.
    * @throws RangeError if the schema has no message for one of the names.
    */
   constructor(schema: SbeSchema<M>, handlers: SbeInferredHandlers<M, Context, Result>) {

@@ -116,7 +116,7 @@ export class ControlStream {
     checkArgument('handlers', handlers, Expect.record);
     checkOptions<object>('handlers', handlers, HANDLERS);
     checkArgument('fragmentLimit', fragmentLimit, Expect.limit(1));
-    const router = new SbeRouter(ARCHIVE_SCHEMA, handlers);
+    const router = new SbeRouter<typeof ARCHIVE_SCHEMA.messages, void, unknown>(ARCHIVE_SCHEMA, handlers);
     this.subscription = subscription;
     this.#fragmentLimit = fragmentLimit;
     this.#assembler = new ControlledFragmentAssembler((buffer, offset, length) => {
