@@ -468,7 +468,10 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     await this.#link.aeron.deliveries.awaitOffers(publication);
     publication.close(); // Nothing would wait for a later message.
     const end = publication.closedPosition;
-    if (!(await (isRemote ? this.#isConfirmed(recordingId, end) : this.#isCounted(recordingId, end, isSettled)))) {
+    if (
+      !isSettled() &&
+      !(await (isRemote ? this.#isConfirmed(recordingId, end) : this.#isCounted(recordingId, end, isSettled)))
+    ) {
       const text = withFields`the archive client closes before the last messages were recorded: recordingId=${recordingId} position=${end}`;
       this.config.errorHandler(new AeronError('NOT_DELIVERED', withFields`${text}. Call awaitRecorded before closing`));
     }
@@ -525,7 +528,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
       onStorageSpace: (space) => this.emit('storageSpace', space),
       onRecordingSignal: (signal) => this.emit('recordingSignal', signal),
       onError: (error) => this.emit('requestError', error) || this.config.errorHandler(error),
-      onDisconnected: () => this.emit('disconnected') || this.#reportDisconnected(),
+      onDisconnected: () => this.emit('disconnected') || this.#reportDisconnected(session),
     };
     this.emit('connected', session);
     if (this.#lostAtNs !== undefined) {
@@ -537,10 +540,10 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     }
   }
 
-  #reportDisconnected(): void {
+  #reportDisconnected({ heardNs }: ArchiveSession): void {
     // An Aeron client of the application is not replaced, and has already reported why it closed.
     if (this.config.aeron?.isClosed !== true) {
-      this.#lostAtNs = this.config.platform.clock.nanoTime();
+      this.#lostAtNs = heardNs; // The loss of a silent archive is noticed only seconds after its last message.
       const text = 'lost the connection to the archive. The client connects again, and repeats its pending queries';
       const details = withFields`controlRequestChannel=${this.config.settings.controlRequestChannel}`;
       this.config.errorHandler(

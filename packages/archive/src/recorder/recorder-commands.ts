@@ -52,6 +52,15 @@ export interface StopRecordingCommand {
   readonly recordingId: number;
 }
 
+/**
+ * The image of a recording is unavailable. The recorder writes the frames that the log still has, and then replies
+ * `recordingStopped`. No-op for an unknown recording.
+ */
+export interface DrainRecordingCommand {
+  readonly type: 'drainRecording';
+  readonly recordingId: number;
+}
+
 /** Forces all that was written of a recording to disk now. The recorder replies `recordingDurable`. */
 export interface SyncRecordingCommand extends SyncedRecording {
   readonly type: 'syncRecording';
@@ -59,7 +68,11 @@ export interface SyncRecordingCommand extends SyncedRecording {
   readonly position: number;
 }
 
-export type RecorderCommand = StartRecordingCommand | StopRecordingCommand | SyncRecordingCommand;
+export type RecorderCommand =
+  | StartRecordingCommand
+  | StopRecordingCommand
+  | DrainRecordingCommand
+  | SyncRecordingCommand;
 
 /** The reason why a recording or replay ended early. The client that requested it gets this error. */
 export interface ArchiveFailure {

@@ -71,6 +71,19 @@ function wait(stage: StorageStage, durationMs: number): void {
 const ofType = (stage: StorageStage, type: RecorderReply['type']) =>
   stage.recorderReplies.filter((reply) => reply.type === type);
 
+it('a recording whose image is gone ends only when it has all frames of the log', () => {
+  const stage = startStage({ fileSyncLevel: 1 });
+  const stream = newStream(stage);
+  stage.record(stream, RECORDING);
+  stream.offerMany(20_000, new SeededRandom(1));
+  stage.tellRecorder({ type: 'drainRecording', recordingId: 3 });
+  wait(stage, 20);
+  expect(stream.position).toBeGreaterThan(0);
+  expect(ofType(stage, 'recordingStopped')).toEqual([
+    { type: 'recordingStopped', recordingId: 3, position: stream.position },
+  ]);
+});
+
 describe('background syncs', () => {
   it('wait a moment for the end of a message, but not for ever', () => {
     const stage = startStage({ fileSyncLevel: 1 });

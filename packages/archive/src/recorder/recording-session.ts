@@ -80,6 +80,8 @@ export class RecordingSession {
   readonly awaitsSync: boolean;
   /** Whether the stream has ended or the image has gone. */
   isEnded = false;
+  /** Whether the image is unavailable, so that the recording ends with the last frame that its log has. */
+  isDraining = false;
   /** Whether the last call of `doWork` may have left frames behind. */
   hasMore = false;
   /** Whether `doWork` has left frames unwritten because the recording is too far ahead of its syncs. */
@@ -191,7 +193,9 @@ export class RecordingSession {
       const { position } = this.writer;
       const isImageDue = nowNs - this.writtenNs > IMAGE_CHECK_DELAY_NS;
       this.isEnded =
-        (isImageDue && !this.#subscriberPosition.isOurs) || position >= endOfStreamPosition(this.#log.metadata);
+        this.isDraining ||
+        (isImageDue && !this.#subscriberPosition.isOurs) ||
+        position >= endOfStreamPosition(this.#log.metadata);
     } else if (this.#nextEndCheckNs < this.#job.deadlineNs) {
       this.#job.wakeAt(this.#nextEndCheckNs, NS_PER_MS);
     }

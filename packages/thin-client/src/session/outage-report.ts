@@ -13,7 +13,8 @@ const REPORT_AFTER_MS = 2000;
 
 /**
  * The client has lost its connection to the cluster, or has regained it. The two kinds of change alternate. `outageMs`
- * begins with the oldest call that got no answer. If no call was waiting, it begins when the client noticed the loss.
+ * begins with the last frame of a gateway that fell silent, or with the oldest call that got no answer. A leader sends
+ * nothing to an idle client, so without a gateway and without a call it begins when the client noticed the loss.
  */
 export type ConnectionChange =
   | { readonly isConnected: false; readonly cause: Error }
@@ -44,7 +45,7 @@ export class OutageReport {
    * Records that the cluster can't be reached. The report names the latest cause, because that one still prevents a
    * connection.
    *
-   * @param stalledMs how long calls have had no answer. A client needs seconds to notice that a server is silent.
+   * @param stalledMs how long the server has been silent. A client needs seconds to notice that a server is silent.
    */
   onLost(cause: Error, stalledMs: number): void {
     this.isLost = true;

@@ -106,6 +106,8 @@ interface Attempt {
 export class GatewayLink {
   /** The URL of the latest attempt, also after its end. Undefined until that attempt has its token. */
   url: string | undefined;
+  /** When a gateway last sent a frame, by the monotonic clock. */
+  heardMs = 0;
   readonly #plan: LinkPlan;
   readonly #listener: LinkListener;
   #attempt: Attempt | undefined;
@@ -206,6 +208,7 @@ export class GatewayLink {
 
   #onFrame(attempt: Attempt, bytes: Uint8Array): void {
     attempt.silentTickCount = 0;
+    this.heardMs = this.#plan.host.nowMs();
     this.#timeoutCount = 0;
     const { parts } = attempt;
     if (bytes[0] === PART_FRAME) {

@@ -146,14 +146,14 @@ it('a long outage has growing and uneven pauses, and is reported once', async ()
   ]);
 });
 
-it('an outage lasts from the first call without an answer, although the client notices it later', async () => {
+it.each([true, false])('an outage lasts from the last frame of a silent gateway: hasCall=%s', async (hasCall) => {
   const { command } = await scene.connect();
   await scene.pass(9000);
   Object.assign(scene.replies, { open: [], ping: [] });
-  void command('a', { timeoutMs: 60_000 });
+  void (hasCall && command('a', { timeoutMs: 60_000 }));
   await scene.pass(12_000);
   scene.say(READY);
-  expect(scene.reports.at(-1)).toBe('the cluster is back: outageMs=12000');
+  expect(scene.reports.at(-1)).toMatch(/^the cluster is back: outageMs=1[23]\d{3}$/);
 });
 
 it('the timeout of a connect names what has happened at each gateway', async () => {

@@ -291,7 +291,8 @@ class GatewayTransport implements CallTransport {
     this.#isTokenRefused = code === 'UNAUTHENTICATED';
     this.#obstacle = cause;
     if (this.#opening === undefined) {
-      this.#outages?.onLost(cause, this.#requests.stalledMs);
+      const silentMs = code === 'TIMEOUT' ? this.host.nowMs() - this.#link.heardMs : 0;
+      this.#outages?.onLost(cause, Math.max(silentMs, this.#requests.stalledMs));
     } else {
       this.#connectObstacles.set(this.#link.url, cause.message);
     }

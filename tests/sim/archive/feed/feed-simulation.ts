@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A whole feed under a seed: a publisher, a plain subscriber, an archive and late joiners. They and their drivers stop,
- * die and return. What must hold:
+ * die, stand still and return. What must hold:
  *
  * - an accepted message is recorded, or its publisher is told;
  * - a late joiner gets each message once and in order, or an error with the true cause;
@@ -150,6 +150,8 @@ export class FeedSimulation implements SimulatedRun, Feed {
         const others = this.#machines.flatMap((each) => (each === machine ? [] : each.addresses));
         this.world.network.partition(machine.addresses, others);
       },
+      [`pause ${machine.name}`]: () => this.#pause(machine),
+      'pause the archive and its driver': () => this.#pause(vault),
       'lose power': async () => {
         await Promise.all(this.#programs.filter((each) => each.machine === vault).map((each) => each.end('kill')));
         this.#publisher.onPowerLost();
@@ -159,6 +161,13 @@ export class FeedSimulation implements SimulatedRun, Feed {
     const [name, inject] = random.pick(Object.entries(faults));
     this.note(name);
     await inject();
+  }
+
+  async #pause(machine: Machine): Promise<void> {
+    machine.isPaused = true;
+    await this.#stage.advance(this.random.nextInt(this.random.pick([3000, 15_000])), 2 * STEP_MS);
+    machine.isPaused = false;
+    await this.#stage.advance(1500, STEP_MS); // An archive may find now that its driver has given it up.
   }
 
   async #awaitRecovery(): Promise<void> {

@@ -91,6 +91,51 @@ describe('the random run', () => {
   });
 });
 
+describe('a recording', () => {
+  it('ends with the image of a publisher that has died, and has all that has arrived', async () => {
+    const { stage, vault, shop, connect, plain, settle } = await open();
+    const { publication } = await plain();
+    const observer = await connect(vault);
+    const position = await settle(publication.offerAsync('last'));
+    await stage.advance(100, STEP_MS);
+    await shop.end('driver', 'kill');
+    const startNs = stage.world.nowNs;
+    await stage.poll(async () => (await observer.getStopPosition(0)) > 0);
+    expect(await settle(observer.getStopPosition(0))).toBe(position);
+    // The image liveness timeout is 3 s here, and the driver's timer takes up to 2 s more.
+    expect(stage.world.nowNs - startNs).toBeLessThan(5.5e9);
+  });
+});
+
+describe('a position that was confirmed as durable', () => {
+  it.each([true, false])('stays confirmed through an outage and a successor: resume=%s', async (resume) => {
+    const { vault, client, connect, plain, resuming, settle, until } = await open({ reconnectTimeoutNs: '1s' });
+    const { publication } = await (resume ? resuming() : plain());
+    const confirm = () => settle(Promise.all([client.awaitRecorded(0, 64), client.awaitDurable(0, 64)]));
+    await vault.end('driver', 'kill');
+    await until(() => publication.isClosed);
+    expect(await confirm()).toEqual([64, 64]);
+    await vault.start();
+    await until(() => client.isConnected);
+    const rival = await connect(vault);
+    const theirs = (await settle(rival.extendRecording(0, { channel: 'aeron:ipc' }))).publication;
+    await settle(rival.awaitDurable(0, await settle(theirs.offerAsync('theirs'))));
+    expect(await confirm()).toEqual([64, 64]);
+    await expect(settle(client.awaitDurable(0, 128))).rejects.toThrow();
+    theirs.close();
+    await settle(client.extendRecording(0, { channel: live.channel, timeoutMs: 20_000 }));
+    expect(await settle(client.awaitDurable(0, 64, { publication }))).toBe(64);
+  });
+
+  it('is not reported as lost by a client that closes during an outage', async () => {
+    const { vault, client, plain, settle, reports } = await open();
+    await plain();
+    await vault.end('driver', 'kill');
+    await settle(client.close());
+    expect(reports.join()).not.toContain('recorded');
+  });
+});
+
 describe('a recorded publication', () => {
   it.each(['stop', 'kill'] as const)(
     'fails after a %s of the archive, although it has a subscriber',
@@ -164,6 +209,31 @@ describe('a publication with resume', () => {
     expect(await readToEnd({ end: 'stopped' })).toEqual([...texts, 'last']);
     await until(() => reader.texts.includes('last'));
     expect(reader.texts).toEqual([...texts, 'last']);
+  });
+
+  it.each([
+    ['kill', 'local'],
+    ['kill', 'remote'],
+    ['pause', 'remote'],
+  ] as const)('survives a %s of a %s archive that lasts almost as long as its limit', async (fault, where) => {
+    const { stage, vault, client, resuming, settle, readToEnd, reports } = await open(
+      { reconnectTimeoutNs: '8s' },
+      where,
+    );
+    const { publication } = await resuming();
+    const startNs = stage.world.nowNs;
+    vault.isPaused = fault === 'pause';
+    await (fault === 'kill' ? vault.end('archive', 'kill') : undefined);
+    const last = publication.offerAsync('new');
+    await stage.advance(7900, STEP_MS);
+    vault.isPaused = false;
+    await stage.advance(50, STEP_MS);
+    await vault.start();
+    await settle(client.awaitDurable(0, await settle(last)));
+    expect(await readToEnd()).toEqual(['old', 'new']);
+    const outageMs = Number(/outageMs=(\d+)/.exec(reports.join())?.[1]);
+    expect(outageMs).toBeGreaterThanOrEqual(7900);
+    expect(outageMs).toBeLessThan((stage.world.nowNs - startNs) / 1e6 + 1100);
   });
 
   it('completes a message of which the archive has only the first fragment', async () => {

@@ -2,7 +2,7 @@
 /** A simulated machine with a media driver, and perhaps an archive. Each is a process that can stop, die and return. */
 import { Archive, type ArchiveClientOptions } from '@aeron/archive';
 import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, type ArchiveStage } from '@aeron/archive/testing/archive-stage';
-import { type SimulatedPlatform, testLogger, wokenPlatform } from '@aeron/core/internal-testing';
+import { invokeWithSyncLimit, type SimulatedPlatform, testLogger, wokenPlatform } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 
 /** The machine of the archive. */
@@ -16,6 +16,8 @@ export class Machine {
   readonly name: string;
   /** This part does no work, as if its disk were hanging. */
   stalled: Part | undefined;
+  /** The driver and the archive do no work, as on a virtual machine that is suspended. */
+  isPaused = false;
   readonly #stage: ArchiveStage;
   readonly #running = new Map<Part, { readonly server: MediaDriver | Archive; readonly platform: SimulatedPlatform }>();
 
@@ -25,8 +27,8 @@ export class Machine {
     stage.invoke({
       invoke: () =>
         [...this.#running]
-          .filter(([part]) => part !== this.stalled)
-          .reduce((sum, [, { server }]) => sum + server.invoker.invoke(), 0),
+          .filter(([part]) => part !== this.stalled && !this.isPaused)
+          .reduce((sum, [, { server }]) => sum + invokeWithSyncLimit(server.invoker), 0),
     });
   }
 
@@ -46,8 +48,11 @@ export class Machine {
     } satisfies ArchiveClientOptions;
   }
 
-  /** Starts what is not running. */
+  /** Starts what is not running, and replaces an archive that has ended because it lost its driver. */
   async start(): Promise<void> {
+    if (this.#running.get('archive')?.server.invoker.isClosed) {
+      await this.end('archive', 'kill');
+    }
     for (const part of this.name === VAULT ? (['driver', 'archive'] as const) : (['driver'] as const)) {
       if (!this.#running.has(part)) {
         const platform = this.#stage.world.platform(this.name);

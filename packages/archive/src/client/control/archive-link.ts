@@ -47,7 +47,6 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
   readonly #isOverNetwork: boolean;
   /** When the archive last sent something to the session. */
   #heardNs = 0;
-  #heardCount = 0;
   /** When the link sent a probe request to the silent archive; Infinity if it has sent none. */
   #askedNs = Number.POSITIVE_INFINITY;
   #patienceNs = Number.POSITIVE_INFINITY;
@@ -104,7 +103,7 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
     return new AsyncConnect(this.aeron, this.#config, this.#patienceNs);
   }
 
-  protected onOpened(session: ArchiveSession, nowNs: number): void {
+  protected onOpened(session: ArchiveSession): void {
     const silent = this.#session;
     silent?.markLost();
     silent?.close();
@@ -113,7 +112,7 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
       return;
     }
     this.#session = session;
-    this.#noteHeard(session, nowNs);
+    this.#noteHeard(session);
     this.#patienceNs = this.#isOverNetwork ? FIRST_PATIENCE_NS : Number.POSITIVE_INFINITY;
     this.lostAtNs = Number.POSITIVE_INFINITY;
     this.#listener.onConnected?.(session);
@@ -127,8 +126,8 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
   /** @returns the work count. */
   #watchSilence(session: ArchiveSession): number {
     const nowNs = this.#config.platform.clock.nanoTime();
-    if (session.fragmentCount !== this.#heardCount) {
-      this.#noteHeard(session, nowNs);
+    if (session.heardNs !== this.#heardNs) {
+      this.#noteHeard(session);
       this.cancelAttempt();
     } else if (nowNs >= this.#askedNs + ANSWER_NS) {
       return this.connect();
@@ -146,9 +145,8 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
     return 0;
   }
 
-  #noteHeard({ fragmentCount }: ArchiveSession, nowNs: number): void {
-    this.#heardCount = fragmentCount;
-    this.#heardNs = nowNs;
+  #noteHeard({ heardNs }: ArchiveSession): void {
+    this.#heardNs = heardNs;
     this.#askedNs = Number.POSITIVE_INFINITY;
   }
 }

@@ -71,7 +71,7 @@ export class ArchiveSession {
   readonly #followers = new Map<number | bigint, RequestFollower>();
   #space: StorageSpace | undefined;
   #sharesDriver: boolean | undefined;
-  #fragmentCount = 0;
+  #heardNs: number;
   #state: 'CONNECTED' | 'DISCONNECTED' | 'CLOSED' = 'CONNECTED';
 
   /**
@@ -84,6 +84,7 @@ export class ArchiveSession {
     { proxy, subscription }: { readonly proxy: ArchiveProxy; readonly subscription: Subscription },
   ) {
     this.aeron = aeron;
+    this.#heardNs = config.platform.clock.nanoTime();
     this.config = config;
     this.proxy = proxy;
     const { messageRetryAttempts = Number.POSITIVE_INFINITY } = config.settings;
@@ -130,9 +131,9 @@ export class ArchiveSession {
     return this.#sharesDriver;
   }
 
-  /** @internal The number of fragments received from the archive, including its pings. */
-  get fragmentCount(): number {
-    return this.#fragmentCount;
+  /** @internal When the archive last sent something, such as a ping, by the monotonic clock. */
+  get heardNs(): number {
+    return this.#heardNs;
   }
 
   /** Whether any request is pending. @internal */
@@ -210,7 +211,9 @@ export class ArchiveSession {
     }
     const sentCount = this.#pending.send();
     const fragmentCount = this.#stream.poll();
-    this.#fragmentCount += fragmentCount;
+    if (fragmentCount > 0) {
+      this.#heardNs = this.config.platform.clock.nanoTime();
+    }
     if (!this.#stream.subscription.isConnected) {
       this.markLost();
     }

@@ -377,10 +377,9 @@ export class RecordingFollower {
       if (image !== undefined && skipTo(image, position)) {
         return image;
       }
-      const other = this.#options.keepsJavaContract && position > 0 ? live.findOtherImage() : undefined;
-      if (other !== undefined && other.joinPosition < position) {
-        const text = `live stream joined at position ${other.joinPosition} which is earlier than last seen position ${position}`;
-        throw new FollowError('GENERIC', text);
+      const other = this.#options.keepsJavaContract ? live.findOtherImage() : undefined;
+      if (other !== undefined) {
+        throw replacedError(descriptor, other, position);
       }
       this.#reportIfMissing(live);
       yield 'AWAIT_LIVE';
@@ -397,6 +396,16 @@ export class RecordingFollower {
     }
     this.#listener.onLiveLeft?.();
   }
+}
+
+function replacedError({ recordingId }: RecordingDescriptor, other: Image, position: number): FollowError {
+  const { sessionId, joinPosition } = other;
+  const problem =
+    'another publisher has replaced the recorded one on the live channel, and does not extend its recording';
+  const details = `recordingId=${recordingId} position=${position} liveSessionId=${sessionId} livePosition=${joinPosition}`;
+  // These words are those of Java Aeron, because applications look for them.
+  const asInJava = `. The live stream joined at position ${joinPosition} which is earlier than last seen position ${position}`;
+  return new FollowError('GENERIC', `${problem}: ${details}${joinPosition < position ? asInJava : ''}`);
 }
 
 /** Whether the media driver recovers lost data of this image. Otherwise it fills the gaps with padding. */

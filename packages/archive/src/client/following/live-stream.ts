@@ -24,6 +24,7 @@ export class LiveStream {
   readonly #aeron: Aeron;
   readonly #clock: Clock;
   readonly #timeoutNs: number;
+  readonly #reconnectTimeoutNs: number;
   readonly #channel: string;
   readonly #descriptor: RecordingDescriptor;
   readonly #recordedSession: PendingResource<Subscription>;
@@ -37,6 +38,7 @@ export class LiveStream {
     this.#aeron = aeron;
     this.#clock = config.platform.clock;
     this.#timeoutNs = config.settings.messageTimeoutNs;
+    this.#reconnectTimeoutNs = config.settings.reconnectTimeoutNs;
     this.#channel = channel;
     this.#descriptor = descriptor;
     this.#missingSinceNs = this.#clock.nanoTime();
@@ -65,9 +67,15 @@ export class LiveStream {
     const images = this.#imagesOf(this.#allSessions);
     skipAll(images);
     const nowNs = this.#clock.nanoTime();
-    const hasOnlyOthers = images.length > 0 && !images.some((image) => this.#hasRecordedPositions(image));
+    const isRecorded = (image: Image): boolean =>
+      image.sessionId === this.#descriptor.sessionId && this.#hasRecordedPositions(image);
+    const hasOnlyOthers = images.length > 0 && !images.some(isRecorded);
     this.#otherSinceNs = hasOnlyOthers ? (this.#otherSinceNs ?? nowNs) : undefined;
-    return nowNs - (this.#otherSinceNs ?? nowNs) >= TAKEOVER_NS ? images[0] : undefined;
+    // A publication with the recorded positions gets the time that it may need to extend the recording.
+    const patienceNs = images.some((image) => this.#hasRecordedPositions(image))
+      ? this.#reconnectTimeoutNs
+      : TAKEOVER_NS;
+    return nowNs - (this.#otherSinceNs ?? nowNs) >= patienceNs ? images[0] : undefined;
   }
 
   ignoreOthers(): void {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What applications of Java's PersistentSubscription rely on. */
-import { ARCHIVE_COUNTERS, DRIVER_COUNTERS } from '@aeron/codecs/internal';
+import { ARCHIVE_COUNTERS, ChannelUri, DRIVER_COUNTERS } from '@aeron/codecs/internal';
 import { SimulatedWorld } from '@aeron/core/internal-testing';
 import type { MediaDriverOptions } from '@aeron/driver';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
@@ -169,5 +169,16 @@ describe('a PersistentSubscription', () => {
     publication.close();
     await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
     await expectFailure('GENERIC', `live stream joined at position 0 which is earlier than last seen position ${END}`);
+  });
+
+  it.each([END, 4 * END])('fails if a new publisher replaces the recorded one at position %i', async (position) => {
+    const { stage, archive, publication, subscription, until, stopRecording, expectFailure } = await open();
+    await until(() => subscription.isLive);
+    await stopRecording();
+    const uri = ChannelUri.parse(CHANNEL);
+    uri.initialPosition(position, publication.initialTermId + 1, publication.termBufferLength);
+    publication.close();
+    await stage.settle(archive.aeron.addExclusivePublication(uri.toString(), STREAM_ID));
+    await expectFailure('GENERIC', 'another publisher has replaced the recorded one');
   });
 });

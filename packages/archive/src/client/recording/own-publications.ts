@@ -14,6 +14,7 @@ import {
   checkArgument,
   checkOptions,
   Expect,
+  isAeronError,
   type OptionKinds,
   type Size,
   WAIT_OPTIONS,
@@ -23,7 +24,7 @@ import {
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
-import type { Stage } from './await-recorded.ts';
+import type { Confirmation, Stage } from './await-recorded.ts';
 import { type AddedPublication, notRecorded, type RecordedPublication } from './recorded-publication.ts';
 import type { RecordedWaits } from './recorded-waits.ts';
 import { type PositionWait, ResumingPublication } from './resuming-publication.ts';
@@ -75,6 +76,15 @@ interface Entry {
   hasEnded: boolean;
 }
 
+/** The highest position of a publication without `resume` that the archive has confirmed as durable. */
+interface Durable {
+  readonly position: number;
+  /** The number of truncations that the archive had counted then. */
+  readonly cutCount: number | undefined;
+  readonly recordingId: number;
+  readonly sessionId: number;
+}
+
 /** A publication without `resume`, whose messages a closing client waits for. */
 export interface WatchedPublication {
   readonly recordingId: number;
@@ -89,6 +99,7 @@ export class OwnPublications {
   /** Keyed by recording id. A recording is in at most one of the two maps. */
   readonly #last = new Map<number, Entry>();
   readonly #resuming = new Map<number, ResumingPublication>();
+  readonly #durable = new WeakMap<object, Durable>();
 
   constructor(client: ArchiveAccess, waits: RecordedWaits) {
     this.#client = client;
@@ -148,9 +159,9 @@ export class OwnPublications {
 
   /** @returns the confirmed position. @throws AeronError ARCHIVE if another publication has continued the recording. */
   wait(stage: Stage, recordingId: number, position: number, options: PositionWaitOptions): Promise<number> {
-    const resuming = this.#resuming.get(recordingId);
-    return resuming !== undefined && (options.publication ?? resuming) === resuming
-      ? resuming.awaitPosition(stage, position, options)
+    const publication = options.publication ?? this.#resuming.get(recordingId);
+    return publication instanceof ResumingPublication && publication.recordingId === recordingId
+      ? publication.awaitPosition(stage, position, options)
       : this.#checked(stage, recordingId, position, options);
   }
 
@@ -168,6 +179,10 @@ export class OwnPublications {
   async #checked(stage: Stage, recordingId: number, position: number, options: PositionWaitOptions): Promise<number> {
     const last = this.#last.get(recordingId);
     const { publication = last?.publication } = options;
+    const durable = publication && this.#durable.get(publication);
+    if (durable?.recordingId === recordingId && position <= durable.position) {
+      return await this.#confirmAgain(durable, position, options);
+    }
     const confirmed = await this.#waits.wait(stage, recordingId, position, waitOptionsOf(options));
     const reported = typeof confirmed === 'number' ? undefined : confirmed.sessionId;
     if (publication !== undefined && reported !== undefined) {
@@ -183,7 +198,35 @@ export class OwnPublications {
     if (last !== undefined && last.publication === publication) {
       last.confirmedPosition = Math.max(last.confirmedPosition, confirmedPosition);
     }
+    if (stage === 'durable' && typeof confirmed !== 'number' && last && last.publication === publication) {
+      const { sessionId } = last.publication;
+      const highest = Math.max(confirmedPosition, this.#durable.get(last.publication)?.position ?? 0);
+      this.#durable.set(last.publication, { recordingId, sessionId, position: highest, cutCount: confirmed.cutCount });
+    }
     return confirmedPosition;
+  }
+
+  /**
+   * Repeats the confirmation of a durable position. Neither an outage nor a later publication takes it back. The
+   * archive is asked only whether it has truncated or lost the data.
+   */
+  async #confirmAgain(durable: Durable, position: number, options: PositionWaitOptions): Promise<number> {
+    options.signal?.throwIfAborted();
+    if (this.#client.session === undefined) {
+      return durable.position;
+    }
+    try {
+      const answer = await this.#waits.wait('durable', durable.recordingId, position, waitOptionsOf(options));
+      const { cutCount, sessionId } = answer as Confirmation;
+      if (cutCount !== 0 && cutCount !== durable.cutCount) {
+        this.#checkIsLast(durable.recordingId, durable, sessionId);
+      }
+    } catch (error) {
+      if (!isAeronError(error, 'ARCHIVE_DISCONNECTED') && !isAeronError(error, 'TIMEOUT')) {
+        throw error;
+      }
+    }
+    return durable.position;
   }
 
   #checkIsLast(recordingId: number, publication: Pick<Publication, 'sessionId'>, sessionId: number | undefined): void {

@@ -37,6 +37,7 @@ import {
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
+import type { ArchiveSession } from '../control/archive-session.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { notInTime, type Stage, safestStage } from './await-recorded.ts';
 import { type AddedPublication, addExtendingPublication, awaitStopped, notRecorded } from './recorded-publication.ts';
@@ -58,16 +59,18 @@ export type PositionWait = (
 /**
  * A recorded publication that keeps each message until the archive has confirmed it. If the recording ends, offers are
  * refused until the publication has extended the recording, and has sent the lost messages again. Each message keeps
- * its position. The publication fails if the archive confirms nothing within `reconnectTimeoutNs` of such an end.
+ * its position. The publication fails if the archive stays away for `reconnectTimeoutNs`, or if it is back for that
+ * long and confirms nothing.
  */
 export class ResumingPublication {
   readonly channel: string;
   readonly streamId: number;
   /** Longest message in bytes. */
   readonly maxMessageLength: number;
+  /** @internal */
+  readonly recordingId: number;
 
   readonly #client: ArchiveAccess;
-  readonly #recordingId: number;
   readonly #wait: PositionWait;
   readonly #maxUnconfirmedBytes: number;
   readonly #messages: UnconfirmedMessages;
@@ -84,11 +87,17 @@ export class ResumingPublication {
   #isRecorded = true;
   #position: number;
   #confirmedPosition: number;
+  /** The highest positions that the archive has confirmed for good. A wait for them needs no archive. */
+  #settled: Record<Stage, number> = { recorded: -1, durable: -1 };
+  /** The archive's subscription for the publication that it has recorded last. */
+  #recorded: { readonly sessionId: number; readonly subscriptionId: number } | undefined;
   /** An offer that passes this position calls `#planConfirmation`. It is NEVER while the archive is being asked. */
   #planPosition: number;
   #confirmTimer: unknown;
   /** When an interrupted publication gives up. */
   #deadlineNs = NEVER;
+  /** The control session, or its absence, for which `#deadlineNs` was set. */
+  #timedSession: ArchiveSession | undefined;
   #isClosed = false;
 
   /** @internal */
@@ -98,7 +107,7 @@ export class ResumingPublication {
     this.streamId = publication.streamId;
     this.maxMessageLength = publication.maxMessageLength;
     this.#client = client;
-    this.#recordingId = recording.recordingId;
+    this.recordingId = recording.recordingId;
     this.#wait = wait;
     this.#maxUnconfirmedBytes = maxUnconfirmedBytes;
     this.#messages = new UnconfirmedMessages(recording.position);
@@ -215,10 +224,15 @@ export class ResumingPublication {
   async awaitPosition(stage: Stage, position: number, options: ArchiveWaitOptions): Promise<number> {
     const deadlineNs = this.#nowNs + (millisecondsOf('timeoutMs', options.timeoutMs) ?? NEVER) * NS_PER_MS;
     const limits = () => ({ signal: options.signal, timeoutMs: Math.max(deadlineNs - this.#nowNs, 0) / NS_PER_MS });
-    const isSettled = (): true | undefined => this.#isRecorded || this.hasEnded || undefined;
+    const isConfirmed = (): boolean => position <= this.#settled[stage];
+    const mayGoOn = (): true | undefined => this.#isRecorded || this.hasEnded || isConfirmed() || undefined;
+    options.signal?.throwIfAborted();
     for (;;) {
-      while (!isSettled()) {
-        await this.#client.until(isSettled, limits(), () => notInTime(stage, this.#recordingId, position, options));
+      while (!mayGoOn()) {
+        await this.#client.until(mayGoOn, limits(), () => notInTime(stage, this.recordingId, position, options));
+      }
+      if (isConfirmed()) {
+        return this.#settled[stage];
       }
       if (this.#offers.failure !== undefined) {
         throw this.#offers.failure;
@@ -228,6 +242,9 @@ export class ResumingPublication {
       try {
         return await this.#waitOn(publication, stage, position, limits());
       } catch (error) {
+        if (isConfirmed()) {
+          return this.#settled[stage];
+        }
         const isOver = hasEnded || options.signal?.aborted || this.#nowNs >= deadlineNs;
         const isArchiveGone = isAeronError(error, 'ARCHIVE_DISCONNECTED') || isAeronError(error, 'TIMEOUT');
         if (isOver || !(isArchiveGone || publication.isClosed)) {
@@ -307,8 +324,13 @@ export class ResumingPublication {
     options: ArchiveWaitOptions,
   ): Promise<number> {
     const reached = await this.#wait(stage, position, { ...options, publication });
-    if (!publication.isClosed && stage === safestStage(this.#client.session)) {
+    const isCurrent = !publication.isClosed && stage === safestStage(this.#client.session);
+    if (isCurrent || stage === 'durable') {
       this.#confirmedPosition = Math.max(this.#confirmedPosition, reached);
+      this.#settled[stage] = Math.max(this.#settled[stage], reached);
+      this.#settled.recorded = Math.max(this.#settled.recorded, reached);
+    }
+    if (isCurrent) {
       this.#deadlineNs = NEVER;
       this.#messages.release(reached);
     }
@@ -324,33 +346,45 @@ export class ResumingPublication {
     }
   }
 
-  #watch({ publication, ended }: AddedPublication): void {
+  #watch({ publication, recording, ended }: AddedPublication): void {
+    this.#recorded = { sessionId: publication.sessionId, subscriptionId: recording.subscriptionId };
     void ended.then(({ cause }) => this.#interrupt(publication, cause));
   }
 
   #interrupt(publication: ExclusivePublication, cause: Error): void {
     publication.fail(cause);
     if (publication === this.#publication && this.#isRecorded) {
-      const { settings, errorHandler } = this.#client.config;
       this.#isRecorded = false;
       this.#cancelTimer();
-      this.#deadlineNs = Math.min(this.#deadlineNs, this.#nowNs + settings.reconnectTimeoutNs);
       void this.#resume(cause);
-      const text = withFields`offers wait until the recording is extended: recordingId=${this.#recordingId}: ${cause.message}`;
-      errorHandler(new AeronError('RECORDING_INTERRUPTED', text, { cause }));
+      const text = withFields`offers wait until the recording is extended: recordingId=${this.recordingId}: ${cause.message}`;
+      this.#client.config.errorHandler(new AeronError('RECORDING_INTERRUPTED', text, { cause }));
     }
+  }
+
+  /**
+   * Returns the time until the interrupted publication gives up. The limit begins again when the archive is lost and
+   * when it is back, so that the steps after an outage don't count as a part of it.
+   */
+  #timeLeftMs(): number {
+    const { config, session } = this.#client;
+    if (this.#deadlineNs === NEVER || session !== this.#timedSession) {
+      this.#timedSession = session;
+      this.#deadlineNs = this.#nowNs + config.settings.reconnectTimeoutNs;
+    }
+    return Math.max(this.#deadlineNs - this.#nowNs, 0) / NS_PER_MS;
   }
 
   async #resume(cause: Error): Promise<void> {
     const { config } = this.#client;
     let problem = cause;
-    while (!this.hasEnded && !isFinal(problem) && !config.aeron?.isClosed && this.#nowNs < this.#deadlineNs) {
+    while (!this.hasEnded && !isFinal(problem) && !config.aeron?.isClosed && this.#timeLeftMs() > 0) {
       try {
         await delay(config.platform.scheduler, RETRY_DELAY_MS, this.#end.signal);
         return await this.#extend();
       } catch (error) {
         // A request that the deadline has cut short says nothing about the cause.
-        problem = isAeronError(error, 'TIMEOUT') && this.#nowNs >= this.#deadlineNs ? problem : toError(error);
+        problem = isAeronError(error, 'TIMEOUT') && this.#timeLeftMs() === 0 ? problem : toError(error);
         this.#publication.fail(problem);
       }
     }
@@ -360,10 +394,15 @@ export class ResumingPublication {
   async #extend(): Promise<void> {
     const client = this.#client;
     const { signal } = this.#end;
-    const timeoutMs = Math.max(this.#deadlineNs - this.#nowNs, 0) / NS_PER_MS;
-    const descriptor = await awaitStopped(client, this.#recordingId, { signal, timeoutMs });
+    await client.awaitSession({ signal, timeoutMs: this.#timeLeftMs() });
+    await this.#stopOwnRecording();
+    const descriptor = await awaitStopped(client, this.recordingId, { signal, timeoutMs: this.#timeLeftMs() });
     const conflict = this.#conflictWith(descriptor);
     if (conflict !== undefined) {
+      // What the archive has truncated or lost is the one exception to the rule that a confirmation stays.
+      const keptPosition = descriptor.initialTermId === this.#publication.initialTermId ? descriptor.stopPosition : -1;
+      const { recorded, durable } = this.#settled;
+      this.#settled = { recorded: Math.min(recorded, keptPosition), durable: Math.min(durable, keptPosition) };
       return this.#fail(new AeronError('ARCHIVE', withFields`${conflict}: stopPosition=${descriptor.stopPosition}`));
     }
     const onAdded = (publication: ExclusivePublication): void => {
@@ -384,6 +423,24 @@ export class ResumingPublication {
     this.#offers.moveTo(client.aeron.waits.anything);
   }
 
+  /**
+   * Stops the recording if the archive still waits for the closed publication. An archive that has stood still has
+   * missed the end of that stream, and would wait for its image liveness timeout.
+   */
+  async #stopOwnRecording(): Promise<void> {
+    const limits = { signal: this.#end.signal, timeoutMs: this.#timeLeftMs() };
+    const { sessionId, stopPosition = 0 } = (await this.#client.listRecording(this.recordingId, limits)) ?? {};
+    const recorded = this.#recorded;
+    if (recorded !== undefined && sessionId === recorded.sessionId && stopPosition < 0) {
+      await this.#client.tryStopRecording(recorded.subscriptionId, limits).catch((error) => {
+        // If the client may not stop recordings, the timeout of the image ends this one.
+        if (!(error instanceof ArchiveError)) {
+          throw error;
+        }
+      });
+    }
+  }
+
   /** @returns why the kept messages don't continue the recording, or undefined if they do. */
   #conflictWith({ initialTermId, sessionId, stopPosition }: RecordingDescriptor): string | undefined {
     if (initialTermId !== this.#publication.initialTermId) {
@@ -399,7 +456,7 @@ export class ResumingPublication {
 
   #fail(cause: Error): void {
     if (!this.hasEnded) {
-      const failure = notRecorded(this.#recordingId, this.#confirmedPosition, this.#position, cause);
+      const failure = notRecorded(this.recordingId, this.#confirmedPosition, this.#position, cause);
       this.#offers.failure = failure;
       this.#publication.fail(failure);
       this.close();
