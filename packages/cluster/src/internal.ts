@@ -13,6 +13,7 @@ export { DEFAULT_ADDRESS, isAddress, membersOf, replyEndpointsOf } from './launc
 export { ENTRY_OVERHEAD_LENGTH, SESSION_HEADER_LENGTH } from './protocol/session-header.ts';
 export { deadlineOf, type Moment, nowMsOf } from './service/cluster-time.ts';
 export { type Membership, membershipOf } from './service/membership.ts';
+export { TIME_AHEAD_TIMER_ID } from './state/cluster-clock.ts';
 export { MEMBER_PRINCIPAL } from './state/session-owner.ts';
 export { SERVICE_METRIC_TYPE_ID } from './status/service-metrics.ts';
 export { clusterToolSettings } from './tools/tool-call.ts';

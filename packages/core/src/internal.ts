@@ -125,6 +125,7 @@ export { lockUnusedMarkFile } from './mark-file/claim-mark-file.ts';
 export type * from './mark-file/mark-file.ts';
 export * from './mark-file/mark-file.ts';
 export * from './mark-file/mark-file-header.ts';
+export { DELETION_PAUSE_MS, LARGE_STEP_MS } from './platform/clock-steps.ts';
 export * from './platform/durable-files.ts';
 export * from './platform/newer-files.ts';
 export * from './platform/node/configured-module.ts';

@@ -74,7 +74,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   // A running member.
   MEMBER_FAILING: 'The code of this member keeps throwing errors, and the member makes no progress.',
   CLUSTER_CLOCK:
-    'The wall clock of a member is wrong, or its messages arrive seconds late. Check the time service of that machine. If the clock is right, an earlier wrong clock has left cluster time ahead.',
+    'The wall clock of a member is wrong, or its messages arrive seconds late. Check the time service of that machine. If the clock is right, an earlier wrong clock has left cluster time ahead. It is also logged when cluster time jumps ahead by more than a day, which needs no action after a real downtime.',
   CLUSTER_ELECTION: 'A member has started an election. The message says why. Look for the cause if this happens often.',
   MEMBER_SILENT: 'The leader does not hear the member `peerId`, which has not stopped in order within the last minute.',
   LONG_PAUSE: 'A member or a service has paused for 1 s or more. The message has the measured causes.',

@@ -57,6 +57,9 @@ export class Housekeeping {
     this.#pollMemberFiles(nowNs);
     parts.links.poll(nowNs);
     parts.timeKeeper.poll();
+    if (parts.view.isAppending && this.#dependencies.serviceLink.traits.hasTypedCalls) {
+      parts.timeKeeper.logTimeAhead(this.#dependencies.publisher);
+    }
     parts.divergence.poll(nowNs);
     this.#snapshotSchedule.poll(nowNs, parts.started.serviceWatch, parts.actions.isStoringSnapshot);
     parts.changes.poll(nowNs);

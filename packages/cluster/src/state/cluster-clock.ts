@@ -33,6 +33,12 @@ export const WRONG_OFFSET_MS = 2000;
  */
 const WRONG_FOR_MS = 1000;
 
+/**
+ * The leader logs how far cluster time is ahead of the wall clocks as a timer event. Its id is this number minus the
+ * difference in ms. As with `DISK_LEVEL_TIMER_IDS`, only a service with typed calls receives these events.
+ */
+export const TIME_AHEAD_TIMER_ID = -1000;
+
 /** Cluster time as the module uses it, from our own clock or from that of the application. */
 export type ClusterTime = Pick<SlewedClock, 'time' | 'timeMs' | 'nsUntil' | 'advanceTo'>;
 
@@ -54,6 +60,7 @@ export class SlewedClock {
   #elapsedUnits = 0;
   #readAtNs: number;
   #givenTime = 0;
+  #loggedTime = 0;
   #rate = 1;
 
   constructor(clock: Pick<Clock, 'elapsedNs' | 'nanoTime'>, timeUnit: keyof typeof UNITS_PER_MS = 'MILLIS') {
@@ -88,6 +95,12 @@ export class SlewedClock {
    */
   advanceTo(timestamp: number): void {
     this.#givenTime = Math.max(this.#givenTime, timestamp);
+    this.#loggedTime = Math.max(this.#loggedTime, timestamp);
+  }
+
+  /** The latest time that `advanceTo` has got; 0 if the cluster is new. */
+  get loggedMs(): number {
+    return this.#loggedTime / this.#unitsPerMs;
   }
 
   /**
@@ -98,7 +111,7 @@ export class SlewedClock {
    * of the leader's, and cluster time would jump when the follower becomes leader.
    */
   follow(wallMs: number | undefined): void {
-    this.advanceTo(Math.floor(wallMs ?? 0) * this.#unitsPerMs);
+    this.#givenTime = Math.max(this.#givenTime, Math.floor(wallMs ?? 0) * this.#unitsPerMs);
     const aheadMs = this.timeMs() - (wallMs ?? 0);
     this.#rate = aheadMs > WRONG_OFFSET_MS / 2 ? 1 - SLEW_RATE : 1;
   }

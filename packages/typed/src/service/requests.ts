@@ -30,6 +30,8 @@ import { Replies } from '../machine/replies.ts';
 import type { ServiceState } from '../state/service-state.ts';
 import { isLeaderEntry, onLeaderEntry } from '../topics/service/leader-entries.ts';
 import { TimeEstimate } from '../topics/service/time-estimate.ts';
+import { setTopicsTimer } from '../topics/service/topic-timer.ts';
+import { noteNewLeader } from '../topics/store/wall-time.ts';
 import { setLimit } from './administration.ts';
 import { Commands } from './commands.ts';
 import { Executor, type RequestDependencies } from './executor.ts';
@@ -148,7 +150,11 @@ export class Requests {
    * implementation reports that in the next entry.
    */
   onNewTerm(): void {
+    const { scalars, topics } = this.#state;
     setDiskLevel(this.#dependencies, DISK_OK);
+    noteNewLeader(scalars, this.#dependencies.executor.nowMs);
+    topics.wakeAt(scalars.timeAheadUntilMs);
+    setTopicsTimer(this.#dependencies);
     this.#replies.flush();
   }
 

@@ -3,7 +3,13 @@
  * Runs the timers of a service. While the disks are low, the timers that need space are postponed, and keep their
  * order. See docs/internals/recovery.md#low-disks.
  */
-import { DISK_LEVEL_TIMER_IDS, DISK_OK, type DiskLevel, deadlineOf } from '@aeron/cluster/internal';
+import {
+  DISK_LEVEL_TIMER_IDS,
+  DISK_OK,
+  type DiskLevel,
+  deadlineOf,
+  TIME_AHEAD_TIMER_ID,
+} from '@aeron/cluster/internal';
 import type { Execution } from '../machine/budgets.ts';
 import { onTopicsTimer, TOPICS_TIMER_ID } from '../topics/service/topic-timer.ts';
 import type { RequestDependencies } from './executor.ts';
@@ -28,6 +34,8 @@ export function onTimerEvent(dependencies: RequestDependencies, timerId: number,
   const level = DISK_LEVEL_TIMER_IDS.indexOf(timerId);
   if (level >= 0) {
     setDiskLevel(dependencies, level as DiskLevel);
+  } else if (timerId <= TIME_AHEAD_TIMER_ID) {
+    dependencies.state.topics.setTimeAhead(TIME_AHEAD_TIMER_ID - timerId, dependencies.executor.nowMs);
   } else if (timerId === TOPICS_TIMER_ID) {
     onTopicsTimer(dependencies);
   } else if (scalars.diskLevel === DISK_OK && postponedTimers.size > 0) {

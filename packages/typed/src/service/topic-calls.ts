@@ -22,6 +22,7 @@ import { serveWorkers } from '../topics/service/shared-work.ts';
 import { setTopicsTimer } from '../topics/service/topic-timer.ts';
 import { WaitingReaders } from '../topics/service/waiting-readers.ts';
 import type { Disconnected } from '../topics/store/consumer-sessions.ts';
+import { noteEntry } from '../topics/store/wall-time.ts';
 import type { RequestDependencies } from './executor.ts';
 import type { RequestListener } from './request-listener.ts';
 
@@ -84,6 +85,7 @@ export class TopicCalls {
 
   /** Runs at the end of each entry, before its answers are sent. It hands due messages to workers. */
   beforeAnswers(): void {
+    noteEntry(this.#dependencies.state.scalars, this.#dependencies.executor.nowMs);
     if (this.#dependencies.state.topics.dueWork.size > 0) {
       serveWorkers(this.#dependencies);
     }

@@ -76,6 +76,11 @@ const SCALARS = storedForm<Partial<ServiceState['scalars']>>({
   lastTopicId: 'lastTopicId',
   lastToken: 'lastToken',
   topicTimerMs: 'topicTimerMs',
+  lastEntryMs: 'lastEntryMs',
+  gapEndMs: 'gapEndMs',
+  timeAheadMs: 'timeAheadMs',
+  timeAheadUntilMs: 'timeAheadUntilMs',
+  wallStepMs: 'wallStepMs',
 });
 
 export class ServiceState {
@@ -111,6 +116,11 @@ export class ServiceState {
     lastTopicId: 0,
     lastToken: 0,
     topicTimerMs: null as number | null,
+    lastEntryMs: 0,
+    gapEndMs: 0,
+    timeAheadMs: 0,
+    timeAheadUntilMs: null as number | null,
+    wallStepMs: 0,
   };
   readonly work = new Work();
   /** The user's tables. A migration replaces the whole store. */

@@ -300,7 +300,7 @@ describe('a snapshot', () => {
         .update(Buffer.concat([...each.snapshot()]))
         .digest('hex')
         .slice(0, 16);
-    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['a25902ff3dbeb787', 'a25902ff3dbeb787']);
+    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['c456ed14757ad41f', 'c456ed14757ad41f']);
   });
 
   it('ends the member, without a repair, if it has a later format or feature level', async () => {

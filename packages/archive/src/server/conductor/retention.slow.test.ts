@@ -90,6 +90,31 @@ describe('an archive with limits', () => {
     await stage.until(() => segmentNames().length === 0, 7 * INTERVAL_MS);
   });
 
+  it.each(['is corrected while the archive runs', 'is corrected at the next start', 'was right'])(
+    'deletes nothing by age in the hour after a start a year later, if the clock %s',
+    async (outcome) => {
+      const { stage, client, notices, segmentNames } = await open({ retentionMaxAgeNs: '7d' });
+      const restart = async (stepMs: number): Promise<void> => {
+        await stage.stopArchive();
+        stage.host.setClockBy(stepMs);
+        await stage.advance(3 * INTERVAL_MS, 10); // for the heartbeat of the driver
+        await stage.startArchive();
+      };
+      await recordStream(stage, client, { messageCount: 1, streamId: 6 });
+      await stage.advance(2 * INTERVAL_MS, 10); // A start would write unsynced data again, and so make it new.
+      await restart(YEAR_MS);
+      await recordStream(stage, await RawArchiveClient.connect(stage), { messageCount: 1, streamId: 7 });
+      await stage.advance(2 * INTERVAL_MS, 10);
+      expect(notices).toEqual([expect.stringMatching(/nothing by age for an hour .* gapMs=315360\d{5}\./)]);
+      await restart(outcome.includes('next start') ? -YEAR_MS : 0);
+      await stage.advance(2 * INTERVAL_MS, 10);
+      stage.host.setClockBy(outcome.includes('runs') ? -YEAR_MS : 0);
+      await stage.throughout(3500 * INTERVAL_MS, () => expect(segmentNames()).toHaveLength(2), INTERVAL_MS);
+      await stage.advance(200 * INTERVAL_MS, INTERVAL_MS);
+      expect(segmentNames()).toEqual(outcome === 'was right' ? ['1-0.rec'] : ['0-0.rec', '1-0.rec']);
+    },
+  );
+
   it('only says what it would delete in a dry run', async () => {
     const { stage, client, notices, segmentNames } = await open({ retentionMaxAgeNs: '1ms', retentionDryRun: true });
     await recordStream(stage, client, { messageCount: MESSAGES });

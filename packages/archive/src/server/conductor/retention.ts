@@ -29,7 +29,7 @@ import {
 import { positionInIndex } from '../../storage/time-index.ts';
 import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
-import type { PurgeClient } from '../recording/deletions.ts';
+import type { DeletionClient } from '../recording/deletions.ts';
 import { ownedOf, subjectOf } from '../rules/rights.ts';
 import { actionIdsOf } from './request-rights.ts';
 import type { ServerOperations } from './server-operations.ts';
@@ -74,7 +74,8 @@ function* retentionPass(archive: ServerOperations, rules: RetentionRules): Reten
     }
     yield;
   }
-  for (const cut of planRetention([...recordings.values()], rules, segmentTimes.nowMs)) {
+  const retained = [...recordings.values()];
+  for (const cut of planRetention(retained, limitsInForce(archive, rules, retained), segmentTimes.nowMs)) {
     // Skip a cut that is out of date. Clients were served between the steps, and one of them may have extended,
     // truncated or purged the recording.
     if (recordings.get(cut.recordingId)?.descriptor.stopPosition === catalog.find(cut.recordingId)?.stopPosition) {
@@ -83,13 +84,34 @@ function* retentionPass(archive: ServerOperations, rules: RetentionRules): Reten
   }
 }
 
+/** Leaves out the age limit for an hour after a start at which the wall clock may have been far ahead. */
+function limitsInForce(
+  { dependencies, segmentTimes }: ServerOperations,
+  limits: RetentionLimits,
+  recordings: readonly RetainedRecording[],
+): RetentionLimits {
+  const writtenMs = recordings.flatMap(({ segments }) => segments.map(({ modifiedMs }) => modifiedMs));
+  const gapMs = limits.maxAgeMs === undefined ? 0 : segmentTimes.suspectGapMs(writtenMs);
+  if (gapMs === 0) {
+    return limits;
+  }
+  if (!segmentTimes.isPauseReported) {
+    segmentTimes.isPauseReported = true;
+    dependencies.logger.log(
+      'RETENTION_DELAYED',
+      `retention deletes nothing by age for an hour after this start, because by the wall clock nothing was recorded for more than a day before it: gapMs=${gapMs}. If that clock is ahead, correct it now. Otherwise there is nothing to do`,
+    );
+  }
+  return { ...limits, maxAgeMs: undefined };
+}
+
 /**
  * Deletes the data that one cut names. The generator ends when the changed catalog is on the disk. The files are
  * deleted after that, and errors in deleting them are reported to the operator.
  */
 function* carryOut({ segments }: ServerOperations, cut: RetentionCut): Generator<typeof WAITING, RetentionOutcome> {
   let outcome: RetentionOutcome | undefined;
-  const client: PurgeClient = {
+  const client: DeletionClient = {
     ok: () => {
       outcome ??= { ...cut, isDeleted: true };
     },

@@ -2,15 +2,25 @@
 /** The two clocks of a member: cluster time, which the log records, and the time of the consensus rules. */
 
 import { AeronError, elapsedNs, NS_PER_MS, OpenProblems, withFields } from '@aeron/core/internal';
+import { AeronError, elapsedNs, LARGE_STEP_MS, NS_PER_MS, OpenProblems } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Effect } from '../../consensus/effects.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
-import { type ClockFinding, SlewedClock, WallClocks, WRONG_OFFSET_MS } from '../../state/cluster-clock.ts';
+import {
+  type ClockFinding,
+  SlewedClock,
+  TIME_AHEAD_TIMER_ID,
+  WallClocks,
+  WRONG_OFFSET_MS,
+} from '../../state/cluster-clock.ts';
+import type { LogPublisher } from '../base/log-publisher.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { Origin } from './member-inbox.ts';
 
 /** Cluster time is slowed only until it is ahead by half of `WRONG_OFFSET_MS`, so this limit lies above that. */
 const RIGHT_AGAIN_MS = 0.75 * WRONG_OFFSET_MS;
+/** The services learn of a change of the difference to the wall clocks once it is this large. */
+const AHEAD_PRECISION_MS = 500;
 const AHEAD_ADVICE =
   'If that clock is right, the cluster has once run with a clock that was ahead, and cluster time never goes back. ' +
   'To correct it, stop all members for that long, or restore a backup from before. Otherwise check the time service';
@@ -23,6 +33,9 @@ export class TimeKeeper {
   readonly #problems = new OpenProblems<number>();
   readonly #clocks: WallClocks;
   #isStarting = true;
+  /** How far cluster time is ahead of the wall clocks, as last measured. */
+  #aheadMs = 0;
+  #loggedAhead = { leadershipTermId: -1, aheadMs: 0 };
 
   constructor(dependencies: ModuleDependencies, view: ConsensusView, hasJavaPeer: () => boolean) {
     this.#dependencies = dependencies;
@@ -64,11 +77,17 @@ export class TimeKeeper {
     const isLeader = this.#view.role === 'LEADER';
     // At a start, cluster time must jump over the downtime before the first entry is appended. A later jump would make
     // new timers and idempotency keys expire early.
-    const loggedMs = this.#isStarting ? clusterClock.timeMs() : undefined;
+    const wasStarting = this.#isStarting;
+    const beforeMs = clusterClock.timeMs();
+    const loggedMs = wasStarting ? beforeMs : undefined;
     this.#isStarting &&= this.#view.electionState !== 'CLOSED';
     clusterClock.follow(isLeader ? this.#clocks.agreedMs(nowMs, this.#hasJavaPeer(), loggedMs) : undefined);
+    if (isLeader && !this.#isStarting) {
+      this.#reportStep(wasStarting ? clusterClock.loggedMs : beforeMs, clusterClock.timeMs());
+    }
     const aheadMs = this.#clocks.aheadMs(clusterClock.timeMs(), nowMs, this.#hasJavaPeer());
     if (aheadMs !== undefined && this.#view.electionState === 'CLOSED') {
+      this.#aheadMs = aheadMs;
       this.#storeTimeAhead(aheadMs);
     }
     const finding = isLeader ? this.#clocks.check(clusterClock.timeMs(), nowMs) : undefined;
@@ -78,15 +97,45 @@ export class TimeKeeper {
     counters.wrongClocks.set(isLeader ? this.#clocks.wrongCount : 0);
   }
 
+  /**
+   * Tells the services how far cluster time is ahead of the wall clocks, so that they can keep times that a user has
+   * read from a right clock. Call it only on a leader that is appending, and whose service has typed calls.
+   */
+  logTimeAhead(publisher: LogPublisher): void {
+    const { clusterClock } = this.#dependencies;
+    const { leadershipTermId } = this.#view;
+    const loggedMs = this.#loggedAhead.leadershipTermId === leadershipTermId ? this.#loggedAhead.aheadMs : 0;
+    const aheadMs = this.#aheadMs < (loggedMs === 0 ? WRONG_OFFSET_MS : RIGHT_AGAIN_MS) ? 0 : this.#aheadMs;
+    if (Math.abs(aheadMs - loggedMs) >= AHEAD_PRECISION_MS) {
+      const entry = { leadershipTermId, correlationId: TIME_AHEAD_TIMER_ID - aheadMs, timestamp: clusterClock.time() };
+      if (publisher.appendTimer(entry) !== undefined) {
+        this.#loggedAhead = { leadershipTermId, aheadMs };
+      }
+    }
+  }
+
+  #reportStep(fromMs: number, toMs: number): void {
+    if (fromMs > 0 && toMs - fromMs > LARGE_STEP_MS) {
+      const [from, to] = [fromMs, toMs].map((timeMs) => new Date(timeMs).toISOString());
+      this.#dependencies.logger.log(
+        'CLUSTER_CLOCK',
+        `cluster time has jumped ahead by more than a day: stepMs=${Math.round(toMs - fromMs)} from=${from} to=${to}. If the new time is right, there is nothing to do. Otherwise correct the wall clock within an hour, because topics then begin to delete by age again`,
+      );
+    }
+  }
+
   /** Stores when cluster time begins and ceases to be ahead. A backup must learn of it, even after it has ended. */
   #storeTimeAhead(aheadMs: number): void {
     const { memberFiles } = this.#dependencies;
+    if (memberFiles.isStoring) {
+      return; // A change now would block for the syncs of the earlier one too. A later poll stores it.
+    }
     const { timeAhead } = memberFiles.record;
     const wasAhead = timeAhead !== undefined && timeAhead.endPosition === undefined;
     if (aheadMs >= (wasAhead ? timeAhead.aheadMs : 0) + WRONG_OFFSET_MS) {
-      memberFiles.change({ timeAhead: { aheadMs } });
+      memberFiles.changeWithOneSync({ timeAhead: { aheadMs } });
     } else if (wasAhead && aheadMs < RIGHT_AGAIN_MS) {
-      memberFiles.change({ timeAhead: { ...timeAhead, endPosition: this.#view.commitPosition } });
+      memberFiles.changeWithOneSync({ timeAhead: { ...timeAhead, endPosition: this.#view.commitPosition } });
     }
   }
 

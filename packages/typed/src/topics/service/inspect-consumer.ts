@@ -36,7 +36,10 @@ export function inspectConsumer(
   consumer: Consumer,
   { nowMs, maxBytes }: { readonly nowMs: number; readonly maxBytes: number },
 ): Inspection {
-  const listed = consumer.kind === 'single' ? nextOfSingle(topic, consumer) : oldestOfShared(consumer, nowMs);
+  const listed =
+    consumer.kind === 'single'
+      ? nextOfSingle(topic, consumer)
+      : oldestOfShared(consumer, nowMs, topics.scalars.timeAheadMs);
   const ofMessages = topics.readerOf(topic);
   const ofLetters = consumer.kind === 'single' ? ofMessages : topics.readerOf(consumer.dead);
   const described = listed
@@ -86,7 +89,7 @@ function nextOfSingle(topic: Topic, consumer: SingleConsumer): Listed[] {
  * Lists the oldest messages of a shared consumer. It prefers messages that are first in their key and not delayed.
  * Otherwise one key's long queue, or many delayed messages, would hide what the other keys wait for.
  */
-function oldestOfShared(consumer: SharedConsumer, nowMs: number): Listed[] {
+function oldestOfShared(consumer: SharedConsumer, nowMs: number, aheadMs: number): Listed[] {
   const { dead, deadOffset, messageIndex } = consumer;
   const { table } = consumer.deliveries;
   const { state } = table.columns;
@@ -99,7 +102,7 @@ function oldestOfShared(consumer: SharedConsumer, nowMs: number): Listed[] {
   }
   const unseen = (isSentBack: boolean, first: number, end: number): Listed[] =>
     offsetsFrom(homeOf(consumer, { isSentBack }), first, end).map((offset) => {
-      const dueMs = isSentBack ? 0 : messageIndex.dueMsAt(offset);
+      const dueMs = isSentBack ? 0 : messageIndex.dueMsAt(offset, aheadMs);
       const wait = dueMs > nowMs ? { state: 'delayed' as const, nextAttemptMs: dueMs } : { state: 'ready' as const };
       return { ...UNTRIED, isSentBack, offset, ...wait };
     });

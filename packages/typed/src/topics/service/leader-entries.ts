@@ -13,6 +13,7 @@ import { reachedAgeLimitsOf } from '../store/retention.ts';
 import type { SharedConsumer, Topic } from '../store/topic.ts';
 import type { Cut } from '../store/topic-log.ts';
 import type { Topics } from '../store/topics.ts';
+import { witnessedMsOf } from '../store/wall-time.ts';
 import { originOf } from './read-messages.ts';
 import {
   AHEAD_LENGTH,
@@ -44,7 +45,7 @@ const LEADER_ENTRY_ROW_COUNT = 700;
 const MAX_LEADING_COUNT = 7;
 
 interface Findings extends Partial<WorkFindings> {
-  readonly retention?: { readonly topicId: number; readonly cut: Cut | null };
+  readonly retention?: { readonly topicId: number; readonly witnessedMs: number; readonly cut: Cut | null };
 }
 
 /**
@@ -61,6 +62,7 @@ const FINDINGS = storedForm<Findings>({
     'retention',
     {
       topicId: 'topicId',
+      witnessedMs: 'witnessedMs',
       cut: [
         'cut',
         {
@@ -94,7 +96,7 @@ export function isLeaderEntry(message: unknown): message is LeaderEntry {
 }
 
 /** Offers the leader entries that are due. Call it at the end of each log entry during which any have become due. */
-export function offerLeaderEntries({ cluster, executor, state: { topics } }: TopicDependencies): void {
+export function offerLeaderEntries({ cluster, executor, state: { topics }, time }: TopicDependencies): void {
   for (const subject of topics.leaderEntries.due.splice(0)) {
     // All members must offer the same number of leader entries, so that number depends only on the replicated state.
     const { consumer } = find(topics, subject);
@@ -105,7 +107,7 @@ export function offerLeaderEntries({ cluster, executor, state: { topics } }: Top
       const room = Math.min(MAX_LEADER_ENTRY_LENGTH, cluster.maxOfferLength) - LEADER_ENTRY_FIELDS_LENGTH;
       findings =
         consumer === undefined
-          ? [retentionOf(topics, subject, executor.moment.nowMs)]
+          ? [retentionOf(topics, subject, witnessedMsOf(topics.scalars, executor.moment.nowMs, time.ownClock))]
           : workFindingsOf(topics, consumer, leadingCount, room);
     });
     const stored = findings.map(FINDINGS.encode);
@@ -146,7 +148,7 @@ export function onLeaderEntry(
   }
   topics.leaderEntries.onLeaderEntry(subject, findings === null);
   if (retention !== undefined && topic?.log.scalars.topicId === retention.topicId) {
-    topics.cut(topic, retention.cut, moment.nowMs);
+    topics.deleteOld(topic, retention.witnessedMs, retention.cut, moment.nowMs);
   }
 }
 
@@ -156,11 +158,11 @@ function find({ all }: Topics, subject: LeaderEntrySubject) {
   return { topic, consumer: consumer?.kind === 'shared' ? consumer : undefined };
 }
 
-function retentionOf(topics: Topics, subject: LeaderEntrySubject, nowMs: number): Findings {
+function retentionOf(topics: Topics, subject: LeaderEntrySubject, witnessedMs: number): Findings {
   const { topic } = find(topics, subject);
   return topic === undefined || subject.consumer !== null
     ? {}
-    : { retention: { topicId: topic.log.scalars.topicId, cut: findCut(topics, topic, nowMs) } };
+    : { retention: { topicId: topic.log.scalars.topicId, witnessedMs, cut: findCut(topics, topic, witnessedMs) } };
 }
 
 /**

@@ -13,7 +13,7 @@ import type { Circumstances, Dying, MessagePlace } from '../store/deliveries.ts'
 import { handOut, type Supply } from '../store/hand-out.ts';
 import type { LeaderEntrySubject } from '../store/leader-entry-queue.ts';
 import { INDEX_ROW_LENGTH, type MessageIndex } from '../store/message-index.ts';
-import { IS_SENT_BACK, NONE, ROW_LENGTH } from '../store/message-table.ts';
+import { HAS_WALL_TIME, IS_SENT_BACK, NONE, ROW_LENGTH } from '../store/message-table.ts';
 import { isTopicFull, keptOffsetOf } from '../store/retention.ts';
 import { SPAN_LENGTH } from '../store/segment-format.ts';
 import { type DeadLetters, inheritedAgeOf, type RootTopic, type SharedConsumer, type Topic } from '../store/topic.ts';
@@ -279,7 +279,9 @@ export class SharedWork implements Supply {
     const { offset } = messageIndex;
     const isSentBack = topic === this.#dead;
     const row = deliveries.add(offset, messageIndex.keyHash, messageIndex.length, isSentBack);
-    deliveries.table.columns.mark[row] = messageIndex.dueMs;
+    const { flags, mark } = deliveries.table.columns;
+    mark[row] = messageIndex.dueMsAt(offset, this.#topics.scalars.timeAheadMs);
+    flags[row] |= messageIndex.hasWallTime ? HAS_WALL_TIME : 0;
     messageIndex.shift();
     if (isSentBack) {
       consumer.deadOffset = offset + 1;

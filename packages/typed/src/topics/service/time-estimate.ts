@@ -2,12 +2,14 @@
 /** Estimates cluster time for queries, because the time of the log stands still while the log has no entries. */
 import type { Cluster } from '@aeron/cluster';
 import { nowMsOf } from '@aeron/cluster/internal';
-import { elapsedNs, NS_PER_MS } from '@aeron/core/internal';
+import { elapsedNs, LARGE_STEP_MS, NS_PER_MS } from '@aeron/core/internal';
+import type { OwnClock } from '../store/wall-time.ts';
 
 export class TimeEstimate {
   readonly #cluster: Cluster;
   #entryTimeMs = Number.NEGATIVE_INFINITY;
   #appliedAtNs = 0;
+  #steadySinceMs = Number.POSITIVE_INFINITY;
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
@@ -23,11 +25,19 @@ export class TimeEstimate {
     return Math.max(nowMsOf(this.#cluster), Math.min(Math.floor(advancedMs), clock.epochMs()));
   }
 
+  get ownClock(): OwnClock {
+    return { wallMs: this.#cluster.aeron.platform.clock.epochMs(), steadySinceMs: this.#steadySinceMs };
+  }
+
   onEntry(): void {
     const timeMs = nowMsOf(this.#cluster);
     if (timeMs !== this.#entryTimeMs) {
+      const nowNs = elapsedNs(this.#cluster.aeron.platform.clock);
+      if (timeMs - this.#entryTimeMs - (nowNs - this.#appliedAtNs) / NS_PER_MS > LARGE_STEP_MS) {
+        this.#steadySinceMs = timeMs;
+      }
       this.#entryTimeMs = timeMs;
-      this.#appliedAtNs = elapsedNs(this.#cluster.aeron.platform.clock);
+      this.#appliedAtNs = nowNs;
     }
   }
 }

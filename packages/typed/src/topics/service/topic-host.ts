@@ -48,7 +48,7 @@ export interface TopicDependencies {
   readonly cluster: Cluster;
   readonly replies: Replies;
   readonly state: TopicState;
-  /** Only for queries, because it differs between the members. */
+  /** Only for queries and for the findings of a leader entry, because it differs between the members. */
   readonly time: TimeEstimate;
   /** The executor of the service's current version. */
   readonly executor: TopicHost;

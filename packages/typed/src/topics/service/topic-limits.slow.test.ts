@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a client that writes its own requests can make a topic server spend. */
 
+import { TIME_AHEAD_TIMER_ID } from '@aeron/cluster/internal';
 import { schemaHashOf } from '@aeron/thin-client/definition/rules';
 import { type Definition, defineService } from '@aeron/thin-client/definition/service-definition';
 import {
@@ -62,7 +63,9 @@ function start(
     time: 1e12,
     logPosition: 0,
     markRefused: nothing,
-    aeron: { platform: { clock: { nanoTime: () => 0 } } },
+    /** Cluster time minus the wall clock. */
+    aheadMs: 0,
+    aeron: { platform: { clock: { nanoTime: () => 0, epochMs: (): number => cluster.time - cluster.aheadMs } } },
     scheduleTimer: nothing,
     maxOfferLength: 16_352,
     offerOwn: (leaderEntry: Uint8Array) => leaderEntries.push(Buffer.from(leaderEntry)),
@@ -512,11 +515,8 @@ describe('the timer', () => {
     aging(stage, 'ann', ['latest'], { maxAgeMs: 1002 });
     stage.cluster.time += 2000;
     stage.requests.onTimer(TOPICS_TIMER_ID);
-    expect(['earliest', 'latest', 'g599'].map((name) => stage.state.topics.get(name).log.isEmpty)).toEqual([
-      true,
-      true,
-      false,
-    ]);
+    const asked = stage.state.topics.leaderEntries.all().map(({ topic }) => topic);
+    expect(['earliest', 'latest', 'g599'].map((name) => asked.includes(name))).toEqual([true, true, false]);
   });
 });
 
@@ -685,4 +685,75 @@ it('what callers can put into a snapshot fits a small disk', () => {
 it('what grows at a full disk fits a small reserve', () => {
   const { answerMemoryBytes, heldMemoryBytes } = start(undefined, 2 ** 40).requests.usage();
   expect([answerMemoryBytes.limit, heldMemoryBytes.limit]).toEqual([RESERVE_LENGTH / 8, RESERVE_LENGTH / 8]);
+});
+
+describe('retention by age', () => {
+  const [HOUR_MS, DAY_MS] = [3_600_000, 86_400_000];
+
+  /** A topic with a message and a dead letter, which it keeps for a week. */
+  function startWithMessages() {
+    const scene = start();
+    const { cluster, requests, state } = scene;
+    const caller = scene.callerOf('a');
+    caller.codeOf('aeron.create', { topic: 't', settings: { maxAgeMs: 7 * DAY_MS } });
+    caller.codeOf('aeron.publish', { topic: 't', records: recordOf(10) });
+    caller.codeOf('aeron.join', { ...OF, ...JOIN });
+    caller.failAll(OF);
+    const counts = () =>
+      [...state.topics.all.values()].flatMap(({ kind, log }) =>
+        kind === 'events' ? [] : [log.nextOffset - log.firstOffset],
+      );
+    expect(counts()).toEqual([1, 1]);
+    /** A step makes the timer of the topics late. */
+    const step = (stepMs: number): void => {
+      cluster.time += stepMs;
+      state.scalars.topicTimerMs = cluster.time;
+    };
+    const logAhead = (aheadMs: number): void => requests.onTimer(TIME_AHEAD_TIMER_ID - aheadMs);
+    return { ...scene, caller, counts, step, logAhead };
+  }
+
+  it('waits for an hour after a long downtime, and then needs no operator', () => {
+    const { advance, caller, counts, step } = startWithMessages();
+    step(30 * DAY_MS);
+    caller.codeOf('aeron.configure', { topic: 't', settings: { maxAgeMs: 6 * DAY_MS } });
+    advance(HOUR_MS - 1000);
+    expect(counts()).toEqual([1, 1]);
+    advance(2000);
+    expect(counts()).toEqual([0, 0]);
+  });
+
+  it('follows a clock that was corrected within that hour, with few log entries', () => {
+    const { advance, cluster, counts, step } = startWithMessages();
+    step(30 * DAY_MS);
+    advance(HOUR_MS / 2);
+    cluster.aheadMs = 30 * DAY_MS;
+    expect(advance(6.9 * DAY_MS)).toBeLessThan(2 * 7 * 24);
+    expect(counts()).toEqual([1, 1]);
+    advance(0.2 * DAY_MS);
+    expect(counts()).toEqual([0, 0]);
+  });
+
+  it('waits again if the clock is ahead for a second time, although cluster time makes no step then', () => {
+    const { advance, cluster, counts, logAhead, step } = startWithMessages();
+    step(30 * DAY_MS);
+    cluster.aheadMs = 30 * DAY_MS;
+    logAhead(cluster.aheadMs);
+    advance(DAY_MS);
+    cluster.aheadMs = 0;
+    advance(2 * HOUR_MS);
+    logAhead(0);
+    advance(HOUR_MS - 1000);
+    expect(counts()).toEqual([1, 1]);
+  });
+
+  it('does not wait after a gap in the log that the leader has seen pass', () => {
+    const { advance, caller, cluster, counts, requests } = startWithMessages();
+    cluster.aeron.platform.clock.nanoTime = () => (cluster.time - 1e12) * 1e6;
+    requests.time.onEntry();
+    advance(2 * DAY_MS);
+    requests.time.onEntry();
+    caller.codeOf('aeron.configure', { topic: 't', settings: { maxAgeMs: DAY_MS } });
+    expect(counts()[0]).toBe(0);
+  });
 });

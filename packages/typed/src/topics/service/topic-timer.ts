@@ -21,6 +21,10 @@ const JOBS_PER_ENTRY = 32;
  */
 export function onTopicsTimer({ executor: { moment, rules }, state }: TopicDependencies): void {
   const { topics } = state;
+  if ((topics.scalars.timeAheadUntilMs ?? Number.POSITIVE_INFINITY) <= moment.nowMs) {
+    topics.setTimeAhead(0, moment.nowMs);
+  }
+  topics.wakeAt(topics.scalars.timeAheadUntilMs);
   const jobs = jobsOf(topics);
   const due = jobs.filter((job) => dueOf(job) <= moment.nowMs).sort((a, b) => dueOf(a) - dueOf(b));
   const served = inTurns(due, JOBS_PER_ENTRY);

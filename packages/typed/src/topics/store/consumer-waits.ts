@@ -59,7 +59,7 @@ function waitsOf(topics: Topics, { dead, deliveries: { table } }: SharedConsumer
 /** The earliest due time among the messages that the consumer has not taken in yet, because no worker has room. */
 function unseenDueMsOf(topics: Topics, consumer: SharedConsumer, nowMs: number): number {
   const { dead, deadOffset, messageIndex, deadLetterIndex } = consumer;
-  const { offset, dueMs } = messageIndex.firstDue(nowMs);
+  const { offset, dueMs } = messageIndex.firstDue(nowMs, topics.scalars.timeAheadMs);
   const letterMs =
     deadOffset < dead.sentBackOffset ? storedMsOf(topics, dead, deadOffset, deadLetterIndex) : Number.POSITIVE_INFINITY;
   return Math.min(letterMs, Math.max(dueMs, storedMsOf(topics, dead.root, offset, messageIndex)));

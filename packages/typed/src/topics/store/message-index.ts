@@ -14,7 +14,10 @@ import {
   recordEndOf,
 } from '@aeron/thin-client/internal';
 
-/** A message has an f64 for the hash of its key, a u32 for the length of its record, and an f64 for its due time. */
+/**
+ * A message has an f64 for the hash of its key, a u32 for the length of its record, and an f64 for its due time. That
+ * time is negated if it is a time of the wall clock, and not a cluster time.
+ */
 export const INDEX_ROW_LENGTH = 20;
 const NO_ROWS = new Uint8Array(0);
 
@@ -27,10 +30,11 @@ export function indexRowsOf(records: Uint8Array, count: number, timeMs: number):
   let at = 0;
   for (let start = 0; at < rows.length && start < records.length; at += INDEX_ROW_LENGTH) {
     const end = recordEndOf(records, start);
-    const dueMs = hasWaitAt(records, start) ? dueMsOf(decodeRecord(bufferOf(records), start), timeMs) : undefined;
+    const record = hasWaitAt(records, start) ? decodeRecord(bufferOf(records), start) : undefined;
+    const dueMs = Math.min((record && dueMsOf(record, timeMs)) ?? 0, timeMs + MAX_DURATION_MS);
     view.setFloat64(at, keyHashOf(records, start), true);
     view.setUint32(at + 8, end - start, true);
-    view.setFloat64(at + 12, dueMs === undefined ? 0 : Math.min(dueMs, timeMs + MAX_DURATION_MS), true);
+    view.setFloat64(at + 12, record?.atMs ? -dueMs : dueMs, true);
     start = end;
   }
   return rows.subarray(0, at);
@@ -65,7 +69,7 @@ export class MessageIndex {
     return 2 * INDEX_ROW_LENGTH * this.count;
   }
 
-  /** `keyHash`, `length` and `dueMs` describe the first message, which must exist. */
+  /** `keyHash`, `length` and `hasWallTime` describe the first message, which must exist. */
   get keyHash(): number {
     return this.#view.getFloat64(this.#start, true);
   }
@@ -74,25 +78,28 @@ export class MessageIndex {
     return this.#view.getUint32(this.#start + 8, true);
   }
 
-  get dueMs(): number {
-    return this.#view.getFloat64(this.#start + 12, true);
+  get hasWallTime(): boolean {
+    return this.#view.getFloat64(this.#start + 12, true) < 0;
   }
 
-  /** @returns 0 if the message has no due time, or is not in this index. */
-  dueMsAt(offset: number): number {
+  /**
+   * @param aheadMs how far cluster time is ahead of the wall clocks.
+   * @returns a cluster time; 0 if the message has no due time, or is not in this index.
+   */
+  dueMsAt(offset: number, aheadMs: number): number {
     const index = offset - this.offset;
-    return index < 0 || index >= this.count
-      ? 0
-      : this.#view.getFloat64(this.#start + INDEX_ROW_LENGTH * index + 12, true);
+    const isIndexed = index >= 0 && index < this.count;
+    const dueMs = isIndexed ? this.#view.getFloat64(this.#start + INDEX_ROW_LENGTH * index + 12, true) : 0;
+    return dueMs < 0 ? aheadMs - dueMs : dueMs;
   }
 
   /** The first message that is not known to wait for a later time. */
-  firstDue(nowMs: number): { readonly offset: number; readonly dueMs: number } {
+  firstDue(nowMs: number, aheadMs: number): { readonly offset: number; readonly dueMs: number } {
     let { offset } = this;
-    while (this.dueMsAt(offset) > nowMs) {
+    while (this.dueMsAt(offset, aheadMs) > nowMs) {
       offset++;
     }
-    return { offset, dueMs: this.dueMsAt(offset) };
+    return { offset, dueMs: this.dueMsAt(offset, aheadMs) };
   }
 
   add(rows: Uint8Array): void {

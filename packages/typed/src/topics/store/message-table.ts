@@ -40,6 +40,8 @@ export const IS_POSSIBLE_POISON = 16;
 export const IS_ON_TRIAL = 32;
 /** The message had a delay, so its age does not show whether its consumer is behind. */
 export const WAS_DELAYED = 64;
+/** The message was published for a time of the wall clock. */
+export const HAS_WALL_TIME = 128;
 
 /** A small table doubles when it grows. A large one grows by an eighth. */
 const DOUBLING_COUNT = 8192;
@@ -288,6 +290,18 @@ export class MessageTable {
       }
     }
     return low;
+  }
+
+  /** Adds to the due time of each message that still waits for a time of the wall clock. */
+  moveWallTimes(growthMs: number): void {
+    const { flags, mark, state } = this.columns;
+    for (let row = 0; row < this.end; row++) {
+      if (state[row] === DELAYED && (flags[row] & HAS_WALL_TIME) !== 0) {
+        this.ready.remove(row);
+        mark[row] += growthMs;
+        this.ready.push(row);
+      }
+    }
   }
 
   /** Releases memory if many rows have ended. */

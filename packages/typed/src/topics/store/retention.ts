@@ -53,19 +53,19 @@ export function reachedAgeLimitsOf(topic: Topic, nowMs: number): AgeLimit[] {
   ].filter(({ timeMs }) => !log.isEmpty && log.scalars.firstTimeMs < timeMs);
 }
 
-/**
- * Deletes the whole segments that are too old.
- *
- * @returns whether a part of the oldest remaining segment may be too old as well. Only reading its file can tell that.
- */
-export function deleteByAge(topic: Topic, nowMs: number): boolean {
+/** Deletes the whole segments that are too old. Only reading its file can tell which part of the next one is. */
+export function deleteByAge(topic: Topic, nowMs: number): void {
   const { log } = topic;
   for (const { timeMs, keptOffset } of reachedAgeLimitsOf(topic, nowMs)) {
     log.deleteBefore(Math.min(log.endOfSegmentsBefore(timeMs), keptOffset));
   }
+}
+
+/** Notes whether a consumer holds back messages that are too old. @returns whether the oldest message may go. */
+export function reviewAge(topic: Topic, nowMs: number): boolean {
   const limits = reachedAgeLimitsOf(topic, nowMs);
-  topic.isHeldBack = limits.some(({ keptOffset }) => keptOffset <= log.firstOffset);
-  return limits.some(({ keptOffset }) => keptOffset > log.firstOffset);
+  topic.isHeldBack = limits.some(({ keptOffset }) => keptOffset <= topic.log.firstOffset);
+  return limits.some(({ keptOffset }) => keptOffset > topic.log.firstOffset);
 }
 
 /**

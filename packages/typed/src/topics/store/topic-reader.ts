@@ -185,12 +185,13 @@ export class TopicReader {
    * Finds the new start of the topic if the messages from before `timeMs` are deleted.
    *
    * @param keptOffset no message from this offset on may be deleted.
-   * @returns undefined if no message of the oldest segment can be deleted, or if all of them can.
+   * @returns undefined if no message can be deleted, or if all of them can. The segments before the cut must be deleted
+   * first.
    */
   cutBefore(timeMs: number, keptOffset: number): Cut | undefined {
-    const { firstOffset, oldestSegmentEnd } = this.#log;
+    const { firstOffset, nextOffset } = this.#log;
     const offset = Math.min(this.#offsetAt(timeMs), keptOffset);
-    const first = offset > firstOffset && offset < oldestSegmentEnd ? this.#stretchAt(offset) : undefined;
+    const first = offset > firstOffset && offset < nextOffset ? this.#stretchAt(offset) : undefined;
     if (first === undefined) {
       return undefined;
     }

@@ -2,7 +2,7 @@
 /** All topics of a service. Each change goes through here, so that quotas, timers and waiting readers follow it. */
 import { hash as digest } from 'node:crypto';
 import type { Moment } from '@aeron/cluster/internal';
-import { assert, mix, mixText } from '@aeron/core/internal';
+import { assert, DELETION_PAUSE_MS, mix, mixText } from '@aeron/core/internal';
 import { deadLetterTopicOf, type TopicSettings } from '@aeron/thin-client/internal';
 import { reject } from '../../machine/budgets.ts';
 import { CallerQuotas } from '../../machine/caller-quotas.ts';
@@ -12,7 +12,7 @@ import { Grants } from './grants.ts';
 import { LeaderEntryQueue } from './leader-entry-queue.ts';
 import { INDEX_ROW_LENGTH, indexRowsOf } from './message-index.ts';
 import { OwnerUsage } from './owner-usage.ts';
-import { deleteByAge, deleteBySize, mayCut, nextExpiryOf } from './retention.ts';
+import { deleteByAge, deleteBySize, mayCut, nextExpiryOf, reviewAge } from './retention.ts';
 import {
   type Consumer,
   DEFAULT_SETTINGS,
@@ -25,6 +25,7 @@ import {
 } from './topic.ts';
 import { type Cut, type LogScalars, type SegmentRow, TopicLog, type WrittenFiles } from './topic-log.ts';
 import { type ReadFiles, SpanCache, TopicReader } from './topic-reader.ts';
+import { noteTimeAhead, type WallTimeScalars } from './wall-time.ts';
 
 /** The `maxBytes` for dead letters if their topic has no `maxBytes`. */
 const DEAD_LETTERS_LENGTH = 1024 ** 3;
@@ -36,7 +37,7 @@ const SMALL_TOPIC_LENGTH = 4 * 1024 ** 2;
 
 export type TopicFiles = WrittenFiles & ReadFiles;
 
-export interface TopicScalars {
+export interface TopicScalars extends WallTimeScalars {
   /** The cluster's feature level. Any replicated behaviour that has changed since the first release must check it. */
   readonly featureLevel: number;
   isFeatureLevelHeld: boolean;
@@ -185,23 +186,42 @@ export class Topics {
     this.onProgress(topic, nowMs);
   }
 
-  /** Deletes the messages that are too old. */
+  /** Asks the leader to delete the messages that are too old by cluster time, which alone is no proof of their age. */
   expire(topic: Topic, nowMs: number): void {
-    const { firstOffset } = topic.log;
-    if (deleteByAge(topic, nowMs)) {
+    if (reviewAge(topic, nowMs)) {
       this.leaderEntries.ask({ owner: topic.owner, topic: topic.name, consumer: null });
     }
     topic.dueMs = null;
-    this.#afterChange(topic, nowMs, firstOffset);
+    this.#afterChange(topic, nowMs);
   }
 
-  /** Applies the leader entry that `expire` has asked for. */
-  cut(topic: Topic, cut: Cut | null, nowMs: number): void {
-    if (cut !== null && mayCut(topic, cut, nowMs)) {
-      const { firstOffset } = topic.log;
+  /**
+   * Applies the leader entry that `expire` has asked for.
+   *
+   * @param witnessedMs the time by which the leader allows deletions: see `witnessedMsOf`.
+   * @param cut the part of the oldest segment that is too old.
+   */
+  deleteOld(topic: Topic, witnessedMs: number, cut: Cut | null, nowMs: number): void {
+    const { firstOffset } = topic.log;
+    deleteByAge(topic, witnessedMs);
+    if (cut !== null && mayCut(topic, cut, witnessedMs)) {
       topic.log.cut(cut);
-      topic.dueMs = null;
-      this.#afterChange(topic, nowMs, firstOffset);
+    }
+    reviewAge(topic, witnessedMs);
+    topic.dueMs = null;
+    this.#afterChange(topic, nowMs, firstOffset, witnessedMs);
+  }
+
+  /** Moves the messages that wait for a time of the wall clock, because its difference to cluster time has changed. */
+  setTimeAhead(aheadMs: number, nowMs: number): void {
+    const growthMs = noteTimeAhead(this.scalars, aheadMs, nowMs);
+    for (const topic of growthMs === 0 ? [] : this.all.values()) {
+      for (const consumer of topic.consumers.values()) {
+        if (consumer.kind === 'shared') {
+          consumer.deliveries.table.moveWallTimes(growthMs);
+          this.dueWork.add(consumer);
+        }
+      }
     }
   }
 
@@ -294,8 +314,9 @@ export class Topics {
    * Updates retention, quotas, waiting readers and the timer after a change of the topic.
    *
    * @param firstOffset the topic's first offset before the change.
+   * @param witnessedMs the time by which messages age. It is behind `nowMs` if a clock is or was wrong.
    */
-  #afterChange(topic: Topic, nowMs: number, firstOffset = topic.log.scalars.firstOffset): void {
+  #afterChange(topic: Topic, nowMs: number, firstOffset = topic.log.scalars.firstOffset, witnessedMs = nowMs): void {
     deleteBySize(topic);
     if (topic.log.scalars.firstOffset !== firstOffset) {
       for (const consumer of topic.consumers.values()) {
@@ -306,7 +327,10 @@ export class Topics {
     }
     this.ownerUsage.onDeletion(topic, nowMs);
     this.changed.add(topic);
-    const dueMs = nextExpiryOf(topic, nowMs);
+    const expiryMs = nextExpiryOf(topic, witnessedMs);
+    // While the clocks disagree, the leader is asked again each hour, because they may come to agree at any time.
+    const longestMs = nowMs - witnessedMs > DELETION_PAUSE_MS ? DELETION_PAUSE_MS : Number.POSITIVE_INFINITY;
+    const dueMs = expiryMs === null ? null : nowMs + Math.min(expiryMs - witnessedMs, longestMs);
     if (dueMs !== null && (topic.dueMs === null || dueMs < topic.dueMs)) {
       topic.dueMs = dueMs;
       this.wakeAt(dueMs);

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * What the log says about the relation of cluster time to the wall clocks. Cluster time follows a clock that is ahead,
+ * and never goes back. See docs/internals/typed-services.md#wrong-clocks.
+ */
+import { DELETION_PAUSE_MS, LARGE_STEP_MS } from '@aeron/core/internal';
+
+/** A new leader says within this time that cluster time is still ahead. If it says nothing, the difference is gone. */
+const CONFIRMATION_MS = 10_000;
+
+/** All times are cluster times. 0 stands for never. */
+export interface WallTimeScalars {
+  lastEntryMs: number;
+  /** The time of the last entry that came more than `LARGE_STEP_MS` after the one before it. */
+  gapEndMs: number;
+  /** How far cluster time is ahead of the wall clocks, as a leader has logged it. */
+  timeAheadMs: number;
+  /** When `timeAheadMs` lapses, unless the present leader logs it first. */
+  timeAheadUntilMs: number | null;
+  /** When the wall clocks last gained more than `LARGE_STEP_MS` on cluster time. */
+  wallStepMs: number;
+}
+
+/** What only the leader knows. It enters the log with each deletion by age. */
+export interface OwnClock {
+  readonly wallMs: number;
+  /** The cluster time since which this process has seen cluster time pass without a large step. */
+  readonly steadySinceMs: number;
+}
+
+export function noteEntry(scalars: WallTimeScalars, nowMs: number): void {
+  if (scalars.lastEntryMs > 0 && nowMs - scalars.lastEntryMs > LARGE_STEP_MS) {
+    scalars.gapEndMs = nowMs;
+  }
+  scalars.lastEntryMs = nowMs;
+}
+
+export function noteNewLeader(scalars: WallTimeScalars, nowMs: number): void {
+  scalars.timeAheadUntilMs = scalars.timeAheadMs === 0 ? null : nowMs + CONFIRMATION_MS;
+}
+
+/** @returns by how much the difference has grown. */
+export function noteTimeAhead(scalars: WallTimeScalars, aheadMs: number, nowMs: number): number {
+  const growthMs = aheadMs - scalars.timeAheadMs;
+  scalars.timeAheadMs = aheadMs;
+  scalars.timeAheadUntilMs = null;
+  if (-growthMs > LARGE_STEP_MS) {
+    scalars.wallStepMs = nowMs;
+  }
+  return growthMs;
+}
+
+/**
+ * Returns the latest time that both cluster time and the leader's wall clock have reached, which is the time by which
+ * messages may be deleted. It is 0 for an hour after a large step. A gap in the log is no step if the leader has seen
+ * that time pass.
+ */
+export function witnessedMsOf(scalars: WallTimeScalars, nowMs: number, { wallMs, steadySinceMs }: OwnClock): number {
+  const stepMs = Math.max(Math.min(scalars.gapEndMs, steadySinceMs), scalars.wallStepMs);
+  const isPaused = stepMs > 0 && nowMs < stepMs + DELETION_PAUSE_MS;
+  return isPaused ? 0 : Math.min(nowMs - scalars.timeAheadMs, wallMs);
+}
