@@ -10,5 +10,6 @@ export type { SimulatedHost } from './platform/sim/simulated-host.ts';
 export type { SimulatedPlatform } from './platform/sim/simulated-platform.ts';
 export { SimulatedRouter } from './platform/sim/simulated-router.ts';
 export { SimulatedWorld } from './platform/sim/simulated-world.ts';
+export { invokeWithSyncLimit, outsideDutyCycle } from './platform/sim/sync-limit.ts';
 export * from './testing/test-logger.ts';
 export { wokenPlatform } from './testing/woken-platform.ts';

@@ -325,20 +325,16 @@ export const SEGMENT_SCRIPTS: readonly Script[] = [
     ),
   ),
 
-  inModes(
-    'a changed start position survives',
-    { level0: ['pending-changes.ts #write replaceFile', 'catalog-file.ts makeDurable #syncContent'], protected: [] },
-    async (archive, cuts) => {
-      const detach = () => archive.ask((client) => client.detachSegments(0, SEGMENT_LENGTH));
-      await archive.add('aaaaaaaab');
-      cuts.confirm('a{8}b');
-      await cuts.change('-{8}b unused', detach);
-      await cuts.change('a{8}b', () => archive.ask((client) => client.attachSegments(0)));
-      await cuts.change('-{8}b unused', detach);
-      await cuts.change('-{8}b', () => archive.ask((client) => client.deleteDetachedSegments(0)));
-      await archive.rest();
-    },
-  ),
+  inModes('a changed start position survives', { level0: [], protected: [] }, async (archive, cuts) => {
+    const detach = () => archive.ask((client) => client.detachSegments(0, SEGMENT_LENGTH));
+    await archive.add('aaaaaaaab');
+    cuts.confirm('a{8}b');
+    await cuts.change('-{8}b unused', detach);
+    await cuts.change('a{8}b', () => archive.ask((client) => client.attachSegments(0)));
+    await cuts.change('-{8}b unused', detach);
+    await cuts.change('-{8}b', () => archive.ask((client) => client.deleteDetachedSegments(0)));
+    await archive.rest();
+  }),
 
   inModes(
     'a purge is atomic, and leaves no files',
@@ -371,16 +367,12 @@ export const SEGMENT_SCRIPTS: readonly Script[] = [
     await cuts.change('ab', () => archive.store('b'));
   }),
 
-  inModes(
-    'the commit file alone knows a truncation',
-    { protected: ['commit-records.ts store syncFile'] },
-    async (archive, cuts) => {
-      await archive.add('aa');
-      await archive.ask((client) => client.truncateRecording(0, FRAME_LENGTH));
-      archive.damage = (disk) => disk.loseFile(CATALOG);
-      cuts.confirm('a');
-    },
-  ),
+  inModes('the commit file alone knows a truncation', { protected: [] }, async (archive, cuts) => {
+    await archive.add('aa');
+    await archive.ask((client) => client.truncateRecording(0, FRAME_LENGTH));
+    archive.damage = (disk) => disk.loseFile(CATALOG);
+    cuts.confirm('a');
+  }),
 
   inModes('a migration makes unsynced segments durable before it moves them', { level0: [] }, async (archive, cuts) => {
     await archive.add('b', 1);

@@ -179,12 +179,10 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
   },
   {
     title: 'snapshots are invalid before a repair deletes their recordings to make room',
-    needs: ['make-room.ts #discardRecordings sync'],
+    needs: [],
     async run(cuts) {
-      const {
-        platform,
-        member: { recordingLog },
-      } = watchMember(cuts);
+      const { platform, world, member: memberFiles } = watchMember(cuts);
+      const { recordingLog } = memberFiles;
       recordingLog.appendSnapshot(SNAPSHOT);
       await cuts.change('vote=-1 snapshot:64', () => recordingLog.sync());
       const config = { clusterDirectoryName: MEMBER, servicesDirectoryName: MEMBER };
@@ -196,10 +194,10 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
           },
         },
       );
-      const room = new RepairRoom({ platform, config, recordingLog, archive } as never);
+      const room = new RepairRoom({ platform, config, memberFiles, recordingLog, archive } as never);
       room.spareRecordingIds = [SNAPSHOT.recordingId];
       const task = room.onFailedCopy(new ArchiveError('STORAGE_SPACE', 'the disk is full'));
-      await cuts.change('vote=-1', () => expect(() => finish(task)).toThrow('the first use of the archive'));
+      await cuts.change('vote=-1', () => expect(() => finish(task, world)).toThrow('the first use of the archive'));
     },
   },
   {

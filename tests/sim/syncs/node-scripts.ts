@@ -144,7 +144,7 @@ export const NODE_SCRIPTS: readonly Script[] = [
   },
   {
     title: 'a snapshot that a validation has invalidated does not come back',
-    needs: ['node-control.ts validateSnapshots sync'],
+    needs: [],
     run: afterSnapshot(async (vault, cuts) => {
       const archive = await AeronArchive.connect({
         platform: vault.site.cluster.world.platform('node0'),
@@ -161,7 +161,7 @@ export const NODE_SCRIPTS: readonly Script[] = [
   },
   {
     title: 'a snapshot beyond the end of the log does not come back',
-    needs: ['start-member.ts invalidateLostSnapshots sync'],
+    needs: [],
     run: afterSnapshot(async ({ site }, cuts) => {
       const { cluster, leader } = site;
       await leader.stop();
@@ -177,7 +177,7 @@ export const NODE_SCRIPTS: readonly Script[] = [
   },
   {
     title: 'the snapshots that a ClusterBackup has copied survive',
-    needs: ['backup-round.ts #retrieveSnapshots sync'],
+    needs: [],
     run: afterSnapshot(async ({ stage, host }, cuts) => {
       await stage.startArchive();
       stage.turnMs = 16; // The script must see the copies before the backup's next change, which would sync them too.
@@ -189,7 +189,7 @@ export const NODE_SCRIPTS: readonly Script[] = [
   },
   {
     title: 'the snapshots of a standby survive once the member has counted them',
-    needs: ['standby-snapshots.ts #store sync', 'standby-snapshots.ts fetchStandbySnapshots sync'],
+    needs: [],
     run: afterSnapshot(
       async (vault, cuts) => {
         const { stage, site } = vault;

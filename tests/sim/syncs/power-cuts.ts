@@ -3,9 +3,11 @@
  * Cuts the power at each step of a script. The script runs only once, because each cut strikes a copy of its disk. See
  * docs/internals/testing.md#power-cuts.
  */
+
 import { type Platform, type Task, toError } from '@aeron/core/internal';
 import {
   changesDisk,
+  outsideDutyCycle,
   SeededRandom,
   type SimulatedHost,
   type SimulatedPlatform,
@@ -78,7 +80,7 @@ export class PowerCuts {
       }
       copy.disk.copyFrom(host.disk, (path) => !IGNORED_PATH.test(path));
       crash(copy);
-      const state = resultOf(() => read(world.platform(host.name), copy));
+      const state = resultOf(() => outsideDutyCycle(() => read(world.platform(host.name), copy)));
       if (!new RegExp(`^(${this.allowed})$`).test(state)) {
         this.violation = `${name} ${moment}: found="${state}" allowed="${this.allowed}"`;
         break;

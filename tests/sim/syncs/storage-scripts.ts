@@ -120,7 +120,10 @@ export const STORAGE_SCRIPTS: readonly Script[] = [
     async run(cuts) {
       const { world, catalog } = watchCatalog(cuts);
       catalog.pollDurable(0);
-      await cuts.change('b', () => finish(catalog.updateInBackground(0, { sourceIdentity: 'b' }), world));
+      await cuts.change('b', () => {
+        catalog.updateWithoutSync(0, { sourceIdentity: 'b' });
+        return finish(catalog.awaitDurable(0), world);
+      });
     },
   },
   {
@@ -149,6 +152,7 @@ export const STORAGE_SCRIPTS: readonly Script[] = [
   {
     title: 'a catalog at sync level 0 survives after a change of state, a rewrite, a restore and a close',
     needs: [
+      'catalog-file.ts makeDurable #syncContent',
       'catalog-file.ts makeDurable syncName',
       'catalog-file.ts syncName syncDirectory',
       'catalog-file.ts replace writeReplacement',
@@ -172,7 +176,11 @@ export const STORAGE_SCRIPTS: readonly Script[] = [
   },
   {
     title: 'a stored commit record survives, also if it replaces a long file',
-    needs: ['commit-records.ts store syncDirectory', 'commit-records.ts #append replaceFile'],
+    needs: [
+      'commit-records.ts store syncFile',
+      'commit-records.ts store syncDirectory',
+      'commit-records.ts #append replaceFile',
+    ],
     async run(cuts) {
       const { host, files, record, records } = watchCommitFile(cuts);
       const path = `${DIRECTORY}/0.commit`;

@@ -13,6 +13,7 @@ import {
   type Job,
   NS_PER_MS,
   Schedule,
+  type Task,
   toError,
 } from '@aeron/core/internal';
 import type { ArchiveConfig } from '../config/archive-config.ts';
@@ -92,6 +93,9 @@ export class Recorder implements Agent {
   readonly #watchJob: Job;
   readonly #stopListening: () => void;
   readonly #onCommand = (command: RecorderCommand): void => this.#execute(command);
+  /** The ends of failed recordings. Their steps block for a sync, so only one step runs in each pass. */
+  readonly #failedEnds: Task<void>[] = [];
+  readonly #failedEndJob: Job;
   #lastWatchNs = 0;
   #nextWatchNs = 0;
   #isSpaceLow = false;
@@ -113,6 +117,7 @@ export class Recorder implements Agent {
     this.schedule = dependencies.schedule ?? new Schedule(dependencies);
     const commandJob = this.schedule.add({ doWork: () => this.#takeCommands() });
     this.#watchJob = this.schedule.add({ doWork: ({ ns }) => this.#watch(ns) }, { stage: 2 });
+    this.#failedEndJob = this.schedule.add({ doWork: () => this.#advanceFailedEnds() });
     queues.commands.wakes(commandJob);
     queues.replies.retriesIn(commandJob);
     this.#stopListening = dependencies.files.onSyncEnd(() => {
@@ -139,6 +144,9 @@ export class Recorder implements Agent {
     for (const session of this.#sessions()) {
       this.#end(session);
     }
+    while (this.#advanceFailedEnds() > 0) {
+      // The conductor must learn where these recordings have ended.
+    }
     for (const { sync } of this.#recordings.values()) {
       this.#attempt(() => sync.close());
     }
@@ -164,8 +172,13 @@ export class Recorder implements Agent {
       return;
     }
     const recording = this.#recordings.get(command.recordingId);
-    if (recording?.session !== undefined) {
-      recording.job.wake();
+    if (recording?.session === undefined) {
+      return;
+    }
+    recording.job.wake();
+    if (command.type === 'drainRecording') {
+      recording.session.isDraining = true;
+    } else {
       this.#stop(recording.session);
     }
   }
@@ -268,16 +281,26 @@ export class Recorder implements Agent {
     }
   }
 
-  /** Removes the data that a failed write or sync has left beyond the end of the recording. */
-  #discardTail({ sync, position }: RecordingSession): void {
+  #advanceFailedEnds(): number {
+    const [task] = this.#failedEnds;
+    if (task?.next().done === true) {
+      this.#failedEnds.shift();
+    }
+    return task === undefined ? 0 : 1;
+  }
+
+  /** Removes the data that a failed write or sync has left beyond the end of the recording, and reports that end. */
+  *#endFailed({ recordingId, sync }: RecordingSession, position: number, error: ArchiveFailure): Task<void> {
     try {
       if (sync.writtenPosition > position) {
         this.#dependencies.store.removeFollowing(sync.recording, position);
+        yield 'CLEAR_TAIL';
       }
       this.#dependencies.store.clearTail(sync.recording, position);
-    } catch (error) {
-      this.#failSync(sync, error); // counts as a failed sync, because clearing the tail syncs the file
+    } catch (thrown) {
+      this.#failSync(sync, thrown); // counts as a failed sync, because clearing the tail syncs the file
     }
+    this.#queues.replies.send({ type: 'recordingStopped', recordingId, position, error });
   }
 
   #end(session: RecordingSession): void {
@@ -289,11 +312,12 @@ export class Recorder implements Agent {
     }
     this.#warnIfFull(error);
     this.#attempt(() => session.close());
-    if (error !== undefined) {
-      this.#discardTail(session);
+    if (error === undefined) {
+      this.#queues.replies.send({ type: 'recordingStopped', recordingId, position });
+    } else {
+      this.#failedEnds.push(this.#endFailed(session, position, error));
+      this.#failedEndJob.wake();
     }
-    const reply = { type: 'recordingStopped', recordingId, position } as const;
-    this.#queues.replies.send(error === undefined ? reply : { ...reply, error });
   }
 
   /**
@@ -377,9 +401,12 @@ export class Recorder implements Agent {
     const sessions = this.#sessions();
     this.#dependencies.fileIo?.publish();
     this.#watchSpace({ isShort: sessions.some((session) => session.writer.isSpaceShort) });
-    for (const session of sessions) {
+    // Restoring a segment blocks for two syncs, so each check restores at most one.
+    let segmentFile: string | undefined;
+    for (let index = 0; index < sessions.length && segmentFile === undefined; index++) {
+      const session = sessions[index] as RecordingSession;
       this.#attempt(() => {
-        const segmentFile = session.writer.restoreDeletedSegment();
+        segmentFile = session.writer.restoreDeletedSegment();
         if (segmentFile !== undefined) {
           this.#warn({ kind: 'segmentRestored', recordingId: session.recordingId, segmentFile });
         }

@@ -195,7 +195,7 @@ function newDependencies(
     pendingChanges: storage.pendingChanges,
     store: storage.store,
     nameWeakSettings: storage.nameWeakSettings,
-    durability: new Durability({ ...storage, recorder }),
+    durability: new Durability({ ...storage, recorder, sessions }),
     recorder,
     replayer: new AgentOutbox(queues.proxy('to-replayer')),
     authenticator,

@@ -149,7 +149,9 @@ describe('a catalog', () => {
     }
     for (let id = 0; id < 700; id++) {
       catalog.update(id, { state: RecordingState.DELETED });
-      catalog.compactIfWorthwhile();
+      if (catalog.needsCompaction) {
+        catalog.compact();
+      }
     }
     expect(catalog.entries.length).toBeLessThan(700);
     expect([...catalog.matching()].map(({ recordingId }) => recordingId)).toEqual(
@@ -166,7 +168,9 @@ describe('a catalog', () => {
     world.host('archive').disk.faults.failNext({ operation: 'rename' }, 'EPERM');
     for (let id = 0; id < 700; id++) {
       catalog.update(id, { state: RecordingState.DELETED });
-      catalog.compactIfWorthwhile();
+      if (catalog.needsCompaction) {
+        catalog.compact();
+      }
     }
     catalog.close();
     expect(world.host('archive').disk.faults.isPending).toBe(false);

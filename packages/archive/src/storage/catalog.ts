@@ -198,13 +198,17 @@ export class Catalog {
   }
 
   /**
-   * As `update`, without blocking the thread. Clients see the change at once, and the task ends when it is on the disk.
-   * If a sync fails, the change stays, but a power failure may undo it.
+   * As `update`, but it starts no sync. Clients see the change at once, and a power failure may undo it until
+   * `awaitDurable` has ended.
    */
-  *updateInBackground(recordingId: number, changes: RecordingChanges): Task<void> {
-    const { state } = this.#update(recordingId, changes, 'later');
+  updateWithoutSync(recordingId: number, changes: RecordingChanges): RecordingDescriptor {
+    return this.#update(recordingId, changes, 'later');
+  }
+
+  /** Ends when the entry is on the disk, without blocking the thread. If a sync fails, the entry stays as it is. */
+  *awaitDurable(recordingId: number): Task<void> {
     yield* until('SYNC_CATALOG', () => this.pollDurable(recordingId) || undefined);
-    if (state === RecordingState.DELETED) {
+    if ((this.describe(recordingId)?.state ?? RecordingState.DELETED) === RecordingState.DELETED) {
       this.commitRecords.remove(recordingId);
     }
   }
@@ -225,7 +229,7 @@ export class Catalog {
       spans: nextSpans(commitRecord, before, descriptor),
       damage: remainingDamage(commitRecord.damage, changes),
     };
-    const sync = changed?.damage === commitRecord?.damage ? (given ?? syncOf(before, descriptor)) : 'always';
+    const sync = given ?? (changed?.damage === commitRecord?.damage ? syncOf(before, descriptor) : 'always');
     this.#write(this.#roomFor(descriptor), descriptor, sync, changed);
     return descriptor;
   }
@@ -328,14 +332,12 @@ export class Catalog {
   }
 
   /**
-   * Calls `compact` if the catalog has many entries, and at least half of them are DELETED. This keeps the catalog from
-   * growing for ever, while compaction stays rare.
+   * Whether the catalog has many entries, and at least half of them are DELETED. Compacting only then keeps the catalog
+   * from growing for ever, while compaction stays rare.
    */
-  compactIfWorthwhile(): void {
+  get needsCompaction(): boolean {
     const { length } = this.#entries;
-    if (length >= 2 * Math.max(MIN_COMPACTED_COUNT, this.#index.count) && this.#undeleted().length <= length / 2) {
-      this.compact();
-    }
+    return length >= 2 * Math.max(MIN_COMPACTED_COUNT, this.#index.count) && this.#undeleted().length <= length / 2;
   }
 
   /** Removes DELETED entries. Their ids are not used again. @returns how many there were. */

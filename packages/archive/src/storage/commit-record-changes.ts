@@ -17,13 +17,18 @@ export function beginEpoch(
 ): { readonly epoch: number; readonly spans: CommitRecord['spans'] } {
   const record = commitRecordOf(catalog, descriptor);
   const spans = joinSpans(record.spans, position, [spanOf(position, record.generation + 1)]);
-  if (record.generation === 0 && position > descriptor.startPosition) {
+  if (hasUnprotectedFrames(catalog, descriptor, position)) {
     // The recording already has frames without checksums, and only the commit file says so. The commit file must
     // therefore reach the disk before the catalog marks the recording as protected.
     catalog.commitRecords.store({ ...record, spans, generation: 1 });
   }
   catalog.putProtected({ ...record, spans }, 'later');
   return { epoch: record.generation + 1, spans };
+}
+
+/** Whether a recording has data before `position`, but no commit file. `beginEpoch` then blocks for two syncs. */
+export function hasUnprotectedFrames(catalog: Catalog, descriptor: RecordingDescriptor, position: number): boolean {
+  return commitRecordOf(catalog, descriptor).generation === 0 && position > descriptor.startPosition;
 }
 
 /** Marks a recording as damaged, permanently. */
@@ -38,7 +43,8 @@ export function markDamaged(catalog: Catalog, descriptor: RecordingDescriptor, f
 
 /**
  * Adds the epochs of `source` to the commit record of `destination`. The segments of `source` are about to be moved
- * there, and their frames must still pass verification.
+ * there, and their frames must still pass verification. No segment may move until `Catalog.pollDurable` has returned
+ * true.
  */
 export function adoptEpochs(catalog: Catalog, source: RecordingDescriptor, destination: RecordingDescriptor): void {
   const [from, to] = [commitRecordOf(catalog, source), commitRecordOf(catalog, destination)];
@@ -49,7 +55,7 @@ export function adoptEpochs(catalog: Catalog, source: RecordingDescriptor, desti
         ? joinSpans(from.spans, source.stopPosition, to.spans)
         : joinSpans(to.spans, source.startPosition, from.spans);
     catalog.commitRecords.store({ ...to, generation: generation + 1, spans });
-    catalog.putProtected({ ...to, generation, spans }, 'always');
+    catalog.putProtected({ ...to, generation, spans }, 'later');
   }
 }
 

@@ -4,6 +4,7 @@
 import { Aeron } from '@aeron/client';
 import { NS_PER_MS, threadWatches } from '@aeron/core/internal';
 import {
+  invokeWithSyncLimit,
   type SimulatedHost,
   type SimulatedPlatform,
   SimulatedWorld,
@@ -238,7 +239,7 @@ export class ArchiveStage {
   /** Invokes each agent once, advances the simulated time, and lets promises settle. */
   async tick(durationMs = 1): Promise<void> {
     for (const each of this.#invoked) {
-      each.invoke();
+      invokeWithSyncLimit(each);
     }
     this.world.step(durationMs * NS_PER_MS);
     await new Promise<void>((resolve) => {

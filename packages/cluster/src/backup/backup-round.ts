@@ -92,7 +92,7 @@ export class BackupRound {
         problem,
         this.#log.start(source, position, response.commitPositionCounterId),
       );
-      this.#storeTerms(recordingId, response);
+      yield* this.#storeTerms(recordingId, response);
       dependencies.announceEntries();
       yield* this.#follow(source);
       ({ configuration, response } = yield* this.#query([endpoint]));
@@ -161,7 +161,7 @@ export class BackupRound {
     for (const copy of copies.sort((a, b) => b.serviceId - a.serviceId)) {
       recordingLog.appendSnapshot({ ...copy, timestamp: Number(copy.timestamp) });
     }
-    recordingLog.sync();
+    yield* this.#dependencies.memberFiles.storeInBackground();
     counters.snapshots.increment();
   }
 
@@ -217,7 +217,7 @@ export class BackupRound {
    * Stores the leadership terms that a response names. These are only two: the term of the snapshots, and the last
    * term. `restore` reads all other terms from the log.
    */
-  #storeTerms(recordingId: number, response: BackupResponseFields): void {
+  *#storeTerms(recordingId: number, response: BackupResponseFields): Task<void> {
     const { enter, recordingLog } = this.#dependencies;
     enter('UPDATE_RECORDING_LOG');
     const last = {
@@ -226,7 +226,8 @@ export class BackupRound {
     };
     for (const { leadershipTermId, termBaseLogPosition } of [...response.snapshots, last]) {
       if (leadershipTermId > (recordingLog.terms.at(-1)?.leadershipTermId ?? -1)) {
-        recordingLog.storeTerm({ recordingId, leadershipTermId, termBaseLogPosition, timestamp: NO_TIMESTAMP });
+        const term = { recordingId, leadershipTermId, termBaseLogPosition, timestamp: NO_TIMESTAMP };
+        yield* this.#dependencies.memberFiles.storeInBackground({}, () => recordingLog.storeTerm(term));
       }
     }
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { SimulatedWorld } from '@aeron/core/internal-testing';
+import { invokeWithSyncLimit, SimulatedWorld } from '@aeron/core/internal-testing';
 import { type ClusterMember, memberAt } from '../config/cluster-members.ts';
 import { identify } from '../consensus/plan-start.ts';
 import { refusalError } from '../consensus/refusals.ts';
@@ -157,12 +157,26 @@ describe('a change in the background', () => {
     expect(open().record.commitPosition).toBe(2048);
   });
 
-  it.each([0, 1, 2])('is completed by a vote during the sync of file %i', (fileIndex) => {
+  it.each([0, 1, 2])('is on the disk with a vote, after two syncs at most, during the sync of file %i', (fileIndex) => {
     const { world, member, open, task } = begin(1, fileIndex);
-    member.propose(7, 2048, 3000);
-    expect(task.next().done).toBe(true);
+    invokeWithSyncLimit({ invoke: () => Number(member.propose(7, 2048, 3000) ?? 0) });
+    expect(task.next().done).toBe(false);
     world.losePower('member', 'lost');
     expect(promisesOf(open())).toBe(promisesOf(member));
+  });
+
+  it.each([0, 1, 2])('keeps its changes, and ends after a vote that comes during the sync of file %i', (fileIndex) => {
+    const { world, member, open } = start();
+    const task = member.storeInBackground({ lostSnapshotPosition: 64 }, () => member.recordingLog.storeTerm(term(2)));
+    for (let i = 0; task.next().done !== true; i++) {
+      if (i === fileIndex) {
+        member.propose(7, 2048, 3000);
+      }
+      world.step(2e6);
+    }
+    world.losePower('member', 'lost');
+    world.host('member').disk.loseFile(`${DIRECTORY}/${COPY_NAMES[fileIndex % 2]}`);
+    expect(open().record).toMatchObject({ lostSnapshotPosition: 64, latestTermId: 2, vote: { candidateTermId: 7 } });
   });
 
   it('reports a failed sync, and is written with the next change', () => {

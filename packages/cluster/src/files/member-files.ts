@@ -63,6 +63,7 @@ type Name = (typeof NAMES)[number];
 type Changes = Partial<Omit<MemberRecord, 'diskId' | 'generation' | 'summary' | 'latestTermId' | 'recordingLog'>>;
 
 interface PlannedChange {
+  readonly changes: Changes;
   readonly record: MemberRecord;
   /** The files that are not on the disk yet, in the order in which they are written. */
   readonly names: Name[];
@@ -95,6 +96,8 @@ export class MemberFiles {
   readonly recordingLog: RecordingLog;
   readonly summary: LogSummary;
   readonly syncTimer: SyncTimer;
+  /** The number of writes that have blocked the thread for a sync. */
+  blockingCount = 0;
   readonly #files: Files;
   readonly #directory: string;
   readonly #onError: (error: Error) => void;
@@ -110,6 +113,7 @@ export class MemberFiles {
   /** The copies of the record, in the order in which a change writes them. */
   #copies: readonly [Name, Name] = COPY_NAMES;
   #isChanging = false;
+  #joinedChanges: Changes = {};
   /** The last change may have reached only some of the files. */
   #hasFailed = false;
   /**
@@ -158,12 +162,20 @@ export class MemberFiles {
     return this.#record.vote.candidateTermId;
   }
 
-  /** Raises the term in which the member has voted. A lower term changes nothing. */
+  /**
+   * Raises the term in which the member has voted. A lower term changes nothing. If it is called from the `editLog` of
+   * a change, the vote becomes a part of that change.
+   */
   propose(candidateTermId: number, logPosition: number, nowMs: number): void {
     if (candidateTermId > this.candidateTermId) {
       // `recoverRecord` tells a new vote from damage by its different timestamp.
       const timestamp = Math.floor(nowMs) + (Math.floor(nowMs) === this.#record.vote.timestamp ? 1 : 0);
-      this.changeWithOneSync({ vote: { candidateTermId, logPosition, timestamp } });
+      const changes = { vote: { candidateTermId, logPosition, timestamp } };
+      if (this.#isChanging) {
+        this.#joinedChanges = changes;
+      } else {
+        this.changeWithOneSync(changes);
+      }
     }
   }
 
@@ -220,7 +232,12 @@ export class MemberFiles {
     }
   }
 
-  /** Changes the record, atomically and durably. @param editLog changes `recordingLog` in the same atomic step. */
+  /**
+   * Changes the record, atomically and durably. It blocks for one sync of each file, so a running member uses it only
+   * for changes that leave recording.log and the vote alone.
+   *
+   * @param editLog changes `recordingLog` in the same atomic step.
+   */
   change(changes: Changes, editLog?: () => void): void {
     const change = this.#plan(changes, editLog);
     if (change !== undefined) {
@@ -232,7 +249,7 @@ export class MemberFiles {
   }
 
   /** Like `change`, but it returns when the first copy is on the disk. `poll` writes the other files. */
-  changeWithOneSync(changes: Pick<Changes, 'configuration' | 'vote'>, editLog?: () => void): void {
+  changeWithOneSync(changes: Changes, editLog?: () => void): void {
     const change = this.#plan(changes, editLog);
     if (change === undefined) {
       return;
@@ -246,6 +263,7 @@ export class MemberFiles {
     }
     this.#write(change.record, firstCopy);
     this.#record = change.record;
+    this.#commitPosition = change.record.commitPosition;
     this.#beginBackground(change);
   }
 
@@ -275,25 +293,26 @@ export class MemberFiles {
   }
 
   /**
-   * Like `recordingLog.sync`, but it does not block the thread. If another change is made meanwhile, that call first
-   * completes the background change, and blocks the thread to do so.
+   * Like `change`, but it does not block the thread. Without arguments, it stores the edits of `recordingLog`. If
+   * another change is made meanwhile, the task ends when both are on the disk.
    *
    * @throws Error of the disk.
    */
-  *storeInBackground(): Task<void> {
+  *storeInBackground(changes: Changes = {}, editLog?: () => void): Task<void> {
     yield* until('AWAIT_EARLIER_CHANGE', () => {
       this.poll();
       return this.#background === undefined || undefined;
     });
-    const change = this.#plan({});
+    const change = this.#plan(changes, editLog);
     if (change === undefined) {
       return;
     }
     this.#hasFailed = true;
-    for (this.#beginBackground(change); this.#background === change; this.poll()) {
+    this.#commitPosition = change.record.commitPosition;
+    for (this.#beginBackground(change); this.#background !== undefined; this.poll()) {
       yield 'SYNC_RECORD';
     }
-    if (change.names.length > 0) {
+    if (change.error !== undefined || this.#hasFailed) {
       const text = withFields`the record of the member can't be written: path=${this.#directory}`;
       throw change.error ?? new AeronError('FILE_ACCESS', text);
     }
@@ -321,16 +340,15 @@ export class MemberFiles {
   }
 
   /** @returns undefined if nothing changes. */
-  #plan(changes: Changes, editLog?: () => void): PlannedChange | undefined {
+  #plan(given: Changes, editLog?: () => void): PlannedChange | undefined {
     this.#isChanging = true;
     try {
       editLog?.();
     } finally {
       this.#isChanging = false;
     }
-    if (this.#background?.record !== this.#record) {
-      this.#completeBackground();
-    }
+    const changes = { ...this.#interruptBackground(), ...this.#joinedChanges, ...given };
+    this.#joinedChanges = {};
     this.#adoptInvalidations();
     const old = this.#record;
     const record = { ...old, recordingLog: this.#logFile.content, commitPosition: this.#commitPosition, ...changes };
@@ -347,7 +365,26 @@ export class MemberFiles {
       ...(record.vote === old.vote ? [] : ([NODE_STATE_FILE_NAME] as const)),
       this.#copies[1],
     ];
-    return { record, names };
+    return { record, names, changes };
+  }
+
+  /**
+   * Prepares a `storeInBackground` for a later change, without waiting for its syncs. If its first copy is on the disk,
+   * it counts from now on, like a `changeWithOneSync`. Otherwise the later change overwrites that copy.
+   *
+   * @returns the changes that the later change must include.
+   */
+  #interruptBackground(): Changes {
+    const change = this.#background;
+    if (change === undefined || change.record === this.#record) {
+      return {};
+    }
+    if (change.names[0] !== this.#copies[0]) {
+      this.#record = change.record;
+      return {};
+    }
+    this.#background = undefined;
+    return change.changes;
   }
 
   /**
@@ -492,6 +529,7 @@ export class MemberFiles {
    */
   #write(record: MemberRecord, names: readonly Name[]): void {
     for (const name of names) {
+      this.blockingCount++;
       this.#writeFile(record, name, (file) => file.syncData());
     }
   }

@@ -78,6 +78,8 @@ export class ActiveMember {
   readonly #actions: EffectActions;
   readonly #events: RuleEvents;
   readonly #timeKeeper: TimeKeeper;
+  #blockingCount = 0;
+  #blockedCycleNs = Number.NEGATIVE_INFINITY;
   readonly #inboxHandlers: InboxHandlers;
   readonly #serviceRouter: ServiceRouter;
   readonly #ingressJob: Job;
@@ -289,13 +291,36 @@ export class ActiveMember {
   #addInputs({ archive, inbox }: StartedMember, rules: RuleRunner): Job {
     const { config, serviceLink } = this.#logDependencies;
     const { schedule } = this;
-    inbox.wakes(schedule.addInput(() => inbox.poll(this.#inboxHandlers), { repeats: false }));
+    const pollInbox = (): number => {
+      // Only in an election can each message bring a vote or a term. Otherwise reading them in a batch is faster.
+      const mustPause = this.view.electionState === 'CLOSED' ? undefined : this.#hasBlocked;
+      const count = this.#hasBlocked() ? 0 : inbox.poll(this.#inboxHandlers, mustPause);
+      if (this.#hasBlocked()) {
+        inboxJob.poll();
+      }
+      return count;
+    };
+    const inboxJob: Job = schedule.addInput(pollInbox, { repeats: false });
+    inbox.wakes(inboxJob);
     serviceLink.wakes(schedule.addInput(() => serviceLink.poll(this.#serviceRouter), { repeats: true }));
     const ingressJob = schedule.addInput(() => this.#pollIngress(), { repeats: false });
     schedule.addInput(() => archive.poll(), { repeats: true });
-    schedule.startTicks(() => rules.submit(TICK), longestParkNs(config));
+    schedule.startTicks(() => (this.#hasBlocked() ? 0 : rules.submit(TICK)), longestParkNs(config));
     return ingressJob;
   }
+
+  /**
+   * Whether a change of the member's files has blocked this duty cycle. Messages, ticks and tasks then wait for the
+   * next cycle, because each of them could block for another vote or term.
+   */
+  readonly #hasBlocked = (): boolean => {
+    const { blockingCount } = this.#logDependencies.memberFiles;
+    if (blockingCount !== this.#blockingCount) {
+      this.#blockingCount = blockingCount;
+      this.#blockedCycleNs = this.#now.ns;
+    }
+    return this.#now.ns <= this.#blockedCycleNs;
+  };
 
   /** Carries out one effect of the rules. The parts that only observe effects see it first. */
   #onEffect(effect: Effect): void {
@@ -314,7 +339,7 @@ export class ActiveMember {
     const nowNs = this.#now.ns;
     const { reader, extension, submit } = this.#logDependencies;
     const { view } = this;
-    let workCount = this.#pollTasks();
+    let workCount = this.#hasBlocked() ? 0 : this.#pollTasks();
     const { isAppending } = view;
     if (isAppending) {
       if (this.#reserve.isUndecided) {

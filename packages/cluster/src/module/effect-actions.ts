@@ -115,6 +115,8 @@ export class EffectActions {
   /** The tasks that run beside a log operation. None of them cancels another. */
   readonly #tasks = new Map<'addLiveLog' | TakeSnapshot | 'terminateServices' | 'terminate', Task<void>>();
   #snapshotCount = 0;
+  /** A vote that is not stored yet. */
+  #vote: Extract<Effect, { type: 'storeCandidateTerm' }> | undefined;
 
   constructor(dependencies: LogDependencies, targets: EffectTargets) {
     this.#dependencies = dependencies;
@@ -133,6 +135,7 @@ export class EffectActions {
 
   /** Advances the running tasks. @returns the result of a log operation that has ended. */
   poll(): Input | undefined {
+    this.#storeVote();
     for (const [type, task] of this.#tasks) {
       if (task.next().done === true) {
         this.#tasks.delete(type);
@@ -149,14 +152,21 @@ export class EffectActions {
   }
 
   carryOut(effect: Effect): void {
-    const { catchupReplays, config, memberFiles, platform, recording, streams } = this.#dependencies;
+    const { catchupReplays, config, platform, recording, streams } = this.#dependencies;
     const { links, status, toggle } = this.#targets;
+    if (effect.type !== 'storeTerm' && effect.type !== 'electionStateChanged') {
+      this.#storeVote();
+    }
     switch (effect.type) {
       case 'send':
         links.send(effect.memberId, this.#complete(effect.message));
         break;
       case 'storeCandidateTerm':
-        memberFiles.propose(effect.candidateTermId, effect.logPosition, platform.clock.epochMs());
+        this.#vote = effect;
+        // A single voter wins at once, so its vote may wait for the term that follows, and share that term's sync.
+        if (this.#dependencies.membership.voters.otherIds.length > 0) {
+          this.#storeVote();
+        }
         break;
       case 'storeTerm': {
         const { leadershipTermId, termBaseLogPosition } = effect;
@@ -164,9 +174,10 @@ export class EffectActions {
         const { recordingId } = recording;
         const timestamp = termTimestamp(clusterClock.time(), recordingLog.terms.at(-1)?.timestamp);
         const { membership } = this.#dependencies;
-        membership.store((effect.configuration as MemberConfiguration | undefined) ?? membership.configuration, () =>
-          recordingLog.storeTerm({ recordingId, leadershipTermId, termBaseLogPosition, timestamp }),
-        );
+        membership.store((effect.configuration as MemberConfiguration | undefined) ?? membership.configuration, () => {
+          this.#storeVote();
+          recordingLog.storeTerm({ recordingId, leadershipTermId, termBaseLogPosition, timestamp });
+        });
         break;
       }
       case 'storeConfiguration':
@@ -239,6 +250,15 @@ export class EffectActions {
     }
   }
 
+  #storeVote(): void {
+    const vote = this.#vote;
+    if (vote !== undefined) {
+      const { memberFiles, platform } = this.#dependencies;
+      this.#vote = undefined;
+      memberFiles.propose(vote.candidateTermId, vote.logPosition, platform.clock.epochMs());
+    }
+  }
+
   /** Fills in the fields of an outgoing message that the consensus rules do not know. */
   #complete(message: MemberMessage): MemberMessage {
     if (message.type !== 'NewLeadershipTerm') {
@@ -273,7 +293,7 @@ export class EffectActions {
     const { memberFiles, onError, recordingLog, syncLevel } = this.#dependencies;
     this.#targets.maintenance.recovery.hasRefusedLeader = true;
     if (syncLevel === 0) {
-      memberFiles.change({ commitPosition: 0 }, () => recordingLog.removeSnapshotsAfter(commonPosition));
+      memberFiles.changeWithOneSync({ commitPosition: 0 }, () => recordingLog.removeSnapshotsAfter(commonPosition));
     }
     onError(new AeronError('CLUSTER', withFields`${reason}; ${REFUSAL_ADVICE}`));
   }

@@ -150,7 +150,9 @@ it.each([true, false])('an outage lasts from the last frame of a silent gateway:
   const { command } = await scene.connect();
   await scene.pass(9000);
   Object.assign(scene.replies, { open: [], ping: [] });
-  void (hasCall && command('a', { timeoutMs: 60_000 }));
+  if (hasCall) {
+    command('a', { timeoutMs: 60_000 });
+  }
   await scene.pass(12_000);
   scene.say(READY);
   expect(scene.reports.at(-1)).toMatch(/^the cluster is back: outageMs=1[23]\d{3}$/);

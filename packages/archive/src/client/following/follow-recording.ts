@@ -402,10 +402,10 @@ function replacedError({ recordingId }: RecordingDescriptor, other: Image, posit
   const { sessionId, joinPosition } = other;
   const problem =
     'another publisher has replaced the recorded one on the live channel, and does not extend its recording';
-  const details = `recordingId=${recordingId} position=${position} liveSessionId=${sessionId} livePosition=${joinPosition}`;
+  const details = withFields`recordingId=${recordingId} position=${position} liveSessionId=${sessionId} livePosition=${joinPosition}`;
   // These words are those of Java Aeron, because applications look for them.
   const asInJava = `. The live stream joined at position ${joinPosition} which is earlier than last seen position ${position}`;
-  return new FollowError('GENERIC', `${problem}: ${details}${joinPosition < position ? asInJava : ''}`);
+  return new FollowError('GENERIC', withFields`${problem}: ${details}${joinPosition < position ? asInJava : ''}`);
 }
 
 /** Whether the media driver recovers lost data of this image. Otherwise it fills the gaps with padding. */

@@ -3,6 +3,7 @@
 
 import { type AgentOutbox, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
+import { segmentBasePosition } from '../../common/segment-files.ts';
 import type { RecorderCommand, RecordingDurableReply, SyncedRecording } from '../../recorder/recorder-commands.ts';
 import type { Catalog } from '../../storage/catalog.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
@@ -10,11 +11,13 @@ import { findIntactEnd } from '../../storage/recording-end.ts';
 import { FAILED_SYNC_BOOT } from '../../storage/recovery-mark.ts';
 import type { SegmentStore } from '../../storage/segment-store.ts';
 import { verifyFrames } from '../../storage/verify-frames.ts';
+import type { Sessions } from './sessions.ts';
 
 interface DurabilityDependencies {
   readonly catalog: Catalog;
   readonly recorder: AgentOutbox<RecorderCommand>;
   readonly store: SegmentStore;
+  readonly sessions: Pick<Sessions, 'takeSyncTurn'>;
 }
 
 export class Durability {
@@ -133,48 +136,80 @@ export class Durability {
    * data that may never reach the disk. It also makes a truncation durable in the segment files, because recovery takes
    * all frames that it finds in an active recording.
    *
-   * @throws as `makeDurable`.
+   * @returns whether the recording may be extended now. If not, call it again in a later duty cycle.
+   * @throws as `pollRewritten`.
    */
-  prepareExtension(recording: RecordingDescriptor): void {
-    if (this.#failed.has(recording.recordingId)) {
-      this.makeDurable(recording);
-      this.#dependencies.store.removeFollowing(recording, recording.stopPosition);
+  pollExtendable(recording: RecordingDescriptor): boolean {
+    const { catalog, sessions, store } = this.#dependencies;
+    const { recordingId, stopPosition } = recording;
+    if (this.#failed.has(recordingId)) {
+      this.pollRewritten(recording);
+      return false;
     }
-    if (this.#truncated.has(recording.recordingId)) {
-      // A truncation may have failed to delete a file. Recovery has dealt with the truncations before the start.
-      if (this.revisionOf(recording.recordingId) > 0) {
-        this.#dependencies.store.removeTruncated(recording, recording.stopPosition);
-      }
-      try {
-        this.#dependencies.store.finishTruncation(recording, recording.stopPosition);
-      } catch (error) {
-        this.onSyncFailed(recording.recordingId); // The failed sync may have covered data before the stop position.
-        throw error;
-      }
-      this.#truncated.delete(recording.recordingId);
+    if (!this.#truncated.has(recordingId)) {
+      return true;
     }
+    // Recovery has dealt with the truncations before the start. A later one may have failed to sync the catalog, which
+    // must come before any change of the files, or to delete a file.
+    const wasCut = this.revisionOf(recordingId) > 0;
+    if ((wasCut && !catalog.pollDurable(recordingId)) || !sessions.takeSyncTurn()) {
+      return false;
+    }
+    if (wasCut) {
+      store.removeTruncated(recording, stopPosition);
+    }
+    try {
+      store.finishTruncation(recording, stopPosition);
+    } catch (error) {
+      this.onSyncFailed(recordingId); // The failed sync may have covered data before the stop position.
+      throw error;
+    }
+    this.#truncated.delete(recordingId);
+    return true;
   }
 
   /**
-   * Checks the unsynced end of a stopped recording, writes it again, and blocks until it is on the disk.
+   * Checks the unsynced end of a stopped recording, and writes it to the disk again, one segment for each call.
    *
+   * @returns whether nothing was left to do.
    * @throws ArchiveError if a part of it is gone; or what the file system reports.
    */
-  makeDurable(recording: RecordingDescriptor): void {
-    const { catalog, store } = this.#dependencies;
+  pollRewritten(recording: RecordingDescriptor): boolean {
+    const { catalog, sessions, store } = this.#dependencies;
     const { recordingId, stopPosition } = recording;
+    const hasFailed = this.#failed.has(recordingId);
+    const isDurable = catalog.durablePosition(recordingId) >= stopPosition;
+    if ((isDurable && !hasFailed) || !sessions.takeSyncTurn()) {
+      return isDurable && !hasFailed;
+    }
+    if (isDurable) {
+      store.removeFollowing(recording, stopPosition);
+      catalog.setDurablePosition(recordingId, stopPosition);
+      this.#failed.delete(recordingId);
+    } else {
+      this.#rewriteSegment(recording, hasFailed);
+    }
+    return false;
+  }
+
+  #rewriteSegment(recording: RecordingDescriptor, hasFailed: boolean): void {
+    const { catalog, store } = this.#dependencies;
+    const { recordingId, segmentFileLength, stopPosition } = recording;
     const from = catalog.durablePosition(recordingId);
-    const position = from < stopPosition ? this.#intactEnd(recording, from) : stopPosition;
+    const position = this.#intactEnd(recording, from);
     if (position < stopPosition) {
       throw new ArchiveError(
         'GENERIC',
         withFields`unsynced data is lost, truncate the recording: recordingId=${recordingId} position=${position}`,
       );
     }
+    const to = Math.min(segmentBasePosition(recording, from) + segmentFileLength, stopPosition);
     this.#failed.add(recordingId); // so that the recording counts as failed if the rewrite throws
-    store.rewrite(recording, from, stopPosition);
-    catalog.setDurablePosition(recordingId, stopPosition);
-    this.#failed.delete(recordingId);
+    store.rewrite(recording, from, to);
+    catalog.setDurablePosition(recordingId, to, hasFailed ? FAILED_SYNC_BOOT : undefined);
+    if (!hasFailed) {
+      this.#failed.delete(recordingId);
+    }
   }
 
   #intactEnd(recording: RecordingDescriptor, from: number): number {

@@ -51,6 +51,12 @@ function record({ catalog, files }: ReturnType<typeof start>) {
   return { source, destination };
 }
 
+function finish(task: Iterator<unknown>, world: SimulatedWorld): void {
+  while (task.next().done !== true) {
+    world.step(NS_PER_S / 1000);
+  }
+}
+
 describe('a migration of segments', () => {
   it.each(['killed', 'undone'])(
     'that is %s after any call to the file system leaves every segment where its recording says',
@@ -64,13 +70,13 @@ describe('a migration of segments', () => {
         const { faults } = world.host(HOST).disk;
         faults.failNext({ after: calls, count: how === 'killed' ? Number.MAX_SAFE_INTEGER : 1 }, 'EIO');
         try {
-          first.pendingChanges.add(migration);
+          finish(first.pendingChanges.add(migration), world);
           applyMigration(migration, first);
           isComplete = true;
         } catch {
           if (how === 'undone') {
             undoMigration(migration, first);
-            first.pendingChanges.remove(migration);
+            finish(first.pendingChanges.remove(migration), world);
           }
         }
         world.step(NS_PER_S);
@@ -93,7 +99,7 @@ describe('a migration of segments', () => {
     const world = new SimulatedWorld(1);
     const first = start(world);
     const { source, destination } = record(first);
-    first.pendingChanges.add(planMigration(source, destination));
+    finish(first.pendingChanges.add(planMigration(source, destination)), world);
     first.catalog.update(source.recordingId, { startPosition: SEGMENT_LENGTH });
     const { catalog, notices } = start(world);
     expect(notices).toEqual([expect.stringContaining('did not finish a migration of segments')]);
@@ -106,7 +112,7 @@ it('a start logs a pending deletion only if files were left', () => {
   const first = start(world);
   const [left, gone] = [segmentFileName(5, 0), segmentFileName(6, 0)];
   first.files.write(`${DIRECTORY}/${left}`, new Uint8Array(1));
-  first.pendingChanges.add({ type: 'delete', fileNames: [gone] });
-  first.pendingChanges.add({ type: 'delete', fileNames: [left] });
+  finish(first.pendingChanges.add({ type: 'delete', fileNames: [gone] }), world);
+  finish(first.pendingChanges.add({ type: 'delete', fileNames: [left] }), world);
   expect(start(world).notices).toEqual([expect.stringContaining('finished a deletion of segment files: count=1')]);
 });

@@ -4,7 +4,7 @@ import { type MessageText, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { segmentBasePosition, segmentFileName } from '../../common/segment-files.ts';
 import type { Catalog } from '../../storage/catalog.ts';
-import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
+import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import type { SegmentStore } from '../../storage/segment-store.ts';
 
 /** The start and the stop position of a recording. */
@@ -67,7 +67,10 @@ export function checkFiles({ renames }: PendingMigration, { files, directory }: 
   }
 }
 
-/** Carries out a planned migration. It skips files that are already renamed, so it can finish an interrupted one. */
+/**
+ * Carries out a planned migration, but does not sync the catalog. It skips files that are already renamed, so it can
+ * finish an interrupted one.
+ */
 export function applyMigration(
   { renames, recordings }: PendingMigration,
   { store, catalog }: MigrationDependencies,
@@ -82,7 +85,8 @@ export function applyMigration(
   // before the catalog has changed.
   files.syncDirectory(directory);
   for (const { recordingId, after } of recordings) {
-    catalog.update(recordingId, after);
+    const { startPosition, stopPosition } = after;
+    catalog.updateWithoutSync(recordingId, stopPosition === NULL_POSITION ? { startPosition } : after);
   }
 }
 
@@ -110,11 +114,19 @@ export function finishMigration(migration: PendingMigration, dependencies: Migra
     return withFields`did not finish a migration of segments, since its recordings have changed: recordingIds=${ids}`;
   }
   applyMigration(migration, dependencies);
+  dependencies.catalog.makeDurable();
+  for (const { recordingId } of migration.recordings) {
+    const commitRecord = dependencies.catalog.commitRecords.get(recordingId);
+    if (commitRecord !== undefined) {
+      dependencies.catalog.commitRecords.store(commitRecord, true);
+    }
+  }
   return withFields`finished a migration of segments: recordingIds=${ids}`;
 }
 
+/** A destination that was active when the migration began may have stopped since. */
 function isSameRange(recording: RecordingRange, { startPosition, stopPosition }: RecordingRange): boolean {
-  return recording.startPosition === startPosition && recording.stopPosition === stopPosition;
+  return recording.startPosition === startPosition && [recording.stopPosition, NULL_POSITION].includes(stopPosition);
 }
 
 function rangeOf({ startPosition, stopPosition }: RecordingDescriptor): RecordingRange {

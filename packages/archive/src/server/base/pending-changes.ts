@@ -12,7 +12,6 @@ import {
   FORMATS,
   isAeronError,
   type MessageText,
-  replaceFile,
   replaceFileInBackground,
   storedForm,
   type Task,
@@ -70,27 +69,10 @@ export class PendingChanges {
   }
 
   /**
-   * Adds a change to the list, which is on disk when this returns. If the write throws, the change is forgotten,
+   * Adds a change to the list, which is on the disk when the task ends. If the write throws, the change is forgotten,
    * because its client is told that it has failed.
    */
-  add(change: PendingChange): void {
-    this.#changes.add(change);
-    try {
-      this.#write();
-    } catch (error) {
-      this.#changes.delete(change);
-      throw error;
-    }
-  }
-
-  /** The change is complete. */
-  remove(change: PendingChange): void {
-    this.#changes.delete(change);
-    this.#write();
-  }
-
-  /** As `add`, without blocking the thread. */
-  *addInBackground(change: PendingChange): Task<void> {
+  *add(change: PendingChange): Task<void> {
     this.#changes.add(change);
     try {
       yield* this.#writeInBackground();
@@ -100,10 +82,11 @@ export class PendingChanges {
     }
   }
 
-  /** As `remove`, without blocking the thread. */
-  *removeInBackground(change: PendingChange): Task<void> {
-    this.#changes.delete(change);
-    yield* this.#writeInBackground();
+  /** The change is complete. */
+  *remove(change: PendingChange): Task<void> {
+    if (this.#changes.delete(change)) {
+      yield* this.#writeInBackground();
+    }
   }
 
   /** Finishes the changes of an archive that was killed. A change that fails does not prevent the start. */
@@ -126,7 +109,7 @@ export class PendingChanges {
         );
       }
     }
-    this.#write();
+    this.#deleteFile();
   }
 
   /**
@@ -158,18 +141,14 @@ export class PendingChanges {
     }
   }
 
-  /** Writes the list at once. It abandons any write in the background, because that write has an older list. */
-  #write(): void {
+  /** Stores an empty list. It abandons any write in the background, because that write has an older list. */
+  #deleteFile(): void {
     const { files } = this.#store;
     const wasWriting = this.#writing !== undefined;
     this.#writing = undefined;
-    if (this.#changes.size > 0) {
-      replaceFile(files, this.#path, this.#content());
-    } else {
-      for (const path of wasWriting ? [this.#path, `${this.#path}.new`] : [this.#path]) {
-        if (files.kind(path) === 'file') {
-          files.deleteFile(path);
-        }
+    for (const path of wasWriting ? [this.#path, `${this.#path}.new`] : [this.#path]) {
+      if (files.kind(path) === 'file') {
+        files.deleteFile(path);
       }
     }
     this.#storedVersion = this.#version;
@@ -191,7 +170,7 @@ export class PendingChanges {
 
   #advance(): void {
     if (this.#changes.size === 0) {
-      this.#write(); // with an empty list, this only deletes the file
+      this.#deleteFile();
       return;
     }
     const writing = this.#writing ?? {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Work that takes many duty cycles of the conductor. A session that fails ends, and does not affect the others. */
 import type { ErrorHandler } from '@aeron/core';
-import { isAeronError, type Job, toError } from '@aeron/core/internal';
+import { isAeronError, type Job, type Task, toError, until } from '@aeron/core/internal';
 
 export interface Session {
   /** One step. If it throws, the session has failed. @returns the work count. */
@@ -24,6 +24,7 @@ export class Sessions {
   job: Job | undefined;
   readonly #sessions: Session[] = [];
   readonly #onError: ErrorHandler;
+  #isSyncTurnFree = true;
 
   /** @param onError takes what a session throws. */
   constructor(onError: ErrorHandler) {
@@ -39,7 +40,40 @@ export class Sessions {
     this.job?.wake();
   }
 
+  /**
+   * Asks for the right to block for up to two syncs. Only one session gets it in each duty cycle, so that the agents
+   * that share the thread run between the syncs of a slow disk.
+   */
+  takeSyncTurn(): boolean {
+    const isFree = this.#isSyncTurnFree;
+    this.#isSyncTurnFree = false;
+    return isFree;
+  }
+
+  /** Ends when `takeSyncTurn` has succeeded. */
+  *awaitSyncTurn(): Task<void> {
+    yield* until('AWAIT_SYNC_TURN', () => this.takeSyncTurn() || undefined);
+  }
+
+  /** Runs a task as a session. If the archive closes first, neither callback is called. */
+  run(task: Task<void>, onDone: () => void, fail: (error: Error) => void): void {
+    const session = {
+      isDone: false,
+      doWork: (): number => {
+        session.isDone = task.next().done === true;
+        if (session.isDone) {
+          onDone();
+        }
+        return Number(session.isDone);
+      },
+      fail,
+      close: () => undefined,
+    };
+    this.add(session);
+  }
+
   doWork(nowNs: number): number {
+    this.#isSyncTurnFree = true;
     let workCount = 0;
     // Iterate backwards, since sessions are added and removed meanwhile.
     for (let i = this.#sessions.length - 1; i >= 0; i--) {

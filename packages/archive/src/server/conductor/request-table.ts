@@ -19,7 +19,7 @@ import {
   type UpdateChannelRequestFlyweight,
 } from '@aeron/codecs/internal-archive';
 import type { SbeMessageOf } from '@aeron/codecs/sbe';
-import { withFields } from '@aeron/core/internal';
+import { type Task, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { clusterRetentionProblem } from '../../config/recording-settings.ts';
 import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
@@ -129,26 +129,32 @@ export const REQUESTS = {
   }),
   FindLastMatchingRecordingRequest: findLastMatching,
 
-  TruncateRecordingRequest: ({ recordingId, position }, { segments }, request) =>
+  TruncateRecordingRequest: answeredInOrder(({ recordingId, position }, { segments }, request) =>
     segments.truncate(request, possibleId(recordingId), position),
+  ),
   RetentionRequest: answeredLater(startRetention),
   PurgeRecordingRequest: answeredInOrder(({ recordingId }, { segments }, request) =>
     segments.purge(request, possibleId(recordingId)),
   ),
-  DetachSegmentsRequest: ({ recordingId, newStartPosition }, { segments }) =>
-    segments.detach(possibleId(recordingId), newStartPosition),
-  DeleteDetachedSegmentsRequest: ({ recordingId }, { segments }, request) =>
+  DetachSegmentsRequest: answeredInOrder(({ recordingId, newStartPosition }, { segments }, request) =>
+    segments.detach(request, possibleId(recordingId), newStartPosition),
+  ),
+  DeleteDetachedSegmentsRequest: answeredInOrder(({ recordingId }, { segments }, request) =>
     segments.deleteDetached(request, possibleId(recordingId)),
+  ),
   PurgeSegmentsRequest: answeredInOrder(({ recordingId, newStartPosition }, { segments }, request) =>
     segments.purgeSegments(request, possibleId(recordingId), newStartPosition),
   ),
-  AttachSegmentsRequest: ({ recordingId }, { segments }) => segments.attach(possibleId(recordingId)),
-  MigrateSegmentsRequest: ({ srcRecordingId, dstRecordingId }, { segments, dependencies }, request) =>
+  AttachSegmentsRequest: answeredInOrder(({ recordingId }, { segments }, request) =>
+    segments.attach(request, possibleId(recordingId)),
+  ),
+  MigrateSegmentsRequest: answeredInOrder(({ srcRecordingId, dstRecordingId }, { segments, dependencies }, request) =>
     segments.migrate(
       request,
       knownRecording(dependencies.catalog, srcRecordingId).recordingId,
       possibleId(dstRecordingId),
     ),
+  ),
   UpdateChannelRequest: answeredLater(updateChannel),
 
   StartPositionRequest: ({ recordingId }, { dependencies }) =>
@@ -273,7 +279,7 @@ function findLastMatching(
 
 function updateChannel(
   { recordingId, channel }: UpdateChannelRequestFlyweight,
-  { dependencies: { catalog } }: ServerOperations,
+  { dependencies: { catalog, sessions } }: ServerOperations,
   request: ControlRequest,
 ): void {
   request.session.checkNotListing();
@@ -283,6 +289,15 @@ function updateChannel(
   }
   const stripped = strippedChannel(ChannelUri.parse(channel));
   checkDescribable(stripped, channel);
-  catalog.update(recordingId, { originalChannel: channel, strippedChannel: stripped });
-  request.ok();
+  function* change(id: number): Task<void> {
+    yield* sessions.awaitSyncTurn(); // The catalog is written anew if the entry has no room for the channel.
+    catalog.updateWithoutSync(id, { originalChannel: channel, strippedChannel: stripped });
+    yield* catalog.awaitDurable(id);
+  }
+  sessions.run(
+    change(recordingId),
+    () => request.ok(),
+    (error) => request.fail(error),
+  );
+  request.session.order.waitFor(() => request.isAnswered);
 }

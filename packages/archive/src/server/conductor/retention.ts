@@ -99,7 +99,7 @@ function limitsInForce(
     segmentTimes.isPauseReported = true;
     dependencies.logger.log(
       'RETENTION_DELAYED',
-      `retention deletes nothing by age for an hour after this start, because by the wall clock nothing was recorded for more than a day before it: gapMs=${gapMs}. If that clock is ahead, correct it now. Otherwise there is nothing to do`,
+      withFields`retention deletes nothing by age for an hour after this start, because by the wall clock nothing was recorded for more than a day before it: gapMs=${gapMs}. If that clock is ahead, correct it now. Otherwise there is nothing to do`,
     );
   }
   return { ...limits, maxAgeMs: undefined };

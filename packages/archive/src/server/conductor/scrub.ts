@@ -56,9 +56,9 @@ export class Scrub implements Session {
   *#scrubAll(): Generator<number, void> {
     const { catalog, onError } = this.#archive.dependencies;
     const recordingIds = catalog.commitRecords.all.map(({ descriptor }) => descriptor.recordingId);
-    this.#restore('the catalog', () => recordingIds.length > 0 && catalog.restoreFile());
+    yield* this.#restore('the catalog', () => recordingIds.length > 0 && catalog.restoreFile());
     for (const recordingId of recordingIds) {
-      this.#restore(withFields`the commit file of recordingId=${recordingId}`, () =>
+      yield* this.#restore(withFields`the commit file of recordingId=${recordingId}`, () =>
         catalog.commitRecords.restoreFile(recordingId),
       );
       try {
@@ -85,8 +85,11 @@ export class Scrub implements Session {
     }
   }
 
-  #restore(name: MessageText, restore: () => boolean): void {
-    const { onError } = this.#archive.dependencies;
+  *#restore(name: MessageText, restore: () => boolean): Generator<number, void> {
+    const { onError, sessions } = this.#archive.dependencies;
+    while (!sessions.takeSyncTurn()) {
+      yield 0;
+    }
     try {
       if (restore()) {
         onError(new ArchiveError('GENERIC', withFields`${name} was damaged, and is restored`, { category: 'WARN' }));

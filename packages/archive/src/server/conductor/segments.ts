@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Serves the requests that remove segments from recordings, or add segments to them. The positions in the catalog
- * change first, then the files.
+ * change first, then the files. Each request is answered when its change of the catalog is on the disk.
  */
 
 import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
@@ -9,11 +9,15 @@ import { RecordingState } from '@aeron/codecs/internal-archive';
 import {
   AtomicBuffer,
   type Clock,
+  DELETION_PAUSE_MS,
   elapsedNs,
+  LARGE_STEP_MS,
   type MessageText,
   NS_PER_MS,
   type OpenFile,
+  type Task,
   toError,
+  until,
   withFields,
   withOpenFile,
 } from '@aeron/core/internal';
@@ -25,9 +29,9 @@ import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts'
 import type { SegmentStore } from '../../storage/segment-store.ts';
 import { timeIndexFileName } from '../../storage/time-index.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
-import { applyMigration, checkFiles, planMigration, undoMigration } from '../base/migration.ts';
+import { applyMigration, checkFiles, type PendingMigration, planMigration, undoMigration } from '../base/migration.ts';
 import type { ControlRequest } from '../control/control-request.ts';
-import type { Deletions, PurgeClient } from '../recording/deletions.ts';
+import type { DeletionClient, Deletions } from '../recording/deletions.ts';
 import type { Recordings } from '../recording/recordings.ts';
 import type { ActiveReplay } from '../replay/active-replay.ts';
 import type { Replays } from '../replay/replays.ts';
@@ -50,14 +54,13 @@ export class Segments {
   }
 
   /**
-   * Truncates a recording. Replays of it are stopped.
+   * Truncates a recording. Replays of it are stopped. The answer is the number of files that will be deleted.
    *
-   * @returns the number of files that will be deleted.
    * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING, INVALID_POSITION, GENERIC.
    */
-  truncate(request: ControlRequest, recordingId: number, position: number): number {
+  truncate(request: ControlRequest, recordingId: number, position: number): void {
     const { replays, deletions } = this.#operations;
-    const { catalog, durability, store } = this.#dependencies;
+    const { catalog, durability, sessions, store } = this.#dependencies;
     const recording = knownRecording(catalog, recordingId);
     checkTruncate(recording, position);
     deletions.checkIdle(recordingId);
@@ -69,36 +72,42 @@ export class Segments {
     if (cutsSegment && !isAtDamage && frameProblem(store, recording, position) !== undefined) {
       throw new ArchiveError('GENERIC', `${position} position not aligned to a data header`);
     }
-    const stopped = replays.of(recordingId);
-    for (const replay of stopped) {
-      replay.stop('stop all replays');
-    }
-    return deletions.start(request, {
+    const fileNames = this.#fileNames(
+      recordingId,
+      (base) => position === startPosition || base > basePosition || (base === basePosition && !keepsSegment),
+    );
+    const clearTail = (): void => this.#clearTail(recording, position);
+    let stopped: readonly ActiveReplay[] = [];
+    deletions.start(request, {
       recordingId,
       isAtEnd: true,
-      fileNames: this.#fileNames(
-        recordingId,
-        (base) => position === startPosition || base > basePosition || (base === basePosition && !keepsSegment),
-      ),
+      fileNames,
+      count: fileNames.length,
+      check: () => checkTruncate(knownRecording(catalog, recordingId), position),
       apply: () => {
-        catalog.update(recordingId, { stopPosition: position });
+        stopped = replays.of(recordingId);
+        for (const replay of stopped) {
+          replay.stop('stop all replays');
+        }
+        catalog.updateWithoutSync(recordingId, { stopPosition: position });
         durability.onCut(recordingId);
       },
-      isReady: () => stopped.every((replay) => replay.isDone),
-      prepare: () => {
+      *finish() {
+        yield* until('AWAIT_REPLAYS', () => stopped.every((replay) => replay.isDone) || undefined);
         if (cutsSegment) {
-          this.#clearTail(recording, position);
+          yield* sessions.awaitSyncTurn();
+          clearTail();
         }
       },
     });
   }
 
   /**
-   * Deletes a recording. The client gets its answer once the changed catalog is on the disk.
+   * Deletes a recording. The answer is the number of its segment files.
    *
    * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING, GENERIC.
    */
-  purge(request: PurgeClient, recordingId: number): void {
+  purge(request: DeletionClient, recordingId: number): void {
     const { replays, deletions } = this.#operations;
     const { catalog, durability, store } = this.#dependencies;
     const { stopPosition } = knownRecording(catalog, recordingId);
@@ -122,109 +131,151 @@ export class Segments {
     const timeIndex = [timeIndexFileName(recordingId)].filter(
       (name) => store.files.kind(`${store.directory}/${name}`) === 'file',
     );
-    deletions.purge(request, {
+    deletions.start(request, {
       recordingId,
       fileNames: [...segments, ...timeIndex],
+      count: segments.length,
       check,
-      changes: { state: RecordingState.DELETED },
-      onChanged: () => {
+      apply: () => catalog.updateWithoutSync(recordingId, { state: RecordingState.DELETED }),
+      finish: () => {
         durability.onPurged(recordingId);
-        this.#compactCatalog();
-        request.ok(segments.length);
+        return this.#compactCatalog();
       },
     });
   }
 
   /** Takes the segments before a position out of the recording. Their files stay. @throws ArchiveError. */
-  detach(recordingId: number, newStartPosition: number): void {
+  detach(request: ControlRequest, recordingId: number, newStartPosition: number): void {
     this.#checkNewStart(recordingId, newStartPosition);
-    this.#dependencies.catalog.update(recordingId, { startPosition: newStartPosition });
+    this.#operations.deletions.checkUnchanging(recordingId);
+    this.#moveStart(request, recordingId, newStartPosition, 0);
   }
 
   /**
-   * Deletes the files of detached segments.
+   * Deletes the files of detached segments. The answer is their number.
    *
-   * @returns the number of files.
    * @throws ArchiveError UNKNOWN_RECORDING, GENERIC.
    */
-  deleteDetached(request: ControlRequest, recordingId: number): number {
+  deleteDetached(request: ControlRequest, recordingId: number): void {
     const recording = knownRecording(this.#dependencies.catalog, recordingId);
     this.#operations.deletions.checkIdle(recordingId);
     const firstBase = segmentBasePosition(recording, recording.startPosition);
     const fileNames = this.#fileNames(recordingId, (base) => base < firstBase);
-    return this.#operations.deletions.start(request, { recordingId, fileNames });
+    this.#operations.deletions.start(request, { recordingId, fileNames, count: fileNames.length });
   }
 
   /**
-   * Detaches the segments before a position, and deletes their files. It answers as `purge` does.
+   * Detaches the segments before a position, and deletes their files. The answer is their number.
    *
    * @throws ArchiveError.
    */
-  purgeSegments(request: PurgeClient, recordingId: number, newStartPosition: number): void {
+  purgeSegments(request: DeletionClient, recordingId: number, newStartPosition: number): void {
     const recording = this.#checkNewStart(recordingId, newStartPosition);
     this.#operations.deletions.checkIdle(recordingId);
     const firstBase = segmentBasePosition(recording, recording.startPosition);
     const fileNames = this.#fileNames(recordingId, (base) => base >= firstBase && base < newStartPosition);
-    this.#operations.deletions.purge(request, {
+    this.#operations.deletions.start(request, {
       recordingId,
       fileNames,
+      count: fileNames.length,
       check: () => void this.#checkNewStart(recordingId, newStartPosition),
-      changes: { startPosition: newStartPosition },
-      onChanged: () => request.ok(fileNames.length),
+      apply: () => this.#dependencies.catalog.updateWithoutSync(recordingId, { startPosition: newStartPosition }),
     });
   }
 
   /**
-   * Adds detached segments to the start of a recording again.
+   * Adds detached segments to the start of a recording again. The answer is their number.
    *
-   * @returns the number of attached segments.
    * @throws ArchiveError.
    */
-  attach(recordingId: number): number {
+  attach(request: ControlRequest, recordingId: number): void {
     const { catalog, store } = this.#dependencies;
     const recording = knownRecording(catalog, recordingId);
     this.#operations.deletions.checkIdle(recordingId);
     const { startPosition, segmentCount } = findDetached(store, recording);
-    if (segmentCount > 0) {
-      catalog.update(recordingId, { startPosition });
-    }
-    return segmentCount;
+    this.#moveStart(request, recordingId, startPosition, segmentCount);
   }
 
   /**
-   * Moves all segments of one recording to the start or the end of another one. The emptied recording stays.
+   * Moves all segments of one recording to the start or the end of another one. The emptied recording stays. The answer
+   * is the number of files that were moved.
    *
-   * @returns the number of files that were moved.
    * @throws ArchiveError if the recordings or their files do not fit together.
    */
-  migrate(request: ControlRequest, sourceId: number, destinationId: number): number {
-    const { catalog, durability, pendingChanges, store } = this.#dependencies;
-    const { deletions, replays } = this.#operations;
+  migrate(request: ControlRequest, sourceId: number, destinationId: number): void {
+    const { deletions } = this.#operations;
+    const { stopPosition } = knownRecording(this.#dependencies.catalog, sourceId);
+    const recordingIds = [sourceId, destinationId];
+    recordingIds.forEach((recordingId) => void deletions.checkIdle(recordingId));
+    const migration = this.#checkMigration(sourceId, destinationId);
+    const releases = recordingIds.map((recordingId) => deletions.reserve(recordingId));
+    const release = (): void => releases.forEach((each) => void each());
+    const deleteEmptySegments = (): void => {
+      release();
+      const fileNames = this.#fileNames(sourceId, (base) => base >= stopPosition);
+      deletions.start(request, { recordingId: sourceId, isAtEnd: true, fileNames, count: migration.renames.length });
+    };
+    const task = this.#migrate(migration, sourceId, destinationId);
+    this.#dependencies.sessions.run(task, deleteEmptySegments, (error) => {
+      release();
+      request.fail(error);
+    });
+  }
+
+  #checkMigration(sourceId: number, destinationId: number): PendingMigration {
+    const { catalog, store } = this.#dependencies;
     const source = knownRecording(catalog, sourceId);
     const destination = knownRecording(catalog, destinationId);
     checkMigration(source, destination);
-    for (const recordingId of [sourceId, destinationId]) {
-      deletions.checkIdle(recordingId);
-    }
-    checkNotNeeded(replays.of(sourceId), 'invalid migrate: replay in progress');
+    checkNotNeeded(this.#operations.replays.of(sourceId), 'invalid migrate: replay in progress');
     const migration = planMigration(source, destination);
     checkFiles(migration, store);
-    durability.makeDurable(source);
+    return migration;
+  }
+
+  *#migrate(migration: PendingMigration, sourceId: number, destinationId: number): Task<void> {
+    const { catalog, durability, pendingChanges, sessions, store } = this.#dependencies;
+    const source = knownRecording(catalog, sourceId);
+    yield* until('REWRITE_SOURCE', () => durability.pollRewritten(source) || undefined);
+    yield* sessions.awaitSyncTurn();
+    adoptEpochs(catalog, source, knownRecording(catalog, destinationId));
+    yield* catalog.awaitDurable(destinationId);
+    yield* pendingChanges.add(migration);
+    yield* sessions.awaitSyncTurn();
+    try {
+      this.#checkMigration(sourceId, destinationId); // A replay may have begun meanwhile.
+    } catch (error) {
+      yield* pendingChanges.remove(migration);
+      throw error;
+    }
     durability.onCut(sourceId);
-    adoptEpochs(catalog, source, destination);
-    pendingChanges.add(migration);
     try {
       applyMigration(migration, { store, catalog });
     } catch (error) {
-      // If undoing the migration fails too, the change stays pending and the next start finishes it.
       undoMigration(migration, { store, catalog });
-      pendingChanges.remove(migration);
+      yield* this.#completeMigration(migration);
       throw error;
     }
-    pendingChanges.remove(migration);
-    const emptySegments = this.#fileNames(sourceId, (base) => base >= source.stopPosition);
-    deletions.start(request, { recordingId: sourceId, isAtEnd: true, fileNames: emptySegments });
-    return migration.renames.length;
+    yield* this.#completeMigration(migration);
+  }
+
+  /** If this task or the undoing before it fails, the migration stays pending, and the next start finishes it. */
+  *#completeMigration(migration: PendingMigration): Task<void> {
+    const { catalog, pendingChanges } = this.#dependencies;
+    for (const { recordingId } of migration.recordings) {
+      yield* catalog.awaitDurable(recordingId);
+    }
+    yield* pendingChanges.remove(migration);
+  }
+
+  #moveStart(request: ControlRequest, recordingId: number, startPosition: number, answer: number): void {
+    const { catalog, sessions } = this.#dependencies;
+    catalog.updateWithoutSync(recordingId, { startPosition });
+    sessions.run(
+      catalog.awaitDurable(recordingId),
+      () => request.ok(answer),
+      (error) => request.fail(error),
+    );
   }
 
   /**
@@ -243,9 +294,13 @@ export class Segments {
   /**
    * Compacts the catalog if that is worthwhile. An error does not fail the request, since a later purge tries again.
    */
-  #compactCatalog(): void {
+  *#compactCatalog(): Task<void> {
+    const { catalog, sessions } = this.#dependencies;
     try {
-      this.#dependencies.catalog.compactIfWorthwhile();
+      if (catalog.needsCompaction) {
+        yield* sessions.awaitSyncTurn();
+        catalog.compact();
+      }
     } catch (error) {
       this.#dependencies.onError(toError(error));
     }
@@ -282,16 +337,15 @@ function checkNotNeeded(replays: readonly ActiveReplay[], problem: MessageText):
 // Tells when segments were last written, by the monotonic clock. With that clock, a jump of the wall clock can't make
 // data look older than it is, and a file with a time in the future still ages.
 //
-// A file's modification time is converted to the monotonic clock once, when that time is first seen. The write must
-// have happened between the previous check of the file and now, so the result is clamped to that range. Files that were
-// already there at the start have no previous check, and so no lower bound.
+// A write must have happened between two checks of its file, so the file's modification time is clamped to that range.
+// Files that were already there at the start have no earlier check. Their age rests on the wall clock alone, so it must
+// hold by the clock of the start and by the present one.
 
 interface Sighting {
   /** When the file was last looked at. Any change that is not noted here has happened later. */
   seenMs: number;
-  /** The time of the file, by the wall clock. */
-  modifiedMs?: number;
-  writtenMs?: number;
+  /** The time of the file by the wall clock, and the range of the monotonic clock in which it was written. */
+  write?: { readonly modifiedMs: number; readonly earliestMs: number; readonly latestMs: number };
 }
 
 export class SegmentTimes {
@@ -300,16 +354,40 @@ export class SegmentTimes {
   readonly #startOffsetMs: number;
   #sightings = new Map<string, Sighting>();
   #listedMs = Number.NEGATIVE_INFINITY;
+  readonly #startMs: number;
+  /** Whether the operator was told that deletions by age wait. */
+  isPauseReported = false;
 
   constructor(store: SegmentStore, clock: Clock) {
     this.#store = store;
     this.#clock = clock;
-    this.#startOffsetMs = clock.epochMs() - this.nowMs;
+    this.#startMs = this.nowMs;
+    this.#startOffsetMs = clock.epochMs() - this.#startMs;
     this.list();
   }
 
   get nowMs(): number {
     return elapsedNs(this.#clock) / NS_PER_MS;
+  }
+
+  /**
+   * Looks for a sign that the archive has started with a clock that is ahead: more than a day in which no segment was
+   * written, up to the start or to the hour before it. An earlier start with that clock may have written in that hour.
+   *
+   * @param writtenMs what `writtenMs` has returned for all segments.
+   * @returns the length of that gap while deletions by age must wait, and otherwise 0.
+   */
+  suspectGapMs(writtenMs: readonly number[]): number {
+    const startMs = this.#startMs;
+    if (this.nowMs >= startMs + DELETION_PAUSE_MS) {
+      return 0;
+    }
+    const lastOldMs = writtenMs.reduce(
+      (last, each) => (each < startMs - DELETION_PAUSE_MS ? Math.max(last, each) : last),
+      Number.NEGATIVE_INFINITY,
+    );
+    const gapMs = Math.round(startMs - lastOldMs);
+    return Number.isFinite(gapMs) && gapMs > LARGE_STEP_MS ? gapMs : 0;
   }
 
   /** As `SegmentStore.list`. */
@@ -327,14 +405,13 @@ export class SegmentTimes {
     const { nowMs } = this;
     const modifiedMs = this.#store.modifiedMs(recordingId, basePosition);
     const sighting = this.#sightings.get(`${recordingId}-${basePosition}`) ?? { seenMs: nowMs };
-    if (sighting.writtenMs === undefined || sighting.modifiedMs !== modifiedMs) {
-      // If the wall clock has jumped since the start, use whichever offset makes the data look younger.
-      const offsetMs = Math.min(this.#startOffsetMs, this.#clock.epochMs() - nowMs);
-      sighting.modifiedMs = modifiedMs;
-      sighting.writtenMs = Math.min(Math.max(modifiedMs - offsetMs, sighting.seenMs), nowMs);
+    if (sighting.write?.modifiedMs !== modifiedMs) {
+      sighting.write = { modifiedMs, earliestMs: sighting.seenMs, latestMs: nowMs };
     }
     sighting.seenMs = nowMs;
-    return sighting.writtenMs;
+    // If the wall clock has jumped since the start, use whichever offset makes the data look younger.
+    const offsetMs = Math.min(this.#startOffsetMs, this.#clock.epochMs() - nowMs);
+    return Math.min(Math.max(modifiedMs - offsetMs, sighting.write.earliestMs), sighting.write.latestMs);
   }
 }
 

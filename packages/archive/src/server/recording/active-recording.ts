@@ -11,7 +11,7 @@ import { counterReference, StateMachine, type Transitions, withFields } from '@a
 import { recordingCounter } from '../../common/archive-counters.ts';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { RecordingStoppedReply, SyncPolicy } from '../../recorder/recorder-commands.ts';
-import { beginEpoch } from '../../storage/commit-record-changes.ts';
+import { beginEpoch, hasUnprotectedFrames } from '../../storage/commit-record-changes.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import { bootTag } from '../../storage/recovery-mark.ts';
 import { TimeIndexWriter, timeIndexFileName } from '../../storage/time-index.ts';
@@ -59,6 +59,7 @@ export class ActiveRecording implements Session {
   #reason = '';
   #elapsedMs = (): number => 0;
   #isStopWanted = false;
+  #isDraining = false;
 
   constructor(dependencies: ConductorDependencies, request: ControlRequest, info: ActiveRecordingInfo) {
     const { recordingId } = info.recording;
@@ -111,6 +112,17 @@ export class ActiveRecording implements Session {
     }
   }
 
+  /**
+   * Ends the recording if its image is unavailable, once the frames that have arrived are written. A publisher that has
+   * died marks no end of the stream, and the media driver frees the image only after another image liveness timeout.
+   */
+  #drainIfImageIsGone(): void {
+    if (this.#state.current === 'RECORDING' && this.#info.image.isClosed && !this.#isDraining) {
+      this.#isDraining = true;
+      this.#dependencies.recorder.send({ type: 'drainRecording', recordingId: this.recordingId });
+    }
+  }
+
   /** The recorder has finished. */
   onStopped({ position, error }: RecordingStoppedReply): void {
     this.#stopPosition = position;
@@ -135,9 +147,13 @@ export class ActiveRecording implements Session {
 
   doWork(nowNs: number): number {
     if (this.#state.current !== 'INIT') {
+      this.#drainIfImageIsGone();
       return this.#announceProgress();
     }
     this.#policy ??= this.#prepare();
+    if (this.#policy === undefined) {
+      return 0;
+    }
     this.#pendingCounter ??= this.#isPrepared(this.#policy) ? this.#addCounter() : undefined;
     this.#counter = this.#pendingCounter?.poll(nowNs);
     if (this.#counter === undefined) {
@@ -184,15 +200,22 @@ export class ActiveRecording implements Session {
     this.#info.onStopped(this);
   }
 
-  /** Begins the epoch of a protected recording, and the sync of data that was recorded without syncs. */
-  #prepare(): SyncPolicy {
-    const { catalog, config, durability, platform, replayer } = this.#dependencies;
+  /**
+   * Begins the epoch of a protected recording, and the sync of data that was recorded without syncs.
+   *
+   * @returns undefined if that must wait for a later duty cycle.
+   */
+  #prepare(): SyncPolicy | undefined {
+    const { catalog, config, durability, platform, replayer, sessions } = this.#dependencies;
     const { recordingId, position } = this;
     const recording = knownRecording(catalog, recordingId);
     const isProtected =
       config.protectRecordings ||
       this.#request.session.protectsRecordings ||
       catalog.commitRecords.get(recordingId) !== undefined;
+    if (isProtected && hasUnprotectedFrames(catalog, recording, position) && !sessions.takeSyncTurn()) {
+      return undefined;
+    }
     const syncLevel = isProtected ? config.protectedSyncLevel : config.fileSyncLevel;
     if (catalog.recoveryMark(recordingId) === undefined) {
       // Give the recording a recovery mark if it has none, as happens on a machine without a boot id. The existing data

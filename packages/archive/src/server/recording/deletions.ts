@@ -7,45 +7,32 @@
 import { type FileSync, type Task, until, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { isOutOfSpace } from '../../recorder/next-segment.ts';
-import type { RecordingChanges } from '../../storage/catalog.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { PendingDeletion } from '../base/pending-changes.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 
-/** Receives the DELETE signal, or an error. */
-export type DeletionClient = Pick<ControlRequest, 'fail' | 'signal'>;
-
-/**
- * A `DeletionClient` that also receives the answer to its request: the number of segment files that will be deleted.
- */
-export type PurgeClient = DeletionClient & Pick<ControlRequest, 'ok'>;
+/** Receives the answer to its request, then the DELETE signal; or an error. */
+export type DeletionClient = Pick<ControlRequest, 'fail' | 'ok' | 'signal'>;
 
 export interface DeletionPlan {
   readonly recordingId: number;
   /** Names in the archive directory. */
   readonly fileNames: readonly string[];
+  /** The answer to the request. */
+  readonly count: number;
   /** Whether the recording loses its end, and not its beginning. */
   readonly isAtEnd?: boolean;
-  /** Changes the catalog, so that the files are not needed any more. */
-  readonly apply?: () => void;
-  /** Returns whether work on the files may start now. If this function is left out, the work may start at once. */
-  readonly isReady?: () => boolean;
-  /** Called before the first file is deleted. */
-  readonly prepare?: () => void;
-}
-
-/** A deletion after which the recording has a later start, or is gone. */
-export interface PurgePlan extends Pick<DeletionPlan, 'recordingId' | 'fileNames'> {
   /**
-   * Checks that the purge is still possible. It is called just before the catalog changes, because other requests have
-   * been served since the purge began.
+   * Checks that the deletion is still possible. It is called just before `apply`, because other requests have been
+   * served since the deletion began.
    *
    * @throws ArchiveError.
    */
-  readonly check: () => void;
-  readonly changes: RecordingChanges;
-  /** Called when the change is on the disk. */
-  readonly onChanged: () => void;
+  readonly check?: () => void;
+  /** Changes the catalog entry without a sync, so that the files are not needed any more. */
+  readonly apply?: () => void;
+  /** The work between the sync of the catalog entry and the answer. */
+  readonly finish?: () => Task<void>;
 }
 
 /** The only step of a deletion that counts as work. In all other steps the deletion just waits. */
@@ -55,6 +42,8 @@ export class Deletions {
   readonly #dependencies: ConductorDependencies;
   /** The plan by recording id. */
   readonly #active = new Map<number, DeletionPlan>();
+  /** The recordings whose end is being changed by a request that is not answered yet. */
+  readonly #changing = new Set<number>();
   #nowNs = 0;
   /** Duty cycle in which a file was deleted last. */
   #lastTurnNs = Number.NEGATIVE_INFINITY;
@@ -75,110 +64,102 @@ export class Deletions {
    * @throws ArchiveError if there is such a deletion.
    */
   checkEndIdle(recordingId: number): void {
-    if (this.#active.get(recordingId)?.isAtEnd) {
+    if (this.#active.get(recordingId)?.isAtEnd || this.#changing.has(recordingId)) {
       const text = `cannot extend recording ${recordingId} due to an outstanding delete operation`;
       throw new ArchiveError('GENERIC', text);
     }
   }
 
-  /** @throws ArchiveError while segment files of the recording are being deleted. */
+  /** @throws ArchiveError while segment files of the recording are being deleted or moved. */
   checkIdle(recordingId: number): void {
-    if (this.#active.has(recordingId)) {
-      const text = `another delete operation in progress for recording id: ${recordingId}`;
-      throw new ArchiveError('GENERIC', text);
+    if (this.#active.has(recordingId) || this.#changing.has(recordingId)) {
+      throw busyError(recordingId);
     }
   }
 
+  /** @throws ArchiveError until a truncation or a migration of the recording is answered. */
+  checkUnchanging(recordingId: number): void {
+    if (this.#changing.has(recordingId)) {
+      throw busyError(recordingId);
+    }
+  }
+
+  /** Refuses other changes of the recording. @returns the function that allows them again. */
+  reserve(recordingId: number): () => void {
+    let isHeld = true;
+    this.#changing.add(recordingId);
+    return () => {
+      if (isHeld) {
+        isHeld = false;
+        this.#changing.delete(recordingId);
+      }
+    };
+  }
+
   /**
-   * Starts a deletion. It changes the catalog at once, and blocks until the catalog is synced. Then it deletes the
-   * files. The client gets a DELETE signal when they are gone.
-   *
-   * @returns the number of files.
+   * Starts a deletion. It changes the catalog, answers the client when that change is on the disk, and then deletes the
+   * files. The client gets a DELETE signal when they are gone. The syncs run in the background.
    */
-  start(request: DeletionClient, plan: DeletionPlan): number {
-    const { recordingId, fileNames, apply, isReady = () => true, prepare } = plan;
-    const { pendingChanges } = this.#dependencies;
-    const change = { type: 'delete', fileNames } as const;
+  start(request: DeletionClient, plan: DeletionPlan): void {
+    const unreserve = plan.isAtEnd ? this.reserve(plan.recordingId) : () => undefined;
+    const task = this.#carryOut(request, plan, unreserve);
+    const session = {
+      isDone: false,
+      doWork: (nowNs: number): number => {
+        this.#nowNs = nowNs;
+        const { done = false, value } = task.next();
+        session.isDone = done;
+        return done || value === WORKED ? 1 : 0;
+      },
+      fail: (error: Error) => request.fail(error),
+      close: (): void => {
+        unreserve();
+        this.#release(plan);
+      },
+    };
+    this.#active.set(plan.recordingId, plan);
+    this.#dependencies.sessions.add(session);
+  }
+
+  /** @returns false if the deletion is no longer possible. */
+  *#changeCatalog(request: DeletionClient, plan: DeletionPlan, change: PendingDeletion): Task<boolean> {
+    const { catalog, pendingChanges } = this.#dependencies;
     // Note the deletion first, so that the files are deleted even if the archive is killed right after the catalog has
     // changed.
     try {
-      if (fileNames.length > 0) {
-        pendingChanges.add(change);
+      if (plan.fileNames.length > 0) {
+        yield* pendingChanges.add(change);
       }
     } catch (error) {
       ignoreFullDisk(error);
     }
     try {
-      apply?.();
+      plan.check?.();
     } catch (error) {
-      pendingChanges.remove(change);
-      throw error;
-    }
-    const tryToPrepare = (): true | undefined => {
-      if (!isReady()) {
-        return undefined;
-      }
-      prepare?.();
-      return true;
-    };
-    const isPrepared = tryToPrepare() === true; // if possible, before the client gets its answer
-    if (!isPrepared || fileNames.length > 0) {
-      this.#active.set(recordingId, plan);
-    }
-    const preparing = until('AWAIT_REPLAYS', () => isPrepared || tryToPrepare());
-    this.#run(request, plan, this.#deleteAfter(preparing, request, plan, change));
-    return fileNames.length;
-  }
-
-  /**
-   * Takes the same steps as `start`, but runs each sync in the background, so that retention does not delay recordings.
-   */
-  purge(request: DeletionClient, plan: PurgePlan): void {
-    const change = { type: 'delete', fileNames: plan.fileNames } as const;
-    this.#active.set(plan.recordingId, plan);
-    this.#run(request, plan, this.#deleteAfter(this.#changeCatalog(request, plan, change), request, plan, change));
-  }
-
-  /** @returns false if the purge is no longer possible. */
-  *#changeCatalog(request: DeletionClient, plan: PurgePlan, change: PendingDeletion): Task<boolean> {
-    const { recordingId, check, changes, onChanged } = plan;
-    const { catalog, pendingChanges } = this.#dependencies;
-    try {
-      yield* pendingChanges.addInBackground(change);
-    } catch (error) {
-      ignoreFullDisk(error);
-    }
-    const before = catalog.find(recordingId)?.startPosition;
-    try {
-      check();
-    } catch (error) {
-      yield* pendingChanges.removeInBackground(change);
+      yield* pendingChanges.remove(change);
       request.fail(error); // report the refusal to the client, but not to the error log
       return false;
     }
     try {
-      yield* catalog.updateInBackground(recordingId, changes);
+      plan.apply?.();
     } catch (error) {
-      // Withdraw the pending deletion only if the catalog is unchanged. If just the sync has failed, the catalog
-      // already has the change. The deletion then stays pending, and the next start deletes the files.
-      if (catalog.find(recordingId)?.startPosition === before) {
-        yield* pendingChanges.removeInBackground(change);
-      }
+      yield* pendingChanges.remove(change);
       throw error;
     }
-    onChanged();
+    // If this sync fails, the catalog keeps the change. The deletion then stays pending, and the next start deletes the
+    // files.
+    yield* catalog.awaitDurable(plan.recordingId);
     return true;
   }
 
-  *#deleteAfter(
-    before: Task<boolean>,
-    request: DeletionClient,
-    plan: DeletionPlan,
-    change: PendingDeletion,
-  ): Task<void> {
-    if (!(yield* before)) {
+  *#carryOut(request: DeletionClient, plan: DeletionPlan, unreserve: () => void): Task<void> {
+    const change = { type: 'delete', fileNames: plan.fileNames } as const;
+    if (!(yield* this.#changeCatalog(request, plan, change))) {
       return;
     }
+    yield* plan.finish?.() ?? [];
+    unreserve();
+    request.ok(plan.count);
     for (const fileName of plan.fileNames) {
       const hasTurn = (): boolean => this.#nowNs !== this.#lastTurnNs && this.#lastDeletion?.state !== 'pending';
       yield* until('AWAIT_TURN', () => hasTurn() || undefined);
@@ -190,22 +171,7 @@ export class Deletions {
     }
     this.#release(plan);
     request.signal('DELETE', plan.recordingId);
-    yield* this.#dependencies.pendingChanges.removeInBackground(change);
-  }
-
-  #run(request: DeletionClient, plan: DeletionPlan, task: Task<void>): void {
-    const session = {
-      isDone: false,
-      doWork: (nowNs: number): number => {
-        this.#nowNs = nowNs;
-        const { done = false, value } = task.next();
-        session.isDone = done;
-        return done || value === WORKED ? 1 : 0;
-      },
-      fail: (error: Error) => request.fail(error),
-      close: () => this.#release(plan),
-    };
-    this.#dependencies.sessions.add(session);
+    yield* this.#dependencies.pendingChanges.remove(change);
   }
 
   #release(plan: DeletionPlan): void {
@@ -229,6 +195,10 @@ export class Deletions {
       onError(failure);
     }
   }
+}
+
+function busyError(recordingId: number): ArchiveError {
+  return new ArchiveError('GENERIC', `another delete operation in progress for recording id: ${recordingId}`);
 }
 
 /**

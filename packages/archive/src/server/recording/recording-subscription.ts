@@ -134,13 +134,16 @@ export class RecordingSubscription implements Session {
       }
       this.#request.ok(this.registrationId);
     }
-    const images = this.#images.splice(0);
-    for (const image of images) {
+    const { length } = this.#images;
+    for (let image = this.#images[0]; image !== undefined && !this.#isStopped; image = this.#images[0]) {
       this.#hasHadImage = true;
       image.dataWatch.close(); // the conductor needs no wake-ups for data, because the recorder watches the log
-      this.#record(image);
+      if (!this.#tryToRecord(image)) {
+        break;
+      }
+      this.#images.shift();
     }
-    return images.length;
+    return length - this.#images.length;
   }
 
   close(): void {
@@ -153,10 +156,17 @@ export class RecordingSubscription implements Session {
     this.#onClosed(this);
   }
 
-  /** Records an image. An error is reported to the client, and does not affect other images. */
-  #record(image: Image): void {
+  /**
+   * Records an image. An error is reported to the client, and does not affect other images.
+   *
+   * @returns false if the image must wait until its recording can be extended.
+   */
+  #tryToRecord(image: Image): boolean {
     try {
       const recording = this.#recordingOf(image);
+      if (recording === undefined) {
+        return false;
+      }
       const startSignal = this.info.extendedRecordingId === undefined ? 'START' : 'EXTEND';
       const onStopped = (stopped: ActiveRecording): void => this.#onRecordingStopped(stopped);
       const session = new ActiveRecording(this.#dependencies, this.#request, {
@@ -178,10 +188,15 @@ export class RecordingSubscription implements Session {
         this.stop('recording could not start');
       }
     }
+    return true;
   }
 
-  /** Creates or extends the catalog entry for an image. The entry is active from now on. */
-  #recordingOf(image: Image): RecordingDescriptor {
+  /**
+   * Creates or extends the catalog entry for an image. The entry is active from now on.
+   *
+   * @returns undefined if the recording is not ready for its extension yet.
+   */
+  #recordingOf(image: Image): RecordingDescriptor | undefined {
     const { catalog, config, platform } = this.#dependencies;
     const { extendedRecordingId, strippedChannel, originalChannel, streamId } = this.info;
     const { sessionId, initialTermId, termBufferLength, mtuLength, sourceIdentity } = image;
@@ -189,7 +204,9 @@ export class RecordingSubscription implements Session {
       const recording = knownRecording(catalog, extendedRecordingId);
       checkExtension(recording, image);
       this.info.checkEndIdle(extendedRecordingId);
-      this.#dependencies.durability.prepareExtension(recording);
+      if (!this.#dependencies.durability.pollExtendable(recording)) {
+        return undefined;
+      }
       const { session, correlationId } = this.#request;
       return catalog.update(extendedRecordingId, {
         controlSessionId: session.sessionId,

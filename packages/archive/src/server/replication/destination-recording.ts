@@ -44,7 +44,8 @@ export function prepareDestination(
     const changes = isOfMember ? { ...empty, ...beginningOf(destination) } : empty;
     checkContinuation({ ...destination, ...changes }, source);
     deleteEmptySegment(dependencies, destination);
-    return catalog.update(dstRecordingId, changes);
+    // The entry describes no data yet, and is synced before any data of the copy counts as durable.
+    return catalog.updateWithoutSync(dstRecordingId, changes);
   }
   checkContinuation(destination, source);
   return destination;

@@ -11,7 +11,7 @@ import { type MemberConfiguration, type StoredMembership, withMovesOf } from '..
 import { type Voters, votersOf } from '../../consensus/configuration.ts';
 import type { MemberFiles } from '../../files/member-files.ts';
 
-type Store = Pick<MemberFiles, 'change' | 'changeWithOneSync'>;
+type Store = Pick<MemberFiles, 'change' | 'changeWithOneSync' | 'isStoring'>;
 
 export class CurrentMembership {
   readonly memberId: number;
@@ -79,7 +79,8 @@ export class CurrentMembership {
     const textOf = ({ changeTermId, members }: MemberConfiguration): string => JSON.stringify([changeTermId, members]);
     const hasChanged = textOf(configuration) !== textOf(old);
     if (hasChanged || configuration.termId !== old.termId || addTerm !== undefined) {
-      if (addTerm === undefined) {
+      // Ending an earlier change blocks for a sync too, so two more would make a chain.
+      if (addTerm === undefined && !this.#memberFiles.isStoring) {
         this.#memberFiles.change({ configuration });
       } else {
         this.#memberFiles.changeWithOneSync({ configuration }, addTerm);

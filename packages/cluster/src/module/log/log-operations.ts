@@ -298,7 +298,9 @@ function* closeLog(dependencies: LogDependencies, effect: CloseLog): Task<LogClo
   yield* recording.stop();
   if (truncatePosition >= 0) {
     yield* recording.truncate(truncatePosition);
-    recordingLog.truncate(truncateTermId, truncatePosition);
+    yield* dependencies.memberFiles.storeInBackground({}, () =>
+      recordingLog.truncate(truncateTermId, truncatePosition),
+    );
   }
   return { type: 'logClosed', appendPosition: recording.position };
 }

@@ -140,7 +140,7 @@ export class DivergenceGuard {
       // digests that a long replay produces.
       current.every((each) => (view.electionState === 'CLOSED' ? each.isDecided : each.isConfirmed))
     ) {
-      this.#dependencies.memberFiles.change({ divergence: undefined });
+      this.#dependencies.memberFiles.changeWithOneSync({ divergence: undefined });
       digests.isRebuilding = false;
       this.#dependencies.readiness.clear(SUBJECT);
     }

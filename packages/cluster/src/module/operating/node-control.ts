@@ -87,5 +87,5 @@ function* validateSnapshots(dependencies: ModuleDependencies, archive: ArchiveSe
       );
     }
   }
-  recordingLog.sync();
+  yield* dependencies.memberFiles.storeInBackground();
 }

@@ -106,7 +106,7 @@ function receiveAs(
       policy: POLICY,
       memberFiles: { record: { incarnationId } },
       membership: new CurrentMembership(
-        { change: () => undefined, changeWithOneSync: () => undefined },
+        { change: () => undefined, changeWithOneSync: () => undefined, isStoring: false },
         { memberId: 0, configuration: { ...initialMembersOf(members), changeTermId } },
       ),
       onError: ({ message }) => errors.push(message),

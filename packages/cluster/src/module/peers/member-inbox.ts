@@ -289,10 +289,20 @@ export class MemberInbox {
     this.#reader.wakes(job, this.#subscription);
   }
 
-  /** @returns the number of fragments read. */
-  poll(handlers: InboxHandlers): number {
+  /**
+   * @param mustPause is asked before each fragment, so that the rest can wait for a later duty cycle.
+   * @returns the number of fragments read.
+   */
+  poll(handlers: InboxHandlers, mustPause?: () => boolean): number {
     this.#handlers = handlers;
-    return this.#reader.poll(this.#subscription, FRAGMENT_LIMIT);
+    if (mustPause === undefined) {
+      return this.#reader.poll(this.#subscription, FRAGMENT_LIMIT);
+    }
+    let count = 0;
+    while (count < FRAGMENT_LIMIT && !mustPause() && this.#reader.poll(this.#subscription, 1) > 0) {
+      count++;
+    }
+    return count;
   }
 
   readonly #deliver: Deliver = (header, owner, message, memberId) => {

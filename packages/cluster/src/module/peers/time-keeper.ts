@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The two clocks of a member: cluster time, which the log records, and the time of the consensus rules. */
 
-import { AeronError, elapsedNs, NS_PER_MS, OpenProblems, withFields } from '@aeron/core/internal';
-import { AeronError, elapsedNs, LARGE_STEP_MS, NS_PER_MS, OpenProblems } from '@aeron/core/internal';
+import { AeronError, elapsedNs, LARGE_STEP_MS, NS_PER_MS, OpenProblems, withFields } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Effect } from '../../consensus/effects.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
@@ -119,7 +118,7 @@ export class TimeKeeper {
       const [from, to] = [fromMs, toMs].map((timeMs) => new Date(timeMs).toISOString());
       this.#dependencies.logger.log(
         'CLUSTER_CLOCK',
-        `cluster time has jumped ahead by more than a day: stepMs=${Math.round(toMs - fromMs)} from=${from} to=${to}. If the new time is right, there is nothing to do. Otherwise correct the wall clock within an hour, because topics then begin to delete by age again`,
+        withFields`cluster time has jumped ahead by more than a day: stepMs=${Math.round(toMs - fromMs)} from=${from} to=${to}. If the new time is right, there is nothing to do. Otherwise correct the wall clock within an hour, because topics then begin to delete by age again`,
       );
     }
   }

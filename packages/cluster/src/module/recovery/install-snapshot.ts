@@ -23,7 +23,7 @@ import { copySnapshots, memberSource } from '../../recordings/replicate.ts';
 import { readFileLists } from '../../recordings/snapshot-format.ts';
 import { type LogFormat, localLogChannel, publicationChannel } from '../log/log-channels.ts';
 import { snapshotStreamIds } from '../log/module-snapshot.ts';
-import { joinIncarnation } from './join-incarnation.ts';
+import { joinIncarnationWith } from './join-incarnation.ts';
 import type { RepairRoom } from './make-room.ts';
 import type { Disk } from './start-dependencies.ts';
 import type { StartupFileRepair } from './startup-file-repair.ts';
@@ -53,7 +53,7 @@ export function* installSnapshot(disk: Disk, installation: Installation): Task<b
   if (repairCause.kind !== 'EMPTY') {
     // The cause is stored first. An archive that has lost recordings may reuse their ids for the copies, so after a
     // crash the disk could wrongly look intact.
-    memberFiles.change({ repairCause });
+    yield* memberFiles.storeInBackground({ repairCause });
   }
   const oldIds = [...memberFiles.record.retiredRecordingIds, ...namedRecordings(disk)];
   const retiredRecordingIds = repairCause.isForeign ? [] : yield* ofCluster(disk, oldIds);
@@ -71,7 +71,7 @@ export function* installSnapshot(disk: Disk, installation: Installation): Task<b
     logOrigin: undefined,
     commitPosition: 0,
   };
-  joinIncarnation(disk, incarnationId, { ...cleared, vote, isRejoining, retiredRecordingIds }, () => {
+  yield* joinIncarnationWith(disk, incarnationId, { ...cleared, vote, isRejoining, retiredRecordingIds }, () => {
     const { snapshots, logRecordingId: recordingId } = start;
     recordingLog.truncate(NULL_VALUE, 0);
     memberFiles.summary.forgetFrom(0);
@@ -175,7 +175,7 @@ export function* purgeRetired(disk: Disk): Task<void> {
       yield* purgeRecording(disk.archive, id);
     }
   }
-  disk.memberFiles.change({ retiredRecordingIds: [] });
+  yield* disk.memberFiles.storeInBackground({ retiredRecordingIds: [] });
   disk.logger.log(
     'REPAIR_PROGRESS',
     withFields`the repair is complete, and the old recordings are deleted: recordingIds=${retiredRecordingIds}`,

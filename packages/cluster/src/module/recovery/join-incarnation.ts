@@ -53,22 +53,46 @@ export function* findIncarnation(dependencies: ModuleDependencies, member: Start
 /**
  * Stores the id of the incarnation that the member has bootstrapped or joined.
  * @param more further changes to the member's record, which are stored in the same step.
- * @param editLog see `MemberFiles.change`. With it, the changes are stored even if the incarnation stays the same.
  */
-export function joinIncarnation(
-  { config, memberFiles, logger }: ModuleDependencies,
-  incarnationId: number,
-  more: Parameters<ModuleDependencies['memberFiles']['change']>[0] = {},
-  editLog?: () => void,
-): void {
-  const isNew = incarnationId !== memberFiles.record.incarnationId;
-  if (isNew) {
-    const noOrigin = incarnationId === NO_INCARNATION && { origin: undefined };
-    memberFiles.change({ incarnationId, stranger: undefined, ...more, ...noOrigin }, editLog);
-  } else if (editLog !== undefined) {
-    memberFiles.change(more, editLog);
+export function joinIncarnation(dependencies: ModuleDependencies, incarnationId: number, more: Changes = {}): void {
+  const { memberFiles } = dependencies;
+  if (incarnationId !== memberFiles.record.incarnationId) {
+    memberFiles.change(joiningChanges(incarnationId, more));
+    logJoined(dependencies, incarnationId);
   }
-  if (isNew && incarnationId !== NO_INCARNATION) {
+}
+
+/**
+ * Like `joinIncarnation`, but it also edits the recording log, and does not block the thread. The changes are stored
+ * even if the incarnation stays the same.
+ */
+export function* joinIncarnationWith(
+  dependencies: ModuleDependencies,
+  incarnationId: number,
+  more: Changes,
+  editLog: () => void,
+): Task<void> {
+  const { memberFiles } = dependencies;
+  const isNew = incarnationId !== memberFiles.record.incarnationId;
+  yield* memberFiles.storeInBackground(isNew ? joiningChanges(incarnationId, more) : more, editLog);
+  if (isNew) {
+    logJoined(dependencies, incarnationId);
+  }
+}
+
+type Changes = Parameters<ModuleDependencies['memberFiles']['change']>[0];
+
+function joiningChanges(incarnationId: number, more: Changes): Changes {
+  return {
+    incarnationId,
+    stranger: undefined,
+    ...more,
+    ...(incarnationId === NO_INCARNATION && { origin: undefined }),
+  };
+}
+
+function logJoined({ config, logger }: ModuleDependencies, incarnationId: number): void {
+  if (incarnationId !== NO_INCARNATION) {
     logger.log(
       'MEMBERSHIP',
       withFields`member ${config.clusterMemberId} belongs to the cluster with incarnationId=${incarnationText(incarnationId)}`,

@@ -126,7 +126,7 @@ export class RepairRoom {
     }
     this.hasDiscarded = true;
     recordingLog.invalidate(({ type }) => type === 'SNAPSHOT');
-    recordingLog.sync();
+    yield* this.#disk.memberFiles.storeInBackground();
     if (usableBytesOf(this.#disk) < DELETION_LENGTH) {
       this.#shortenLongestFile();
     }

@@ -51,11 +51,11 @@ const SCRUB_INTERVAL_NS = 10_000_000_000;
 const MAX_ARCHIVE_COUNT = 10;
 
 /** Marks snapshots as invalid, so that the member neither loads them nor offers them to other members. */
-export function invalidateSnapshots(dependencies: ModuleDependencies, unusable: DiskInfo['unusable']): void {
+export function* invalidateSnapshots(dependencies: ModuleDependencies, unusable: DiskInfo['unusable']): Task<void> {
   const { memberFiles, onError, recordingLog } = dependencies;
   for (const { logPosition, reason } of unusable) {
     const lostSnapshotPosition = Math.max(logPosition, memberFiles.record.lostSnapshotPosition ?? 0);
-    memberFiles.change({ lostSnapshotPosition }, () =>
+    yield* memberFiles.storeInBackground({ lostSnapshotPosition }, () =>
       recordingLog.invalidate((entry) => entry.type === 'SNAPSHOT' && entry.logPosition === logPosition),
     );
     const text = withFields`the snapshots at logPosition=${logPosition} are no longer used: ${reason}`;
@@ -126,7 +126,7 @@ export class RecoveryWatch {
   onElectionCompleted(): void {
     const { memberFiles, readiness, recording } = this.#dependencies;
     if (memberFiles.record.isRejoining) {
-      memberFiles.change({ isRejoining: false });
+      memberFiles.changeWithOneSync({ isRejoining: false });
     }
     readiness.clear(REPAIR_SUBJECT);
     this.hasRefusedLeader = false;
@@ -240,6 +240,9 @@ export class RecoveryWatch {
   *#findIncarnation(): Task<void> {
     const { memberFiles, membership } = this.#dependencies;
     const probeResult = { disks: yield* this.#recoveryProbe.ask(), hasJavaMember: false };
+    while (memberFiles.isStoring) {
+      yield 'AWAIT_EARLIER_CHANGE'; // Otherwise the change below would block for its syncs too.
+    }
     const incarnationId =
       chooseIncarnation(memberFiles.record, membership.repairIds.length, probeResult) ?? NO_INCARNATION;
     joinIncarnation(this.#dependencies, incarnationId);
@@ -257,7 +260,7 @@ export class RecoveryWatch {
       const damage = damages.find(({ recordingId }) => recordingIds.includes(recordingId));
       return damage === undefined ? [] : [{ logPosition, reason: plainText(damageText('a snapshot', damage)) }];
     });
-    invalidateSnapshots(this.#dependencies, unusable);
+    yield* invalidateSnapshots(this.#dependencies, unusable);
     const [base] = bases();
     const damage = damages.find(({ recordingId }) => recordingId === recording.recordingId);
     if (base === undefined) {

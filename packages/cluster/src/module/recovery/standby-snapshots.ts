@@ -75,7 +75,7 @@ export class StandbyNotifications {
       logEvent(this.#dependencies, 'STANDBY_SNAPSHOT_NOTIFICATION', snapshot);
       recordingLog.appendStandbySnapshot(snapshot);
     }
-    recordingLog.sync();
+    this.#dependencies.memberFiles.changeWithOneSync({});
     counters.standbySnapshots?.increment();
   }
 }
@@ -114,7 +114,7 @@ export function* fetchStandbySnapshots(
     for (const copy of copies.reverse()) {
       recordingLog.appendSnapshot(copy);
     }
-    recordingLog.sync();
+    yield* dependencies.memberFiles.storeInBackground();
     counters.snapshotCount.increment();
     return;
   }

@@ -136,12 +136,12 @@ export function* startMember(
     archive,
     openLog(disk, member.logFormat, syncLevel !== undefined),
   );
-  invalidateLostSnapshots(dependencies, recording.position);
+  yield* invalidateLostSnapshots(dependencies, recording.position);
   yield* polling(archive, fetchStandbySnapshots(dependencies, archive, true));
   yield* polling(archive, sweepCopies(archive, memberFiles));
   const extent = { startPosition, stopPosition: recording.position };
   const plan = planRecovery(recordingLog.entries, extent, config.serviceCount, memberFiles.candidateTermId);
-  removeLostTerms(dependencies, plan.recovered);
+  yield* removeLostTerms(dependencies, plan.recovered);
   const { snapshots } = plan;
   const recovered = {
     ...plan.recovered,
@@ -221,7 +221,7 @@ function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
       if (verdict.row === 'LOG_DAMAGED' && repairCause.kind === 'LOST') {
         // The cause is stored because the next start may not find it again: the log may look intact by now, and its
         // commit file can be lost too.
-        memberFiles.change({ repairCause });
+        yield* memberFiles.storeInBackground({ repairCause });
       }
       const logLeadershipTermId = recordingLog.terms.at(-1)?.leadershipTermId ?? NULL_VALUE;
       const isEndKnown = ['DAMAGED', 'OUTDATED'].includes(repairCause.kind) && !memberFiles.record.isRejoining;
@@ -232,7 +232,7 @@ function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
     } else if (repairCause?.kind === 'LOST' || repairCause?.kind === 'DAMAGED') {
       throw noSourceError(disk, repairCause, '');
     }
-    acceptDisk(disk, info, verdict);
+    yield* acceptDisk(disk, info, verdict);
     if (yield* polling(member, findIncarnation(disk, member))) {
       yield* polling(member, repairFiles(disk, info));
       return;
@@ -280,7 +280,7 @@ function* repairFiles(disk: Disk, { intactFiles: lists, incompleteFiles, log }: 
     if (incomplete[0] !== undefined) {
       const text = `${incompleteText(incomplete[0])}; the log before them writes damaged blocks again`;
       const positions = yield* snapshotsInTheWay(disk, log, incomplete);
-      invalidateSnapshots(
+      yield* invalidateSnapshots(
         disk,
         positions.map((logPosition) => ({ logPosition, reason: text })),
       );
@@ -341,14 +341,14 @@ function* stopRecordings({ archive, recordingLog }: Disk): Task<void> {
 }
 
 /** Updates the member's files according to the verdict, once the member has decided to use the data on its disk. */
-function acceptDisk(disk: Disk, { unusable }: DiskInfo, { isUnproven, unstoredTerm }: Verdict): void {
+function* acceptDisk(disk: Disk, { unusable }: DiskInfo, { isUnproven, unstoredTerm }: Verdict): Task<void> {
   const { memberFiles, platform } = disk;
   const isRejoining = memberFiles.record.isRejoining || (isUnproven === true && canRepair(disk));
-  memberFiles.change({ repairCause: undefined, isRejoining });
+  yield* memberFiles.storeInBackground({ repairCause: undefined, isRejoining });
   if (unstoredTerm !== undefined) {
     memberFiles.propose(unstoredTerm.leadershipTermId, unstoredTerm.termBaseLogPosition, platform.clock.epochMs());
   }
-  invalidateSnapshots(disk, unusable);
+  yield* invalidateSnapshots(disk, unusable);
 }
 
 /**
@@ -370,7 +370,7 @@ function* openLog(
   assert(descriptor !== undefined, `the archive does not have the log: recordingId=${recordingId}`);
   const logOrigin = keepsOrigin ? { recordingId, origin: originOf(descriptor) } : undefined;
   if (JSON.stringify(logOrigin) !== JSON.stringify(memberFiles.record.logOrigin)) {
-    memberFiles.change({ logOrigin });
+    yield* memberFiles.storeInBackground({ logOrigin });
   }
   const { startPosition } = descriptor;
   const format = formatOf(descriptor);
@@ -401,7 +401,10 @@ function explainOtherFormat({ config, logger }: ModuleDependencies, { termBuffer
  * Invalidates the snapshots beyond the end of the log. They reflect entries that the log has lost, and the log may
  * continue with different entries.
  */
-function invalidateLostSnapshots({ logger, recordingLog }: ModuleDependencies, stopPosition: number): void {
+function* invalidateLostSnapshots(
+  { logger, memberFiles, recordingLog }: ModuleDependencies,
+  stopPosition: number,
+): Task<void> {
   const lost = recordingLog.invalidate(({ type, logPosition }) => type === 'SNAPSHOT' && logPosition > stopPosition);
   for (const entry of lost) {
     logger.log(
@@ -410,16 +413,19 @@ function invalidateLostSnapshots({ logger, recordingLog }: ModuleDependencies, s
     );
   }
   if (lost.length > 0) {
-    recordingLog.sync();
+    yield* memberFiles.storeInBackground();
   }
 }
 
 /** Removes the stored terms whose log was not on the disk yet when the machine lost power. */
-function removeLostTerms({ recordingLog }: ModuleDependencies, { terms, appendPosition }: RecoveredState): void {
+function* removeLostTerms(
+  { memberFiles, recordingLog }: ModuleDependencies,
+  { terms, appendPosition }: RecoveredState,
+): Task<void> {
   const known = terms.at(-1);
   const stored = recordingLog.terms.at(-1);
   if (known !== undefined && stored !== undefined && stored.leadershipTermId > known.leadershipTermId) {
-    recordingLog.truncate(known.leadershipTermId, appendPosition);
+    yield* memberFiles.storeInBackground({}, () => recordingLog.truncate(known.leadershipTermId, appendPosition));
   }
 }
 

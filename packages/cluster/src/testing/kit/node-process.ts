@@ -3,6 +3,7 @@
  * One run of a node, from its start to its end: the real driver, archive, consensus module and containers in a
  * simulated process.
  */
+
 import { Archive } from '@aeron/archive';
 import { Aeron } from '@aeron/client';
 import { SystemCounterId } from '@aeron/client/low-level';
@@ -17,7 +18,7 @@ import {
   NS_PER_MS,
   toError,
 } from '@aeron/core/internal';
-import { type SimulatedPlatform, testLogger, wokenPlatform } from '@aeron/core/internal-testing';
+import { invokeWithSyncLimit, type SimulatedPlatform, testLogger, wokenPlatform } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { refuseNewerNode, withNodeDefaults } from '../../launcher/node-defaults.ts';
 import {
@@ -189,13 +190,18 @@ export class NodeProcess {
         });
         const container = invokeServer(await assembleContainer({ ...plan, observer }));
         return endingOnlyByFailure(
-          this.#invoked('service', container, { invoke: () => thread.run(container.invoker) }),
+          this.#invoked('service', container, {
+            invoke: () => thread.run(container.invoker),
+            get isClosed() {
+              return container.invoker.isClosed;
+            },
+          }),
         );
       }),
     ];
   }
 
-  #invoked(name: PartName, part: InvokedPart, invoker: Pick<AgentInvoker, 'invoke'> = part.invoker): Part {
+  #invoked(name: PartName, part: InvokedPart, invoker: Pick<AgentInvoker, 'invoke' | 'isClosed'> = part.invoker): Part {
     this.#platform.process.assertAlive();
     const unschedule = this.#schedule(name, invoker, this.#activityCounterOf(name));
     part.closed.then(unschedule, unschedule);
@@ -223,7 +229,7 @@ export class NodeProcess {
   /** @returns a function that ends the job. */
   #schedule(
     name: PartName,
-    invoker: Pick<AgentInvoker, 'invoke'> | undefined,
+    invoker: Pick<AgentInvoker, 'invoke' | 'isClosed'> | undefined,
     activityCount: () => number,
   ): () => void {
     const { polledAgents } = this.#timeline;
@@ -231,7 +237,7 @@ export class NodeProcess {
       if (this.paused.has(name) || this.#isThrottled() || (name !== 'service' && this.#isBlocked)) {
         return 0;
       }
-      const workCount = invoker?.invoke() ?? 0;
+      const workCount = invoker === undefined ? 0 : invokeWithSyncLimit(invoker);
       if (workCount > 0) {
         this.#countWork(name);
       }

@@ -13,6 +13,7 @@ import {
   rejecting,
 } from '@aeron/core/internal';
 import {
+  invokeWithSyncLimit,
   type MemoryPool,
   type SeededRandom,
   type SimulatedHost,
@@ -301,7 +302,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
       platform: wokenPlatform(this.world.platform(CLIENT_HOST), this.world.seed),
       threadingMode: 'INVOKER',
     }).then(({ invoker }) =>
-      this.#timeline.polledAgents.add(new PolledAgent({ work: () => invoker.invoke(), activityCount })),
+      this.#timeline.polledAgents.add(new PolledAgent({ work: () => invokeWithSyncLimit(invoker), activityCount })),
     );
     await this.#clientDriver;
     const egressChannel = `aeron:udp?endpoint=${CLIENT_HOST}:0`;

@@ -7,6 +7,7 @@ import type { SimulatedDisk } from './disk.ts';
 import type { Inode } from './inode.ts';
 import { canonicalPath } from './sim-path.ts';
 import type { SimulatedProcess } from './simulated-host.ts';
+import { noteBlockingSync } from './sync-limit.ts';
 import { systemError } from './system-error.ts';
 
 /** The interval at which a slow sync checks whether the disk has become faster. */
@@ -87,6 +88,7 @@ export class SimulatedFiles implements Files {
   }
 
   syncDirectory(path: string): void {
+    noteBlockingSync(path);
     this.#disk.syncDirectory(canonicalPath(path));
     this.#process.onBlockingSync?.();
   }
@@ -278,6 +280,7 @@ class SimulatedOpenFile implements OpenFile {
 
   sync(): void {
     const inode = this.#use('read');
+    noteBlockingSync(this.path);
     this.#process.host.disk.strikeSync(this.path, inode);
     this.#process.onBlockingSync?.();
     inode.sync();

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The mapping API of a simulated process. All mappings of a file on a host share its memory. */
 import { AeronError, withFields } from '@aeron/base/internal';
+
 import { asFileError, checkedMapRange, checkNewLength, isInside } from '../map-range.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../platform.ts';
 import type { Inode } from './inode.ts';
 import { canonicalPath } from './sim-path.ts';
 import type { SimulatedProcess } from './simulated-host.ts';
+import { noteBlockingSync } from './sync-limit.ts';
 import { systemError } from './system-error.ts';
 
 /** Length of a memory page in bytes. */
@@ -74,6 +76,7 @@ export class SimulatedMapper implements FileMapper {
       } catch (error) {
         throw asFileError(error, 'sync', path);
       }
+      noteBlockingSync(path);
       this.#process.onBlockingSync?.();
       inode.sync();
     };

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Fails a duty cycle that waits for a chain of syncs. Agents share threads, so on a slow disk such a chain would stop
+ * the others for longer than their timeouts. See docs/internals/testing.md#simulation.
+ */
+
+const MAX_SYNC_COUNT = 2;
+
+/** The blocking syncs of the duty cycle that is running; undefined between duty cycles. */
+let syncs: string[] | undefined;
+
+/** Called by the simulated disk for each blocking sync. */
+export function noteBlockingSync(path: string): void {
+  syncs?.push(path);
+}
+
+/** Runs code whose syncs belong to no duty cycle, such as the check of a copied disk from within a disk operation. */
+export function outsideDutyCycle<Result>(act: () => Result): Result {
+  const outer = syncs;
+  syncs = undefined;
+  try {
+    return act();
+  } finally {
+    syncs = outer;
+  }
+}
+
+/**
+ * Runs one duty cycle of an agent. The cycle in which the agent closes is exempt, because closing stores everything.
+ *
+ * @returns the work count.
+ * @throws Error if the cycle has blocked for more than two syncs.
+ */
+export function invokeWithSyncLimit(invoker: { invoke(): number; readonly isClosed?: boolean }): number {
+  const outer = syncs;
+  const own: string[] = [];
+  syncs = own;
+  let workCount: number;
+  try {
+    workCount = invoker.invoke();
+  } finally {
+    syncs = outer;
+  }
+  if (own.length > MAX_SYNC_COUNT && invoker.isClosed !== true) {
+    throw new Error(`one duty cycle has waited for more than ${MAX_SYNC_COUNT} syncs, of these paths: ${own}`);
+  }
+  return workCount;
+}
