@@ -87,7 +87,17 @@ it('shows members, sessions, and an election on the timeline @weekly', async () 
     /election (leader|follower), term [1-9]/,
     viewer.page.getByRole('list', { name: `Timeline of Member ${survivor}` }),
   );
+  await viewer.sees(/leads term \d+, but 1 member is missing/);
   await viewer.screenshot('elected', 3000);
+
+  // A member that stops in order deletes its driver's directory.
+  await nodes.startNode(leader);
+  const follower = ((await nodes.untilLeader()) + 1) % 3;
+  await viewer.sees(/leads term \d+ Member/);
+  await nodes.stop(follower);
+  await viewer.sees(new RegExp(`but 1 member is missing.* Member ${follower} down`));
+  await viewer.sees(new RegExp(`has not heard member ${follower}`));
+  await viewer.screenshot('member-gone');
 });
 
 it('shows the member and the archive of a Java node', async () => {

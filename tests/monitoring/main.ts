@@ -58,6 +58,8 @@ const HEALTHY: Readonly<Record<string, string>> = {
 const FAULTS: Readonly<Record<string, Record<string, string>>> = {
   AeronNoLeader: { 'aeron_cluster_role role="LEADER"': '0+0' },
   AeronMemberDown: { up: '0+0' },
+  AeronMembersGone: { up: '1+0x100 stale _' },
+  AeronNoMetrics: { aeron_up: '_' },
   AeronMemberNotReady: { aeron_cluster_ready: '0+0' },
   AeronFrequentElections: { aeron_cluster_leadership_term_id: '2+1' },
   AeronFrequentPauses: { aeron_cluster_pauses_total: '0+10' },
@@ -89,8 +91,41 @@ function testOf(name: string, fault: Record<string, string>, firing: readonly st
     const cluster = key.startsWith('aeron_cluster') ? 'cluster_id="0",' : '';
     return { series: `${metric}{${job}${cluster}instance="a:9100",${labels}}`, values: `${values}x${MINUTES}` };
   });
+  return expectation(name, inputSeries, firing);
+}
+
+/** The series of a member's pod in each of its fates. A crash leaves only `up`, and a pod that is gone leaves nothing. */
+const POD_FATES = {
+  runs: { up: '1x120', own: '1x120' },
+  crashes: { up: '1x90 0x30', own: '1x90 stale' },
+  vanishes: { up: '1x90 stale', own: '1x90 stale' },
+  'vanishes early': { up: '1x10 stale', own: '1x10 stale' },
+  'appears later': { up: '_x92 1x28', own: '_x92 1x28' },
+  'never starts': { up: '_x92 0x28', own: '_x120' },
+};
+
+/** The last pod leads. A cluster in another namespace shares the job and is healthy, and must hide nothing. */
+function podsTestOf(job: string, fates: readonly (keyof typeof POD_FATES)[], firing: readonly string[]) {
+  const pods = [
+    ...fates.map((fate, index) => ({ fate, namespace: 'a', leads: index === fates.length - 1 })),
+    { fate: 'runs', namespace: 'b', leads: true } as const,
+  ];
+  const inputSeries = pods.flatMap(({ fate, namespace, leads }, index) => {
+    const labels = `job="${job}",namespace="${namespace}",instance="pod${index}"`;
+    const { up, own } = POD_FATES[fate];
+    return [
+      { series: `up{${labels}}`, values: up },
+      { series: `aeron_up{${labels}}`, values: own },
+      { series: `aeron_cluster_up{${labels},cluster_id="0"}`, values: own },
+      { series: `aeron_cluster_role{${labels},role="LEADER"}`, values: leads ? own : own.replaceAll('1x', '0x') },
+    ];
+  });
+  return expectation(`${job}: ${fates.join(', ')}`, inputSeries, firing);
+}
+
+function expectation(name: string, inputSeries: readonly object[], firing: readonly string[]) {
   const query = {
-    expr: 'count by (alertname) (ALERTS{alertstate="firing"})',
+    expr: 'group by (alertname) (ALERTS{alertstate="firing"})',
     eval_time: `${MINUTES}m`,
     exp_samples: firing.map((alert) => ({ labels: `{alertname="${alert}"}`, value: 1 })),
   };
@@ -140,6 +175,15 @@ const tests = [
   ),
   testOf('no backup yet', { 'up job="aeron-backup"': '1+0' }, ['AeronBackupOld']),
   testOf('a quota of the disk', { 'aeron_service_used name="topicDiskBytes"': '90+0' }, ['AeronServiceLimitNear']),
+  ...['aeron', 'kubernetes-pods', 'bank'].flatMap((job) => [
+    podsTestOf(job, ['runs', 'runs', 'runs'], []),
+    podsTestOf(job, ['crashes', 'crashes', 'crashes'], ['AeronMemberDown']),
+    podsTestOf(job, ['vanishes', 'runs', 'runs'], ['AeronMembersGone']),
+    podsTestOf(job, ['runs', 'vanishes', 'vanishes'], ['AeronMembersGone', 'AeronNoLeader']),
+    podsTestOf(job, ['vanishes early', 'vanishes early', 'vanishes early'], ['AeronMembersGone']),
+    podsTestOf(job, ['vanishes', 'appears later', 'runs', 'runs'], []),
+  ]),
+  podsTestOf('bank', ['vanishes', 'never starts', 'runs', 'runs'], ['AeronMembersGone']),
   ...Object.entries(FAULTS).map(([name, fault]) => testOf(name, fault, [name])),
 ];
 run('test', 'rules', write('tests.yaml', { rule_files: [ALERTS_FILE], evaluation_interval: '1m', tests }));

@@ -14,7 +14,7 @@ interface AlertRule {
 
 export function alertRules(): AlertRule[] {
   const { groups } = parse(readFileSync(ALERTS_FILE, 'utf8')) as { groups: { rules: AlertRule[] }[] };
-  return groups.flatMap(({ rules }) => rules);
+  return groups.flatMap(({ rules }) => rules).filter((rule) => 'alert' in rule);
 }
 
 /** With values in place of Grafana's variables. */

@@ -1,11 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
-# Alert rules for Prometheus. They expect one scrape job for each cluster, whose name begins with "aeron".
+# Alert rules for Prometheus. The scrape job may have any name. The labels job, namespace and
+# app_kubernetes_io_instance tell clusters apart, as far as the targets have them.
 # The guide "Going to production" explains how to load them.
 groups:
   - name: aeron-members
     rules:
+      # The targets that have run a member or an archive within a day. A pod that is gone has no series at all.
+      - record: aeron:servers:count
+        expr: 'count by (job, namespace, app_kubernetes_io_instance) (up and on (job, instance) (last_over_time(aeron_cluster_up[1d]) or last_over_time(aeron_archive_up[1d])))'
       - alert: AeronNoLeader
-        expr: 'sum by (job) (aeron_cluster_role{role="LEADER"}) == 0'
+        expr: 'sum by (job, namespace, app_kubernetes_io_instance) (aeron_cluster_role{role="LEADER"}) == 0'
         for: 30s
         labels: { severity: critical }
         annotations:
@@ -13,12 +17,27 @@ groups:
           description: 'Start the members that are down. Do not restart the members that run.'
       # When a consensus module ends beside a driver that goes on, an exporter of that driver loses aeron_cluster_up.
       - alert: AeronMemberDown
-        expr: 'up{job=~"aeron.*"} == 0 or aeron_cluster_up == 0 or aeron_archive_up == 0 or aeron_up == 0 or ((last_over_time(aeron_cluster_up[1d]) unless aeron_cluster_up) and ignoring (cluster_id) aeron_up == 1)'
+        expr: 'up{job=~"aeron.*"} == 0 or (up == 0 and on (job, instance) last_over_time(aeron_up[1d])) or aeron_cluster_up == 0 or aeron_archive_up == 0 or aeron_up == 0 or ((last_over_time(aeron_cluster_up[1d]) unless aeron_cluster_up) and ignoring (cluster_id) aeron_up == 1)'
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.instance }} is down, or Prometheus cannot reach it.'
           description: 'Read the output of the process, and start it again. A cluster of three stops if a second member fails.'
+      # It counts servers, because a pod that is replaced comes back at another address.
+      - alert: AeronMembersGone
+        expr: 'max_over_time(aeron:servers:count[1d]) unless aeron:servers:count >= max_over_time(aeron:servers:count[1h])'
+        for: 3m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Prometheus has found {{ $value }} members or archives in {{ $labels.job }} before, and now finds fewer or none.'
+          description: 'Look for pods that are deleted, pending or failing to start. If you have removed them on purpose, silence this alert.'
+      - alert: AeronNoMetrics
+        expr: 'absent_over_time(aeron_up[1d])'
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Prometheus has no metrics of Aeron from the last day, so the other alerts cannot fire.'
+          description: 'Start the members. If they run, check the scrape job, the health port and the network policy.'
       - alert: AeronMemberNotReady
         expr: 'aeron_cluster_ready == 0 and aeron_cluster_up == 1'
         for: 2m

@@ -6,9 +6,10 @@ import {
   driverText,
   type MemberState,
   memberText,
+  silentFollowersOf,
 } from '@aeron/driver/internal-findings';
 import { useContext } from 'preact/hooks';
-import { PHASES, type Phase, phaseOf, type Span } from '../src/snapshot/snapshot.ts';
+import { downMemberIds, PHASES, type Phase, phaseOf, type Span } from '../src/snapshot/snapshot.ts';
 import { Card, clockText, Empty, Info, percent, rateText, Table, useFirst } from './parts.tsx';
 import { Plot } from './plot.tsx';
 import { type Scene, TimeAxis } from './scene.ts';
@@ -51,13 +52,17 @@ export function Clusters({ scene }: { scene: Scene }) {
 }
 
 function Cluster({ scene, id }: { scene: Scene; id: string }) {
-  const nodes = (scene.clusters.find(({ key }) => key === id)?.nodes ?? [])
+  const cluster = scene.clusters.find(({ key }) => key === id);
+  const spans = scene.timeline.filter((span) => keyOf(span) === id);
+  const nodes = (cluster?.nodes ?? [])
     .map(({ driver, member }) => ({ driver, member, phase: phaseOf(driver, member) }))
     .sort((a, b) => (a.member.memberId ?? 0) - (b.member.memberId ?? 0));
   const leader = nodes
     .filter(({ phase }) => phase === 'leader')
     .sort((a, b) => b.member.termId - a.member.termId)[0]?.member;
-  const isServing = leader !== undefined && leader.problems.length === 0;
+  const downIds = downMemberIds(cluster, spans);
+  const goneIds = downIds.filter((memberId) => !nodes.some(({ member }) => member.memberId === memberId));
+  const shortfall = leader && shortfallOf(leader, downIds);
   const without = nodes.some(({ phase }) => phase === 'election') ? 'Electing a leader' : 'No leader in this view';
   const lines = Object.fromEntries(
     nodes.map(({ driver, member }) => [memberText(member), `member ${driver.id}/${member.clusterId} commit`]),
@@ -66,9 +71,9 @@ function Cluster({ scene, id }: { scene: Scene; id: string }) {
     <Card
       title={clusterText(id)}
       aside={
-        <span class={`badge ${isServing ? 'good' : 'warning'}`}>
+        <span class={`badge ${leader && !shortfall ? 'good' : 'warning'}`}>
           {leader
-            ? `${memberText(leader)} leads term ${leader.termId}${isServing ? '' : ', but is not ready'}`
+            ? `${memberText(leader)} leads term ${leader.termId}${shortfall ? `, but ${shortfall}` : ''}`
             : without}
         </span>
       }
@@ -77,8 +82,11 @@ function Cluster({ scene, id }: { scene: Scene; id: string }) {
         {nodes.map((node) => (
           <Member key={node.driver.id} {...node} />
         ))}
+        {goneIds.map((memberId) => (
+          <GoneMember key={memberId} memberId={memberId} spans={spans} />
+        ))}
       </div>
-      <Timeline spans={scene.timeline.filter((span) => keyOf(span) === id)} />
+      <Timeline spans={spans} />
       <div class="columns">
         {nodes.length > 0 && <Plot scene={scene} title="Commit rate" lines={lines} format={rateText} />}
         <Table
@@ -91,6 +99,32 @@ function Cluster({ scene, id }: { scene: Scene; id: string }) {
         />
       </div>
     </Card>
+  );
+}
+
+/** What keeps a cluster with a leader from being healthy, if anything does. */
+function shortfallOf(leader: MemberState, downIds: readonly number[]): string | undefined {
+  const missingCount = new Set([...downIds, ...silentFollowersOf(leader).map(({ memberId }) => memberId)]).size;
+  if (leader.problems.length > 0) {
+    return 'is not ready';
+  }
+  return missingCount === 0 ? undefined : `${missingCount} ${missingCount === 1 ? 'member is' : 'members are'} missing`;
+}
+
+/** A member that no driver of this view shows. */
+function GoneMember({ memberId, spans }: { memberId: number; spans: readonly Span[] }) {
+  const last = spans.findLast((span) => span.memberId === memberId && span.phase !== 'down');
+  return (
+    <article class={`member ${PHASE_TONES.down}`} aria-label={memberText({ memberId })}>
+      <header>
+        <h3>{memberText({ memberId })}</h3>
+        <span class="badge">down</span>
+      </header>
+      <p>
+        It has stopped, or can't be reached.{' '}
+        {last ? `It was last seen at ${clockText(last.toMs)}, as ${last.phase}.` : 'This view has not seen it run.'}
+      </p>
+    </article>
   );
 }
 

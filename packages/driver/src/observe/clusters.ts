@@ -67,6 +67,14 @@ function witnessOf(nodes: readonly ClusterNode[]): ClusterNode | undefined {
     .sort((a, b) => rankOf(b) - rankOf(a))[0];
 }
 
+/** A follower answers several times a second. */
+const SILENT_MS = 3000;
+
+/** The members that a leader does not hear. */
+export function silentFollowersOf({ followers }: MemberState): MemberState['followers'] {
+  return followers.filter(({ silenceMs }) => silenceMs >= SILENT_MS);
+}
+
 /** The cluster id, and the incarnation id if there is one. */
 export function clusterText(key: string): string {
   return `Cluster ${key.replace(/-(.*)/, ' ($1)')}`;

@@ -130,6 +130,8 @@ export interface MemberState {
   readonly uncommittedMs: number;
   /** Why the member says that it is not ready. */
   readonly problems: readonly string[];
+  /** The other members, and for how long this one has not heard them. Only a leader has them, and no Java member. */
+  readonly followers: readonly { readonly memberId: number; readonly silenceMs: number }[];
   readonly snapshotCount: number;
   readonly sessions: readonly { readonly id: number; readonly description: string }[];
   /** The named consumers that are furthest behind, among those that read the topics and events of the typed service. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The table "What each symptom means" of docs/guides/operating/driver.md, as rules. */
 import { parseLongDatagramsWarning } from '../channels/long-datagrams-text.ts';
-import { clustersOf, diagnoseConsumer } from './clusters.ts';
+import { clustersOf, diagnoseConsumer, silentFollowersOf } from './clusters.ts';
 import {
   type ArchiveState,
   type Diagnosis,
@@ -151,6 +151,14 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
       severity: 'critical',
       text,
       advice: 'Read the output of the member. Keep the others running.',
+    };
+  }
+  for (const { memberId, silenceMs } of silentFollowersOf(member)) {
+    yield {
+      code: 'MEMBER_SILENT',
+      severity: 'warning',
+      text: `The leader of cluster ${member.clusterId} has not heard member ${memberId} for ${durationText(silenceMs)}.`,
+      advice: 'Start that member, or check the network. Do not take another member down meanwhile.',
     };
   }
   const advice = 'A majority of the members must run and reach each other.';

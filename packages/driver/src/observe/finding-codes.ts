@@ -27,6 +27,8 @@ export const FINDING_CODES = {
   MEMORY_LOW: 'A driver has less than 192 MiB of free shared memory.',
   DISK_LOW: "An archive's disk has less than 1 GiB free, or will be full within ten minutes at the current speed.",
   ELECTION: 'A cluster member is taking part in the election of a leader.',
+  MEMBER_SILENT:
+    'The leader of a cluster has not heard a member for 3 seconds. That member is down, paused or cut off.',
   COMMIT_STALLED:
     "A cluster member has received new commands, but can't run them yet. Too few members have confirmed that they have stored these commands.",
   CONSUMER_STUCK:

@@ -24,6 +24,7 @@ type Streams = Pick<DriverState, 'publications' | 'images'>;
  * See `typed/service/observer.ts` of the cluster.
  */
 const SERVICE_METRIC = { typeId: 10_030 };
+const FOLLOWER_LABEL = /followerId=(\d{1,9})/;
 const TOPIC_LABEL = /^topic_messages_total(\{topic="([ -~]*)"\})$/;
 const LAG_LABEL = /^consumer_lag_messages(\{topic="([ !#-~]*)",consumer="([ !#-~]*)"\})$/;
 
@@ -60,6 +61,10 @@ export function readMembers(sample: Sample, streams: Streams): MemberState[] {
         problems: all(CLUSTER_COUNTERS.PROBLEMS)
           .filter(({ value }) => value > 0)
           .map(({ label }) => problemInLabel(label)),
+        followers: all(CLUSTER_COUNTERS.FOLLOWER_SILENCE).flatMap(({ label, value }) => {
+          const memberId = FOLLOWER_LABEL.exec(label)?.[1];
+          return memberId === undefined ? [] : { memberId: Number(memberId), silenceMs: value };
+        }),
         snapshotCount: one(CLUSTER_COUNTERS.SNAPSHOT_COUNT),
         sessions: all(CLUSTER_COUNTERS.CLUSTER_SESSION).map(({ value, label }) => ({
           id: value,

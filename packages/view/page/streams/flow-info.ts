@@ -50,8 +50,9 @@ export function titleOf(flow: Flow): string {
 }
 
 /**
- * Returns the streams that match the filter, problems first, then the user's streams, and each group by traffic. Rates
- * are rounded to a power of two, because exact rates would shuffle the rows every second.
+ * Returns the streams that match the filter. The user's streams come first, because one member that is down gives many
+ * of the cluster's streams a problem. Within each group, problems come first, and then the most traffic. Rates are
+ * rounded to a power of two, because exact rates would shuffle the rows every second.
  */
 export function rankedFlows(scene: Scene, filter: string): Flow[] {
   const words = filter.toLowerCase().split(' ').filter(Boolean);
@@ -60,11 +61,13 @@ export function rankedFlows(scene: Scene, filter: string): Flow[] {
     .map((flow) => ({
       flow,
       urgency: PROBLEM_TONES.indexOf(stateOf(scene, flow).tone),
+      isOwn: purposeOf(flow) === undefined,
       relevance: relevanceOf(flow),
       traffic: Math.ceil(Math.log2(1 + flow.source.position.rate)),
     }))
     .sort(
       (a, b) =>
+        Number(b.isOwn) - Number(a.isOwn) ||
         b.urgency - a.urgency ||
         b.relevance - a.relevance ||
         b.traffic - a.traffic ||

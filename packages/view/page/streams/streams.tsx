@@ -27,7 +27,7 @@ export function Streams({
     <>
       {flows.length > GRAPH_FLOWS && (
         <span class="muted">
-          {GRAPH_FLOWS} of {numberText(flows.length)} streams: problems first, then yours by traffic
+          {GRAPH_FLOWS} of {numberText(flows.length)} streams: yours first, by problems and traffic
         </span>
       )}
       <input

@@ -93,6 +93,7 @@ const member = v.object({
   appendPosition: maybeNumber,
   uncommittedMs: number,
   problems: v.optional(list(text), []),
+  followers: v.optional(list(v.object({ memberId: number, silenceMs: number })), []),
   snapshotCount: number,
   sessions: list(v.object({ id: number, description: text })),
   consumers: v.optional(list(consumer), []),

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Everything that the page shows. The server sends it, and a snapshot file holds it. */
-import type { DriverState, MemberState } from '@aeron/driver/internal-findings';
+import { type Cluster, type DriverState, type MemberState, silentFollowersOf } from '@aeron/driver/internal-findings';
 
 export const SNAPSHOT_FORMAT = 'aeron-view/1';
 
@@ -45,4 +45,25 @@ export function phaseOf({ status }: DriverState, { moduleState, electionState, r
     return 'election';
   }
   return role === 'LEADER' ? 'leader' : 'follower';
+}
+
+/**
+ * The ids of the members that are down, also of those that have left no trace on any machine of this view.
+ *
+ * A leader knows which members exist and which it hears. Without such a leader, a member counts as down if it has run
+ * within the timeline, and does not run now.
+ *
+ * @param cluster undefined if all its members have gone.
+ * @param spans the timeline of that cluster.
+ */
+export function downMemberIds(cluster: Cluster | undefined, spans: readonly Span[]): number[] {
+  const leader = cluster?.witness?.member;
+  const runningIds = (cluster?.nodes ?? [])
+    .filter(({ driver, member }) => phaseOf(driver, member) !== 'down')
+    .map(({ member }) => member.memberId);
+  const hasLeaderView = leader !== undefined && leader.followers.length > 0;
+  const knownIds = hasLeaderView
+    ? silentFollowersOf(leader).map(({ memberId }) => memberId)
+    : spans.flatMap(({ memberId }) => memberId ?? []);
+  return [...new Set(knownIds)].filter((id) => !runningIds.includes(id)).sort((a, b) => a - b);
 }
