@@ -5,10 +5,10 @@ import { errorRecord } from './log-record.ts';
 import { fieldsOf, joinMessages, plainText, withFields } from './message-text.ts';
 
 it('keeps any value whole, and never takes a field from a value', () => {
-  const pieces = fc.array(fc.oneof(fc.string(), fc.constantFrom(' peerId=7', ': ', 'My Orders', '12', 'true', ').')));
+  const parts = fc.array(fc.oneof(fc.string(), fc.constantFrom(' peerId=7', ': ', 'My Orders', '12', 'true', ').')));
   fc.assert(
-    fc.property(pieces, pieces, (pathPieces, remarkPieces) => {
-      const [path, remark] = [pathPieces.join(''), remarkPieces.join('')];
+    fc.property(parts, parts, (pathParts, remarkParts) => {
+      const [path, remark] = [pathParts.join(''), remarkParts.join('')];
       const message = withFields`${remark} is damaged: path=${path} (peerId=${2}). Set --level=${'warn'}`;
       expect(message.text).toBe(`${remark} is damaged: path=${path} (peerId=2). Set --level=warn`);
       expect(message.fields).toEqual({ path, peerId: 2 });
