@@ -14,6 +14,10 @@ describe('SessionIds', () => {
     expect([1, 2, 3, 4].map(() => ids.nextAvailable(7, 'ipc'))).toEqual([-3, -2, 1001, 1002]);
   });
 
+  it('gives different ids to drivers whose starts both lie in the reserved range', () => {
+    expect([0, 500].map((start) => new SessionIds(RESERVED, start).nextAvailable(7, 'ipc'))).toEqual([1002, 1502]);
+  });
+
   it('wraps from the largest int32 to the smallest', () => {
     const ids = new SessionIds(RESERVED, 0x7fffffff);
     expect([ids.nextAvailable(7, 'ipc'), ids.nextAvailable(7, 'ipc')]).toEqual([0x7fffffff, -0x80000000]);

@@ -22,7 +22,11 @@ export class SessionIds {
   /** @param firstSessionId a random int32. */
   constructor(reserved: ReservedSessionIds, firstSessionId: number) {
     this.#reserved = reserved;
-    this.#nextSessionId = firstSessionId | 0;
+    // A start within the reserved range keeps its distance from the range's beginning. If all such drivers began just
+    // after a large range, they would use the same ids, and a receiver would mix up their streams.
+    const { low, high } = reserved;
+    const first = firstSessionId | 0;
+    this.#nextSessionId = low <= first && first <= high ? (high + 1 + (first - low)) | 0 : first;
   }
 
   /** Returns an unused id. To mark the id as used, call `add`. */
