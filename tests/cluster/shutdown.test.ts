@@ -21,9 +21,9 @@ it.each(['docs/guides/operating/production.md', 'container/compose.cluster.yaml'
   },
 );
 
-it('all members end with the status 0 under load, and a new minor version goes on', async () => {
+it('all members end with the status 0 under load, and a new minor version goes on @weekly', async () => {
   await using nodes = await ClusterNodes.start({ properties: { [VERSION]: '1.0.0' } });
-  const ledger = await LedgerClient.start(nodes);
+  await using ledger = await LedgerClient.start(nodes);
   await ledger.untilAnswered(100);
   const tool = new ClusterTool(nodes.directory(await nodes.untilLeader(), 'cluster'), { timeoutNs: '60s', print() {} });
   const ids = [0, 1, 2];
