@@ -3,7 +3,7 @@
 
 import { once } from 'node:events';
 import * as os from 'node:os';
-import { printableLines, realTime } from '@aeron/base/internal';
+import { type MessageText, printableLines, realTime, withFields } from '@aeron/base/internal';
 import { EXIT_BY_SIGNAL, EXIT_FAILURE, EXIT_SUCCESS } from './exit-status.ts';
 
 const PARENT_CHECK_INTERVAL_MS = 500;
@@ -44,7 +44,7 @@ export function stopOnSignals(stopping: AbortController, onSignal: (status: numb
       }
       if (!stopping.signal.aborted) {
         onSignal(EXIT_BY_SIGNAL + os.constants.signals[signal]);
-        stop(stopping, `it has received signal=${signal}`);
+        stop(stopping, withFields`it has received signal=${signal}`);
       }
     });
   }
@@ -70,8 +70,9 @@ export function stopWithNpx(stopping: AbortController): void {
   timer.unref();
 }
 
-function stop(stopping: AbortController, reason: string): void {
-  stopping.abort(new DOMException(`the program stops, because ${reason}`, 'AbortError'));
+function stop(stopping: AbortController, cause: MessageText): void {
+  const { text, fields } = withFields`the program stops, because ${cause}`;
+  stopping.abort(Object.assign(new DOMException(text, 'AbortError'), { fields }));
 }
 
 /** Call it when a server has done its work. Text that a service has printed into a blocked pipe would keep it alive. */

@@ -210,7 +210,10 @@ async function prepare<T extends SettingsTable>(
   }
   if (program.isServer === true) {
     stopWithNpx(stopping);
-    stopping.signal.addEventListener('abort', () => programLogger.log('STOPPING', stopping.signal.reason.message));
+    stopping.signal.addEventListener('abort', () => {
+      const { message, fields = {} } = stopping.signal.reason;
+      programLogger.log('STOPPING', { text: message, fields });
+    });
   }
   return {
     ...commandLine,
