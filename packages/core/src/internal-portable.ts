@@ -4,4 +4,5 @@
  */
 
 export { AeronError } from '@aeron/base';
+export { withFields } from '@aeron/base/internal';
 export { AtomicBuffer } from './buffer/atomic-buffer.ts';

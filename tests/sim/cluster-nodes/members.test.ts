@@ -219,10 +219,13 @@ it('refuses a change that would cost the quorum, and replaces a dead member', ()
 it('a member without a majority names the silent voters, also to a tool that would remove them', () => {
   const lines: string[] = [];
   return run({ stepMs: 20, log: (line) => lines.push(line) }, async (cluster) => {
-    const [survivor, ...lost] = cluster.nodes as [Node, Node, Node];
-    const problem = 'no majority of the voters: voterIds=0,1,2 silentIds=1,2';
+    // A leader would answer for itself until it has noticed the loss.
+    const leader = await cluster.awaitLeader();
+    const survivor = cluster.nodes.find((node) => node !== leader) as Node;
+    const lost = cluster.nodes.filter((node) => node !== survivor);
+    const problem = `no majority of the voters: voterIds=0,1,2 silentIds=${lost.map(({ id }) => id)}`;
     lost.map((node) => node.kill());
-    expect(await tool(cluster, survivor, 'remove-member', '1')).toEqual([
+    expect(await tool(cluster, survivor, 'remove-member', String(leader.id))).toEqual([
       1,
       expect.stringMatching(`${problem}.*Start the members`),
     ]);

@@ -9,7 +9,9 @@ export type LogFields = Readonly<Record<string, string | number | boolean>>;
 
 /** A text together with the values that it names. */
 export interface TextWithFields {
+  /** The whole message, for people. */
   readonly text: string;
+  /** Its values, for programs. */
   readonly fields: LogFields;
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The versions that members and clients compare: the application version and the protocol versions. */
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
-import { AeronError, createConfigured, printable, synchronous } from '@aeron/core/internal';
+import { AeronError, createConfigured, joinMessages, printable, synchronous, withFields } from '@aeron/core/internal';
 import { directorySettings } from './directory-settings.ts';
 
 // The compatibility of application versions.
@@ -79,9 +79,11 @@ export function requireReadable(snapshotVersion: number, appVersion: number, new
     const found = formatVersion(snapshotVersion);
     throw new AeronError(
       'CLUSTER_APP_VERSION',
-      `the snapshot is of a newer version, so this code could lose a part of the state: snapshotVersion=${found} ` +
-        `appVersion=${formatVersion(appVersion)}. Start this member with version ${found} again. ` +
+      joinMessages([
+        withFields`the snapshot is of a newer version, so this code could lose a part of the state: snapshotVersion=${found}`,
+        withFields`appVersion=${formatVersion(appVersion)}. Start this member with version ${found} again.`,
         `Only if this code reads all that version ${found} writes, give it readsSnapshotsUpTo: '${found}' instead`,
+      ]),
     );
   }
 }

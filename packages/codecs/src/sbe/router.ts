@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Routes received messages of one schema to a handler per message, after checking them. */
-import { withFields } from '@aeron/core/internal';
-import { AeronError, type AtomicBuffer } from '@aeron/core/internal-portable';
+import { AeronError, type AtomicBuffer, withFields } from '@aeron/core/internal-portable';
 import type { SbeFlyweight } from './flyweight.ts';
 import { bufferOf } from './plain-objects.ts';
 
@@ -112,14 +111,17 @@ export class SbeRouter<M extends SbeMessages, Context = void, Result = void> {
     const templateId = this.#templateIdOf(buffer, 0, bytes.length);
     const route = this.#routes.get(templateId);
     if (route === undefined) {
-      const text = `a message has no handler, so its content would be lost: schemaId=${id} templateId=${templateId}`;
-      throw new AeronError('INVALID_MESSAGE', `${text}; add a handler, or run the release that wrote the message`);
+      const text = withFields`a message has no handler, so its content would be lost: schemaId=${id} templateId=${templateId}`;
+      throw new AeronError(
+        'INVALID_MESSAGE',
+        withFields`${text}; add a handler, or run the release that wrote the message`,
+      );
     }
     const message = wrapChecked(route, buffer, 0, bytes.length);
     if (message.actingVersion > version) {
-      const text = `a message is of a newer schema version, so its new fields would be lost: message=${route.name}`;
-      const versions = `version=${message.actingVersion} knownVersion=${version}`;
-      throw new AeronError('INVALID_MESSAGE', `${text} ${versions}; run the release that wrote the message`);
+      const text = withFields`a message is of a newer schema version, so its new fields would be lost: message=${route.name}`;
+      const versions = withFields`version=${message.actingVersion} knownVersion=${version}`;
+      throw new AeronError('INVALID_MESSAGE', withFields`${text} ${versions}; run the release that wrote the message`);
     }
     return route.handle(message, context);
   }
