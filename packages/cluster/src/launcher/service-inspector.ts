@@ -3,7 +3,7 @@
  * Lets a debugger attach to the services of a development cluster. The thread of each service opens an inspector of its
  * own. So every debugger reaches the service directly, and a breakpoint stops neither driver nor consensus module.
  */
-import { ConfigurationError, expectDebugger, PORT_MAX, withFields } from '@aeron/core/internal';
+import { ConfigurationError, expectDebugger, PORT_MAX, resolveHost, withFields } from '@aeron/core/internal';
 import { type HostAndPort, parseHostAndPort } from '@aeron/driver/internal';
 import type { NodeSources } from './node-defaults.ts';
 
@@ -73,7 +73,7 @@ export async function openInspector(serviceId: number): Promise<void> {
   }
   const { host, port } = addressAbove(JSON.parse(first), serviceId);
   const inspector = await import('node:inspector');
-  inspector.open(port, host);
+  inspector.open(port, await resolveHost(host));
   if (inspector.url() === undefined) {
     throw new ConfigurationError(
       withFields`the service can't listen for a debugger: host=${host} port=${port}; choose another with --inspect-address`,

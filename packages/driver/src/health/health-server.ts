@@ -6,7 +6,7 @@
  */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
-import { ConfigurationError, toError, withFields } from '@aeron/core/internal';
+import { ConfigurationError, resolveHost, toError, withFields } from '@aeron/core/internal';
 import type { Health } from './health-reader.ts';
 
 const PROBES = new Map<string, (health: Health) => boolean>([
@@ -90,7 +90,7 @@ export async function serveHealth(endpoint: string, source: HealthSource): Promi
     });
   });
   try {
-    await once(server.listen({ port: Number(port), host, backlog: BACKLOG }), 'listening');
+    await once(server.listen({ port: Number(port), host: await resolveHost(host), backlog: BACKLOG }), 'listening');
   } catch (error) {
     throw new ConfigurationError(
       withFields`can't listen for probes: healthEndpoint=${endpoint}: ${toError(error).message}`,

@@ -14,7 +14,6 @@ import {
   MAX_CSV_ROWS,
   NAME_LOOKUP_TIMEOUT_NS,
   parseCsvTable,
-  preferredAddress,
 } from './name-resolvers.ts';
 import type { DriverNameResolverDependencies } from './resolver-dependencies.ts';
 
@@ -46,7 +45,6 @@ describe('the default name resolver', () => {
     settled(found);
     world.names.set('six', [V4.address]);
     expect(settled(found)).toEqual(V6);
-    expect(preferredAddress([])).toBeUndefined();
   });
 
   it('resolves numeric addresses and the own machine immediately', () => {

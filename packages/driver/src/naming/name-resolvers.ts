@@ -5,6 +5,7 @@ import {
   ConfigurationError,
   type NameLookup,
   type Platform,
+  preferredAddress,
   withFields,
 } from '@aeron/core/internal';
 import {
@@ -72,11 +73,6 @@ class SystemResolution implements NameResolution {
         return undefined;
     }
   }
-}
-
-export function preferredAddress(addresses: readonly ResolvedAddress[]): ResolvedAddress | undefined {
-  const found = addresses.find(({ family }) => family === 'IPv4') ?? addresses[0];
-  return found === undefined ? undefined : { family: found.family, address: found.address };
 }
 
 // Resolves names with a table, for tests. Each row has a name, two hosts, and a counter. Writing to the counter

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Connects to a typed service in one call. */
 import { createSocket } from 'node:dgram';
-import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { ClusterClient, type ClusterConnectOptions, clusterClientSettings } from '@aeron/cluster/client';
 import { DEFAULT_ADDRESS, formatIngressEndpoints, membersOf, replyEndpointsOf } from '@aeron/cluster/internal';
@@ -12,6 +11,7 @@ import {
   millisecondsOf,
   nodePlatform,
   realTime,
+  resolveHost,
   resolveSettings,
   settingsTable,
   withFields,
@@ -213,14 +213,13 @@ async function ownAddress(endpoints: readonly string[]): Promise<string | NodeJS
 
 async function sourceAddress(endpoint: string): Promise<string> {
   const colon = endpoint.lastIndexOf(':');
-  const addresses = await lookup(endpoint.slice(0, colon).replace(/^\[|\]$/g, ''), { all: true });
-  // The media driver prefers IPv4 too.
-  const { address, family } = addresses.find((each) => each.family === 4) ?? (addresses[0] as (typeof addresses)[0]);
-  const socket = createSocket(family === 4 ? 'udp4' : 'udp6');
+  const address = await resolveHost(endpoint.slice(0, colon));
+  const isIpv4 = !address.includes(':');
+  const socket = createSocket(isIpv4 ? 'udp4' : 'udp6');
   try {
     socket.connect(Number(endpoint.slice(colon + 1)), address);
     await once(socket, 'connect');
-    return family === 4 ? socket.address().address : `[${socket.address().address}]`;
+    return isIpv4 ? socket.address().address : `[${socket.address().address}]`;
   } finally {
     socket.close();
   }

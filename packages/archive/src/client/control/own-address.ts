@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Finds the address at which an archive on another machine can answer this client. */
 import { delay } from '@aeron/client/internal';
-import { ConfigurationError, type NetworkInterface, type Platform, withFields } from '@aeron/core/internal';
+import {
+  ConfigurationError,
+  type NetworkInterface,
+  type Platform,
+  preferredAddress,
+  withFields,
+} from '@aeron/core/internal';
 
 const LOOKUP_POLL_MS = 1;
 
@@ -21,8 +27,7 @@ export async function findOwnAddress(
   while (lookup.state === 'pending') {
     await delay(scheduler, LOOKUP_POLL_MS, signal);
   }
-  // Prefer an IPv4 address, as the media driver does.
-  const target = lookup.addresses.find(({ family }) => family === 'IPv4') ?? lookup.addresses[0];
+  const target = preferredAddress(lookup.addresses);
   if (target === undefined) {
     const text = withFields`the name of the archive's machine is unknown: endpoint=${endpoint}: ${lookup.error?.message}`;
     throw new ConfigurationError(text, { cause: lookup.error });

@@ -9,7 +9,7 @@ import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import { createSecureContext } from 'node:tls';
 import { AeronError, ConfigurationError, withFields } from '@aeron/base/internal';
-import { type ComponentLogger, FORMATS } from '@aeron/core/internal';
+import { type ComponentLogger, FORMATS, resolveHost } from '@aeron/core/internal';
 import { type CallError, GATEWAY_PROTOCOL, MAX_FRAME_LENGTH, messageOf } from '@aeron/thin-client/internal';
 import { WebSocketServer } from 'ws';
 import { Gate } from '../access/gate.ts';
@@ -175,8 +175,7 @@ function serverOf({ tls }: GatewayPlan, onError: OnError): { server: Server; ren
 async function bind(server: Server, plan: GatewayPlan, onError: OnError): Promise<number> {
   const { host, port, isDefaultPort } = plan;
   try {
-    const address = host.toLowerCase() === 'localhost' ? '127.0.0.1' : host.replace(/^\[|\]$/g, '');
-    await once(server.listen({ host: address, port, backlog: BACKLOG }), 'listening');
+    await once(server.listen({ host: await resolveHost(host), port, backlog: BACKLOG }), 'listening');
     return (server.address() as AddressInfo).port;
   } catch (cause) {
     const address = `${host}:${port}`;

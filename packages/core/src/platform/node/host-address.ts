@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+import { lookup } from 'node:dns';
+import { ConfigurationError, isLoopback, withFields } from '@aeron/base/internal';
+import { preferredAddress } from '../preferred-address.ts';
+
+/**
+ * Resolves a host as the media driver does, for code that opens a socket of Node. Node itself would take the first
+ * address of a name, which for `localhost` is often `::1`.
+ *
+ * @param host a name or an address. An IPv6 address may have brackets.
+ * @throws the error of the look-up; ConfigurationError if `localhost` is not loopback, because listeners there may ask
+ * for no credentials.
+ */
+export function resolveHost(host: string): Promise<string> {
+  return new Promise((resolve, reject) => {
+    lookup(host.replace(/^\[|\]$/g, ''), { all: true, verbatim: true }, (error, all = []) => {
+      const found = preferredAddress(
+        all.map(({ address, family }) => ({ address, family: family === 6 ? 'IPv6' : 'IPv4' })),
+      );
+      if (found === undefined) {
+        reject(error ?? new ConfigurationError(withFields`the name has no address: host=${host}`));
+      } else if (isLoopback(host) && !isLoopback(found.address)) {
+        const details = withFields`host=${host} address=${found.address}`;
+        reject(new ConfigurationError(withFields`the name must stand for loopback: ${details}. Correct /etc/hosts`));
+      } else {
+        resolve(found.address);
+      }
+    });
+  });
+}

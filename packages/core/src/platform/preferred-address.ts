@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { NameLookup } from './platform.ts';
+
+type Address = NameLookup['addresses'][number];
+
+/**
+ * Chooses the address that a name stands for: its first IPv4 address, or else its first address. Whatever listens at a
+ * name or sends to it uses this rule, so that both ends choose the same address.
+ */
+export function preferredAddress(addresses: readonly Address[]): Address | undefined {
+  const found = addresses.find(({ family }) => family === 'IPv4') ?? addresses[0];
+  return found === undefined ? undefined : { family: found.family, address: found.address };
+}
