@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Checks and completes the channels between a client and a cluster. */
-import { ChannelUri, connectionAdvice, IPC_MEDIA } from '@aeron/codecs/internal';
+import { ChannelUri, connectionAdvice, IPC_MEDIA, secondAddressAdvice } from '@aeron/codecs/internal';
 import {
   ConfigurationError,
   isLoopbackEndpoint,
@@ -107,13 +107,17 @@ export function channelAdvice({ ingress, egress, endpoints, replyEndpoints }: Cl
   if (endpoints === undefined) {
     return connectionAdvice(ingress);
   }
+  const second = [...endpoints.values()].map(secondAddressAdvice).find((each) => each !== undefined);
+  const addressAdvice = second === undefined ? '' : `. ${second}`;
   if (replyEndpoints.size > 0) {
-    return withFields`; behind NAT or a firewall, UDP must also pass to replyEndpoints=${[...replyEndpoints.values()]}`;
+    return withFields`; behind NAT or a firewall, UDP must also pass to replyEndpoints=${[...replyEndpoints.values()]}${addressAdvice}`;
   }
-  const hasRemoteMember = [...endpoints.values()].some((endpoint) => !isLoopbackEndpoint(endpoint));
-  return hasRemoteMember && isLoopbackEndpoint(ChannelUri.parse(egress).get('endpoint', ''))
-    ? '; egressChannel is a loopback address, which members on other machines cannot reach'
-    : '';
+  if (!isLoopbackEndpoint(ChannelUri.parse(egress).get('endpoint', ''))) {
+    return addressAdvice;
+  }
+  return [...endpoints.values()].every(isLoopbackEndpoint)
+    ? "; members in containers can't answer at this client's loopback address, so they need replyEndpoints"
+    : '; egressChannel is a loopback address, which members on other machines cannot reach';
 }
 
 /** The egress channel as the members need it. The lengths of the client's own socket must not apply to theirs. */

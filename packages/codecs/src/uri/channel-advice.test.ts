@@ -7,6 +7,8 @@ it.each([
   ['aeron:udp?endpoint=0.0.0.0:4000', 'publication', "must be the subscriber's address"],
   ['aeron:udp?control=a:1|control-mode=dynamic', 'publication', 'must have control=a:1'],
   ['aeron:udp?control=a:1|fc=tagged,g:7/3', 'publication', 'waits for 3 receiving drivers with gtag=7'],
+  ['aeron:udp?endpoint=10.0.0.1:4000', 'publication', 'aeron.driver.connect=false'],
+  ['aeron:udp?endpoint=127.0.1.1:4000', undefined, 'aeron.driver.connect=false'],
   ['aeron:udp?control-mode=manual', 'subscription', 'addDestination'],
   ['aeron:udp?endpoint=a:1|session-id=5', 'subscription', 'session-id=5'],
   ['aeron-spy:aeron:udp?endpoint=a:1', 'subscription', 'same media driver'],
@@ -15,7 +17,9 @@ it.each([
 });
 
 it('names no cause that the channel rules out', () => {
-  expect(connectionAdvice('aeron:udp?endpoint=10.0.0.1:4000|ssc=true', 'publication')).toBe('');
+  expect(connectionAdvice('aeron:udp?endpoint=10.0.0.1:4000', 'subscription')).toBe('');
+  expect(connectionAdvice('aeron:udp?endpoint=10.0.0.1:4000|ssc=true', 'publication')).not.toContain('ssc');
+  expect(connectionAdvice('aeron:udp?endpoint=localhost:4000', 'publication')).not.toContain('aeron.driver.connect');
 });
 
 it("tells a misspelt parameter from an application's own", () => {

@@ -7,6 +7,7 @@ const KNOWN_NAMES: readonly string[] = Object.values(URI_PARAMETERS).map(({ name
 /** Any two short names are similar, so a shorter name is never taken for a misspelling. */
 const MIN_MISSPELT_LENGTH = 6;
 const IPV4_GROUP = /^((?:22[4-9]|23\d)\.\d+\.\d+\.)(\d+)(:\d+)$/;
+const NO_SECOND_ADDRESS = /^(localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1?\]):|:0$/;
 
 type Parameters = Readonly<Record<string, string | undefined>>;
 type Side = 'publication' | 'subscription';
@@ -28,6 +29,7 @@ const CAUSES: readonly ((parameters: Parameters, side?: Side) => string | false 
     side === 'publication' &&
     endpoint.startsWith('0.0.0.0:') &&
     `The endpoint must be the subscriber's address, not ${endpoint}`,
+  ({ endpoint = '' }, side) => side !== 'subscription' && secondAddressAdvice(endpoint),
   ({ fc = '' }, side) => {
     const size = /,g:[^,/]*\/(\d+)/.exec(fc)?.[1];
     const tag = /^tagged.*,g:(-?\d+)/.exec(fc)?.[1];
@@ -58,6 +60,18 @@ export function connectionAdvice(channel: string, side?: Side): string {
     ? CAUSES.flatMap((cause) => cause(parameters, side) || [])
     : ['Both ends of this channel must use the same media driver, so compare their aeron.dir'];
   return causes.map((cause) => `. ${cause}`).join('');
+}
+
+/**
+ * A socket on 0.0.0.0 answers from the address that the route chooses, and a connected socket drops answers from any
+ * address but the one that it sends to.
+ *
+ * @returns a sentence for a sender that gets no answer from this endpoint, unless the endpoint rules that cause out.
+ */
+export function secondAddressAdvice(endpoint: string): string | undefined {
+  return endpoint === '' || isGroup(endpoint) || NO_SECOND_ADDRESS.test(endpoint)
+    ? undefined
+    : `If the receiver listens on 0.0.0.0, and ${endpoint} is a second address of its machine, such as a floating one, its answers come from another address. Then set aeron.driver.connect=false in the sender's media driver`;
 }
 
 /** The names of parameters that drivers ignore. They may be an application's own, or those of a later version. */

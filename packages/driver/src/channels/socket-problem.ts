@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Explains why a socket can't be opened. Each explanation starts with the operating system's own words, because users
- * and tools search for them. This module has no side effects.
+ * Explains why a socket can't be opened, or can't send. Each explanation starts with the operating system's own
+ * words, because users and tools search for them. This module has no side effects.
  */
+import { toError } from '@aeron/core/internal';
 
 const ADVICE: Readonly<Record<string, string>> = {
   EADDRINUSE: 'Address already in use: choose another port, or stop the program that uses this one',
   EADDRNOTAVAIL: 'Cannot assign requested address: no network interface of this machine has it',
+  EINVAL:
+    "Invalid argument: usually the socket is bound to a loopback address, from which no packet can reach another machine. Check the channel's own address, and whether /etc/hosts maps this machine's name to 127.0.1.1",
   EACCES: 'Permission denied: ports below 1024 need a privileged user',
 };
 
@@ -14,4 +17,10 @@ const ADVICE: Readonly<Record<string, string>> = {
 export function withSocketAdvice(message: string, osCode: unknown): string {
   const advice = typeof osCode === 'string' ? ADVICE[osCode] : undefined;
   return advice === undefined ? message : `${message} (${advice})`;
+}
+
+/** Describes the error of a send or a connect. Only EINVAL means the same there as when a socket is opened. */
+export function describeSendFailure(error: unknown): string {
+  const { message, code } = toError(error) as NodeJS.ErrnoException;
+  return code === 'EINVAL' ? withSocketAdvice(message, code) : message;
 }

@@ -14,6 +14,7 @@ import {
 } from '@aeron/core/internal';
 import { wildcardAddress } from '../channels/ip-addresses.ts';
 import { MulticastMembership } from '../channels/path-problems.ts';
+import { describeSendFailure } from '../channels/socket-problem.ts';
 import { DESTINATION_TIMEOUT_NS, type UdpChannel } from '../channels/udp-channel.ts';
 import { SecureSocket } from '../security/secure-socket.ts';
 import type { ReceiverCommand } from '../shared/agent-commands.ts';
@@ -144,7 +145,7 @@ function multicastTtl({ channel, defaultTtl }: TransportOptions): number {
 
 /** The error for a datagram that could not be sent. */
 export function sendError(error: unknown, { address, port }: SocketAddress): AeronError {
-  const cause = error instanceof Error ? error.message : String(error);
+  const cause = describeSendFailure(error);
   return new AeronError('SEND_FAILED', `failed to send datagram to ${address}:${port}, cause: ${cause}`, {
     cause: error,
   });

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The links and sessions of one socket: how they begin, and when they end. */
+
 import { type DatagramSocket, type SocketAddress, toError, withFields } from '@aeron/core/internal';
+import { describeSendFailure } from '../channels/socket-problem.ts';
 import type { SocketPolicy } from './keyring.ts';
 import { HANDSHAKE_TIMEOUT_MS, KEEPALIVE_MS, REJECT_AFTER_MS, SESSIONS_PER_LINK, SILENCE_MS } from './limits.ts';
 import { Link, linkName, NEVER, Session, type SessionInfo } from './link.ts';
@@ -174,9 +176,10 @@ export class LinkTable {
         this.socket.send(bytes, 0, length, target);
       }
     } catch (error) {
-      const { code = toError(error).message } = error as { code?: string };
       if (!mayFail) {
-        this.dependencies.explain('SECURITY_SEND_FAILED', withFields`address=${target.address} cause=${code}`);
+        const { code = toError(error).message } = error as { code?: string };
+        const cause = code === 'EINVAL' ? describeSendFailure(error) : code;
+        this.dependencies.explain('SECURITY_SEND_FAILED', withFields`address=${target.address} cause=${cause}`);
       }
     }
   }

@@ -19,6 +19,7 @@ import {
   type Job,
   type SocketAddress,
 } from '@aeron/core/internal';
+import { describeSendFailure } from '../channels/socket-problem.ts';
 import { DESTINATION_TIMEOUT_NS, type UdpChannel } from '../channels/udp-channel.ts';
 import { SecureSocket } from '../security/secure-socket.ts';
 import { type ConductorOutbox, ERROR_INTERVAL_NS } from '../shared/driver-queues.ts';
@@ -360,7 +361,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     if (isConnected) {
       this.#address = this.#nextAddress;
     } else {
-      const message = `re-resolve endpoint channel error - ${reconnectError.message}: ${this.channel.uri}`;
+      const message = `re-resolve endpoint channel error - ${describeSendFailure(reconnectError)}: ${this.channel.uri}`;
       this.#outbox.onError(new AeronError('CHANNEL_ENDPOINT', message, { cause: reconnectError }));
     }
     this.#isCutOff = !isConnected;
@@ -474,7 +475,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     const nowNs = this.#clock.nanoTime();
     if (nowNs - this.#lastErrorNs >= ERROR_INTERVAL_NS) {
       this.#lastErrorNs = nowNs;
-      const message = `failed to send datagram to ${address}:${port}: ${error instanceof Error ? error.message : error}`;
+      const message = `failed to send datagram to ${address}:${port}: ${describeSendFailure(error)}`;
       this.#outbox.onError(new AeronError('CHANNEL_ENDPOINT', message, { cause: error, category: 'WARN' }), true);
     }
   }

@@ -177,9 +177,11 @@ export class AsyncConnect {
       AWAIT_CONNECT_RESPONSE: channels.response,
     };
     const causes = awaited[step] === undefined ? '' : connectionAdvice(awaited[step]);
+    const isUnanswered =
+      step === 'AWAIT_CONNECT_RESPONSE' && ChannelUri.parse(channels.response).containsKey('endpoint');
     return new AeronError(
       'TIMEOUT',
-      withFields`no connection to the archive: ${CONNECT_STEPS[step]}: ${details}${causes}`,
+      withFields`no connection to the archive: ${CONNECT_STEPS[step]}: ${details}${causes}${isUnanswered ? NAT_ADVICE : ''}`,
     );
   }
 }
@@ -204,6 +206,9 @@ export const CONNECT_STEPS = /* @__PURE__ */ widenTexts({
   AWAIT_ARCHIVE_ID_RESPONSE: 'the archive did not send its id: it is overloaded',
   DONE: '',
 } as const);
+
+const NAT_ADVICE =
+  ". An archive in a container or behind NAT may be unable to call this client. Then publish a second UDP port of the archive, and set controlResponseChannel to aeron:udp?control-mode=response|control=<archive's host name>:<that port>";
 
 /** Name of a step. */
 export type ConnectStep = keyof typeof CONNECT_STEPS;
