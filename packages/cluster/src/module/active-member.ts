@@ -210,7 +210,7 @@ export class ActiveMember {
         destinations: new LogDestinations(shared.platform.clock),
       },
       reader: new ModuleLogReader(entries, onRest, shared.config.logFragmentLimit, shared.extension?.onLogFragment),
-      catchupReplays: new CatchupReplays(shared, archive, onCatchupFailed),
+      catchupReplays: new CatchupReplays(shared, started, onCatchupFailed),
       rollBack: (commitPosition) => this.#rollBack(commitPosition),
     };
   }

@@ -9,16 +9,26 @@ import type { StartCatchupReplay } from '../../consensus/effects.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import { catchupReplayChannel } from './log-channels.ts';
 
+interface Contacts {
+  lastContact(memberId: number): { readonly hasStopped: boolean } | undefined;
+}
+
 export class CatchupReplays {
   readonly #dependencies: ModuleDependencies;
   readonly #archive: ArchiveSession;
+  readonly #inbox: Contacts;
   readonly #onFailed: (memberId: number) => void;
   readonly #requests = new Map<number, ArchiveRequest>();
   /** The last stopped request for each follower. Until the archive answers it, its publication may yet appear. */
   readonly #stoppedRequests = new Map<number, ArchiveRequest>();
 
   /** @param onFailed called when a replay can't begin yet, or has ended with an error. */
-  constructor(dependencies: ModuleDependencies, archive: ArchiveSession, onFailed: (memberId: number) => void) {
+  constructor(
+    dependencies: ModuleDependencies,
+    { archive, inbox }: { readonly archive: ArchiveSession; readonly inbox: Contacts },
+    onFailed: (memberId: number) => void,
+  ) {
+    this.#inbox = inbox;
     this.#dependencies = dependencies;
     this.#archive = archive;
     this.#onFailed = onFailed;
@@ -38,7 +48,10 @@ export class CatchupReplays {
     const onFailure = (error: unknown): void => {
       if (this.#requests.get(memberId) === request) {
         this.#requests.delete(memberId);
-        onError(toError(error));
+        // A follower that stops just after asking leaves a replay that never connects, which is no fault.
+        if (this.#inbox.lastContact(memberId)?.hasStopped !== true) {
+          onError(toError(error));
+        }
         this.#onFailed(memberId);
       }
     };
