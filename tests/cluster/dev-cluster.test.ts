@@ -150,7 +150,7 @@ itUnless(NOT_POSIX)(
     expect(existsSync(directory)).toBe(true);
 
     await killNode(() => project.output);
-    await project.outputUntil(/node 0 has ended/);
+    await project.outputUntil(/WARN.*node 0 has ended: SIGKILL/);
     expect(existsSync(directory)).toBe(false);
   },
 );

@@ -13,12 +13,15 @@ import { environmentOf, parseDockerfile, type Stage, wordsOf } from '../../packa
 import { Child } from '../../support/child.ts';
 import { ip } from '../../support/namespaces.ts';
 
-interface Service {
+export interface Service {
   readonly build: { readonly target: string };
   readonly entrypoint?: readonly string[];
   readonly command: readonly string[];
   readonly shm_size: string;
   readonly environment: Readonly<Record<string, string>>;
+  readonly hostname?: string;
+  /** As for `docker run -p`. Only UDP ports are published. */
+  readonly ports?: readonly string[];
 }
 
 const root = join(__dirname, '..', '..', '..');
@@ -37,8 +40,9 @@ export class ComposeEngine {
   readonly #children: Child[] = [];
   #addressCount = 0;
 
-  constructor(file: string) {
-    this.#services = parse(read(file), { merge: true }).services;
+  /** @param source the name of a compose file, or its services. */
+  constructor(source: string | Readonly<Record<string, Service>>) {
+    this.#services = typeof source === 'string' ? parse(read(source), { merge: true }).services : source;
     writeFileSync(this.#hostsFile, '');
     ip('netns', 'add', namespaceOf('net'));
     ip('-n', namespaceOf('net'), 'link', 'add', 'name', 'hub', 'up', 'type', 'bridge');
@@ -60,6 +64,42 @@ export class ComposeEngine {
     ip('-n', own, 'link', 'set', 'lo', 'up');
     this.#addresses.set(name, `10.78.0.${number}`);
     this.#publishNames();
+  }
+
+  /**
+   * Makes the bridge's namespace the host of the attached containers, with NAT rules like those of Docker for their
+   * published ports. The host can reach no other port of theirs, and they can't call the host. Needs nft.
+   */
+  publishPorts(): void {
+    const net = namespaceOf('net');
+    ip('-n', net, 'link', 'set', 'lo', 'up');
+    ip('-n', net, 'addr', 'add', '10.78.0.254/24', 'dev', 'hub');
+    const forwards = [...this.#addresses].flatMap(([name, address]) =>
+      (this.#services[name]?.ports ?? []).flatMap((text) => {
+        const [, bound = '127.0.0.0/8', outer, inner] = /^(?:([\d.]+):)?(\d+):(\d+)\/udp$/.exec(text) ?? [];
+        return outer === undefined ? [] : `ip daddr ${bound} udp dport ${outer} dnat to ${address}:${inner};`;
+      }),
+    );
+    const rules = `table ip docker {
+      chain out { type nat hook output priority -100; ${forwards.join(' ')} }
+      chain post { type nat hook postrouting priority 100; ip saddr 127.0.0.0/8 oifname hub masquerade; }
+      chain in { type filter hook input priority 0; iifname hub ct state new drop; }
+      chain direct { type filter hook output priority 0; ip daddr 10.78.0.0/24 ct status ! dnat drop; }
+    }`;
+    const script = 'echo 1 > /proc/sys/net/ipv4/conf/hub/route_localnet; echo "$0" | nft -f -';
+    ip('netns', 'exec', net, 'sh', '-ec', script, rules);
+  }
+
+  /** Runs a module on the host, which knows no container's name. As on Debian, its own name is 127.0.1.1. */
+  runOnHost(hostname: string, source: string): Child {
+    const hostsFile = join(this.#folder, 'hosts-of-host');
+    writeFileSync(hostsFile, `127.0.0.1 localhost\n127.0.1.1 ${hostname}\n`);
+    const child = new Child(source, [], {
+      execArgv: ['--input-type=module', '--eval'],
+      command: ['ip', 'netns', 'exec', namespaceOf('net'), 'sh', '-ec', ENTER, '1g', hostsFile, root],
+    });
+    this.#children.push(child);
+    return child;
   }
 
   detach(name: string): void {
@@ -109,7 +149,9 @@ export class ComposeEngine {
 
   /** Overwrites the file in place: a process that reads it meanwhile must not find it empty. */
   #publishNames(): void {
-    const lines = [...this.#addresses].map(([name, address]) => `${address} ${name}\n`);
+    const lines = [...this.#addresses].map(
+      ([name, address]) => `${address} ${this.#services[name]?.hostname ?? name}\n`,
+    );
     writeFileSync(this.#hostsFile, `127.0.0.1 localhost\n${lines.join('')}`.padEnd(HOSTS_LENGTH, '\n'), { flag: 'r+' });
   }
 }

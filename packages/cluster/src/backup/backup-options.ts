@@ -30,6 +30,7 @@ import {
   text,
   withFields,
 } from '@aeron/core/internal';
+import { backupEndpoints } from '../config/address-check.ts';
 import { channelSettings } from '../config/channel-settings.ts';
 
 const ENDPOINT = /^[^\s|=]+:\d{1,5}$/;
@@ -103,7 +104,18 @@ export function planBackup(options: ClusterBackupOptions) {
   const logger = new ComponentLogger('backup', target, platform.clock);
   const onError = logger.errorHandlerFor(options);
   const ports = options.platform ?? nodePlatform({ fileAccess: config.fileAccess });
-  return { config, platform: ports, properties, localOptions, sourceOptions, credentialsSupplier, logger, onError };
+  const endpoints = backupEndpoints(catchupEndpoint, settings.clusterConsensusEndpoints);
+  return {
+    config,
+    endpoints,
+    platform: ports,
+    properties,
+    localOptions,
+    sourceOptions,
+    credentialsSupplier,
+    logger,
+    onError,
+  };
 }
 
 export function withEndpoint(channel: string, endpoint: string): string {

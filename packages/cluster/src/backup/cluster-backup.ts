@@ -25,6 +25,7 @@ import {
   toError,
   withFields,
 } from '@aeron/core/internal';
+import { AddressCheck, startChecked } from '../config/address-check.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 import {
   clusterMarkFileOptions,
@@ -75,7 +76,9 @@ export class ClusterBackup extends EventEmitter<ClusterBackupEvents> implements 
     const plan = planBackup(options);
     const platform = threadPlatform(plan.platform);
     const backup = new ClusterBackup();
-    const server = await assembleBackup({ ...plan, platform }, backup.emit.bind(backup));
+    const server = await startChecked(new AddressCheck(plan.endpoints, plan.platform), plan.logger, () =>
+      assembleBackup({ ...plan, platform }, backup.emit.bind(backup)),
+    );
     backup.#running = await runServer(server, platform, 'guest');
     return backup;
   }

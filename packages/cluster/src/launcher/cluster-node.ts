@@ -30,6 +30,7 @@ import {
 } from '@aeron/core/internal';
 import { MediaDriver } from '@aeron/driver';
 import { platformOptions, resolveDriverConfig } from '@aeron/driver/internal';
+import { AddressCheck, memberEndpoints } from '../config/address-check.ts';
 import { resolveConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { directorySettings } from '../config/directory-settings.ts';
 import { socketDefaults } from '../config/socket-defaults.ts';
@@ -260,9 +261,20 @@ class NodeLauncher {
     return sendingBeforeClose(driver, driver.invoker);
   }
 
+  /** The archive is the first part to bind an address of the member. If it can't, no module starts to check them. */
   async #startArchive(): Promise<Part> {
-    const { member } = resolveConsensusModuleConfig(this.#sources, this.#platform);
-    const options = { ...this.#common, controlChannel: `aeron:udp?endpoint=${member.archiveEndpoint}` };
+    const config = resolveConsensusModuleConfig(this.#sources, this.#platform);
+    const addresses = new AddressCheck(memberEndpoints(config), this.#platform);
+    try {
+      return await this.#launchArchive(config.member.archiveEndpoint);
+    } catch (error) {
+      addresses.explainFailure(this.#options.logger);
+      throw error;
+    }
+  }
+
+  async #launchArchive(endpoint: string): Promise<Part> {
+    const options = { ...this.#common, controlChannel: `aeron:udp?endpoint=${endpoint}` };
     if (!this.#invokesArchive) {
       return Archive.launch(options);
     }

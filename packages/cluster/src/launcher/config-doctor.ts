@@ -4,9 +4,10 @@
 import { ChannelUri, cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import {
   isAeronError,
-  isLoopback,
   type Platform,
+  PORT_MAX,
   parseSize,
+  plainText,
   readErrorLog,
   type SocketAddress,
 } from '@aeron/core/internal';
@@ -17,6 +18,8 @@ import {
   type KeyInspection,
   resolveDriverConfig,
 } from '@aeron/driver/internal';
+import { AddressCheck, memberEndpoints, portFindings } from '../config/address-check.ts';
+import { checkLoopback, checkNames, describeEndpoint, type ResolvedEndpoint } from '../config/address-findings.ts';
 import { type ConsensusModuleConfig, resolveConsensusModuleConfig } from '../config/consensus-module-config.ts';
 
 type Values = Readonly<Record<string, string | undefined>>;
@@ -58,19 +61,6 @@ function checkMemberCount({ members: { length }, clusterMemberId, join }: Consen
 
 // Checks the endpoints of the members from this machine's point of view. It sends nothing to them.
 
-const PURPOSES = ['ingress', 'consensus', 'log', 'catchup', 'archive'] as const;
-const MAX_PORT = 65_535;
-
-interface Endpoint {
-  readonly isOwn: boolean;
-  readonly purpose: (typeof PURPOSES)[number];
-  readonly memberId: number;
-  readonly host: string;
-  readonly port: number;
-}
-
-type ResolvedEndpoint = Endpoint & SocketAddress;
-
 export interface NetworkFindings {
   readonly findings: readonly Finding[];
   /** The consensus endpoints of the other members, as far as they resolve. */
@@ -78,102 +68,22 @@ export interface NetworkFindings {
 }
 
 async function checkNetwork(config: ConsensusModuleConfig, platform: Platform): Promise<NetworkFindings> {
-  const endpoints = endpointsOf(config);
-  const hosts = new Set(endpoints.map(({ host }) => host));
-  const lookups = new Map([...hosts].map((host) => [host, platform.names.lookup(host)]));
-  await waitUntil(platform, () => [...lookups.values()].every(({ state }) => state !== 'pending'));
-  const resolved = endpoints.flatMap((endpoint) => {
-    const addresses = lookups.get(endpoint.host)?.addresses ?? [];
-    const address = addresses.find(({ family }) => family === 'IPv4') ?? addresses[0];
-    return address === undefined ? [] : [{ ...endpoint, ...address }];
-  });
-  const local = new Set(platform.datagrams.interfaces().map(({ address }) => address));
-  const isLocal = ({ address }: ResolvedEndpoint): boolean => local.has(address) || isLoopback(address);
-  const names = [...hosts].map((host) => {
-    const isOwn = endpoints.some((each) => each.host === host && each.isOwn);
-    const found = resolved.find((each) => each.host === host);
-    return found === undefined ? unknownName(host, isOwn) : knownName(found, isOwn && !isLocal(found));
-  });
-  const isOneMachine = resolved.length === endpoints.length && resolved.every(isLocal);
-  const ports = checkPortNumbers(resolved);
-  const own = resolved.filter((each) => each.isOwn && isLocal(each));
+  const check = new AddressCheck(memberEndpoints(config), platform);
+  await waitUntil(platform, () => !check.isPending);
+  const view = check.view();
+  const ports = portFindings(view);
+  const own = view.resolved.filter((each) => each.isOwn && view.isLocal(each));
   const findings = [
-    ...names,
-    checkLoopback(resolved, isOneMachine),
+    ...checkNames(view),
+    checkLoopback(view),
     ...(ports.length > 0 ? ports : await checkBinding(own, platform)),
-  ];
-  const others = resolved
-    .filter(({ isOwn, purpose, port }) => !isOwn && purpose === 'consensus' && port > 0 && port <= MAX_PORT)
-    .map(({ memberId, family, address, port }) => ({ memberId, address: { family, address, port } }));
-  return { findings, others };
-}
-
-function endpointsOf({ members, clusterMemberId }: ConsensusModuleConfig): Endpoint[] {
-  return members.flatMap((member) =>
-    PURPOSES.map((purpose) => {
-      const text = member[`${purpose}Endpoint`];
-      const colon = text.lastIndexOf(':');
-      const host = text.slice(0, colon).replace(/^\[|\]$/g, '');
-      return {
-        isOwn: member.id === clusterMemberId,
-        purpose,
-        memberId: member.id,
-        host,
-        port: Number(text.slice(colon + 1)),
-      };
-    }),
+  ].map((finding) => ({ ...finding, text: plainText(finding.text) }));
+  const others = view.resolved.flatMap(({ isOwn, purpose, memberId, family, address, port }) =>
+    !isOwn && purpose === 'consensus' && memberId !== undefined && port > 0 && port <= PORT_MAX
+      ? [{ memberId, address: { family, address, port } }]
+      : [],
   );
-}
-
-function unknownName(host: string, isOwn: boolean): Finding {
-  const consequence = isOwn ? "This member can't bind its endpoints." : 'The node starts anyway and keeps trying.';
-  return { level: isOwn ? 'error' : 'warning', check: 'names', text: `${host} does not resolve. ${consequence}` };
-}
-
-function knownName({ host, address }: ResolvedEndpoint, isMisplaced: boolean): Finding {
-  if (address === '0.0.0.0' || address === '::') {
-    return {
-      level: 'error',
-      check: 'names',
-      text: `${host} is a wildcard. List an address that the others can send to.`,
-    };
-  }
-  if (isMisplaced) {
-    const text = `${host} is ${address}, which is not an address of this machine. Check aeron.cluster.member.id.`;
-    return { level: 'error', check: 'names', text };
-  }
-  return { level: 'ok', check: 'names', text: `${host} is ${address}` };
-}
-
-function checkLoopback(endpoints: readonly ResolvedEndpoint[], isOneMachine: boolean): Finding {
-  const hosts = [...new Set(endpoints.filter(({ address }) => isLoopback(address)).map(({ host }) => host))].join();
-  if (hosts === '') {
-    return { level: 'ok', check: 'loopback', text: 'no endpoint is on loopback' };
-  }
-  return isOneMachine
-    ? {
-        level: 'warning',
-        check: 'loopback',
-        text: `${hosts} is loopback. Only this machine or container can reach the cluster.`,
-      }
-    : {
-        level: 'error',
-        check: 'loopback',
-        text: `${hosts} is loopback, but other members are elsewhere. Check the list of members and /etc/hosts.`,
-      };
-}
-
-function checkPortNumbers(endpoints: readonly ResolvedEndpoint[]): Finding[] {
-  return endpoints.flatMap((endpoint): Finding[] => {
-    const { address, port, purpose } = endpoint;
-    if (port > MAX_PORT || (port === 0 && purpose !== 'catchup')) {
-      return [{ level: 'error', check: 'ports', text: `${describe(endpoint)} needs a port from 1 to ${MAX_PORT}` }];
-    }
-    const first = endpoints.find((other) => other.address === address && other.port === port) ?? endpoint;
-    return port === 0 || first === endpoint
-      ? []
-      : [{ level: 'error', check: 'ports', text: `${describe(endpoint)} is also ${describe(first)}` }];
-  });
+  return { findings, others };
 }
 
 async function checkBinding(endpoints: readonly ResolvedEndpoint[], platform: Platform): Promise<Finding[]> {
@@ -183,7 +93,7 @@ async function checkBinding(endpoints: readonly ResolvedEndpoint[], platform: Pl
     const socket = platform.datagrams.open({ bind: { address, family, port } });
     await waitUntil(platform, () => socket.state !== 'opening');
     if (socket.error !== undefined) {
-      const text = `${describe(endpoint)} can't be bound: ${socket.error.message}. Does the node run already?`;
+      const text = `${describeEndpoint(endpoint)} can't be bound: ${socket.error.message}. Does the node run already?`;
       findings.push({ level: 'error', check: 'ports', text });
     }
     socket.close();
@@ -191,10 +101,6 @@ async function checkBinding(endpoints: readonly ResolvedEndpoint[], platform: Pl
   return findings.length > 0 || endpoints.length === 0
     ? findings
     : [{ level: 'ok', check: 'ports', text: `UDP ports ${endpoints.map(({ port }) => port).join()} are free` }];
-}
-
-function describe({ purpose, memberId, host, port }: Endpoint): string {
-  return `the ${purpose} endpoint of member ${memberId} (${host}:${port})`;
 }
 
 async function waitUntil({ scheduler }: Platform, condition: () => boolean): Promise<void> {

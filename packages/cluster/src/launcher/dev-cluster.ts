@@ -92,7 +92,7 @@ export class DevCluster {
     });
     this.#start = (id) =>
       startNode(id, formatClusterMembers(members), options, logger).once('exit', (code, signal) => {
-        logger.log('STOPPED', `node ${id} has ended: ${signal ?? `status ${code}`}`);
+        logger.log(code === 0 ? 'STOPPED' : 'DEV_NODE_FAILED', `node ${id} has ended: ${signal ?? `status ${code}`}`);
         if (this.#nodes.every(hasEnded)) {
           onEnded(this.#nodes.every(({ exitCode }) => exitCode === 0));
         }

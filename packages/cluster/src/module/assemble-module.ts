@@ -20,6 +20,7 @@ import {
   startWithMarkFile,
   withFields,
 } from '@aeron/core/internal';
+import { AddressCheck, memberEndpoints, startChecked } from '../config/address-check.ts';
 import { addressOf } from '../config/cluster-members.ts';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
@@ -72,7 +73,11 @@ interface Resources {
   readonly storedMembership: StoredMembership | undefined;
 }
 
-export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleServer> {
+export function assembleModule(plan: ConsensusModulePlan): Promise<ModuleServer> {
+  return startChecked(new AddressCheck(memberEndpoints(plan.config), plan.platform), plan.logger, () => start(plan));
+}
+
+async function start(plan: ConsensusModulePlan): Promise<ModuleServer> {
   const { config, platform, logger, signal } = plan;
   const { files } = platform;
   const { clusterDirectoryName, markFileDirectoryName: markDirectory, errorBufferLength } = config;

@@ -3,6 +3,7 @@
  * The command `backup`. It makes attempts to take a restore point. With `--follow`, it keeps copying after the first
  * point.
  */
+
 import { findOwnAddress } from '@aeron/archive/internal';
 import { delay } from '@aeron/client/internal';
 import {
@@ -17,6 +18,7 @@ import {
   within,
 } from '@aeron/core/internal';
 import { type BackupPlan, planBackup } from '../backup/backup-options.ts';
+import { AddressCheck } from '../config/address-check.ts';
 import { withToolDriver } from '../launcher/tool-driver.ts';
 import { BackupDirectory } from '../points/backup-directory.ts';
 import { positionsText, type RestorePoint } from '../points/manifest.ts';
@@ -56,6 +58,8 @@ export async function takeBackup(call: ClusterToolCall, [endpoints = '']: readon
   const backup = new BackupDirectory(platform.files, directory);
   backup.parts.isQuick = settings.isQuick;
   backup.parts.onDamage = (problem) => print(`${problem}. The new point does not rely on that copy`);
+  const addresses = new AddressCheck(plan.endpoints, platform);
+  addresses.watch(plan.logger);
   try {
     backup.lockToWrite();
     return await withToolDriver({ ...ownDriverOptions(call), logger: toolLogger(print) }, async (aeron) => {
@@ -72,7 +76,11 @@ export async function takeBackup(call: ClusterToolCall, [endpoints = '']: readon
         progress: progressOf(call),
       }).run();
     });
+  } catch (error) {
+    addresses.explainFailure(plan.logger);
+    throw error;
   } finally {
+    addresses.close();
     backup.close();
   }
 }

@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Looks up the names of a cluster, and logs what is wrong with their addresses. It never delays a start. */
+import {
+  type ComponentLogger,
+  isLoopback,
+  type NameLookup,
+  type Platform,
+  plainText,
+  preferredAddress,
+  type Server,
+  type SocketAddress,
+} from '@aeron/core/internal';
+import {
+  type AddressFinding,
+  type AddressView,
+  checkLoopback,
+  checkNames,
+  checkPortNumbers,
+  type Endpoint,
+  endpointAt,
+  endpointsOf,
+  isWildcard,
+} from './address-findings.ts';
+import type { ConsensusModuleConfig } from './consensus-module-config.ts';
+
+const FIRST_POLL_MS = 10;
+const MAX_POLL_MS = 10_000;
+
+type AddressDependencies = Pick<Platform, 'datagrams' | 'names' | 'scheduler'>;
+
+/** The endpoints in the settings of a member. One that joins knows only some addresses of the others. */
+export function memberEndpoints({ members, clusterMemberId, join }: ConsensusModuleConfig): Endpoint[] {
+  return [...endpointsOf(members, clusterMemberId), ...join.map((each) => endpointAt(each, 'consensus', false))];
+}
+
+export function backupEndpoints(catchupEndpoint: string, consensusEndpoints: readonly string[]): Endpoint[] {
+  const members = consensusEndpoints.map((each) => endpointAt(each, 'consensus', false));
+  return [endpointAt(catchupEndpoint, 'catchup', true), ...members];
+}
+
+export class AddressCheck {
+  readonly #endpoints: readonly Endpoint[];
+  readonly #platform: AddressDependencies;
+  readonly #lookups = new Map<string, NameLookup>();
+  readonly #logged = new Set<string>();
+  #timer: unknown;
+
+  /** Begins to look the names up. */
+  constructor(endpoints: readonly Endpoint[], platform: AddressDependencies) {
+    this.#endpoints = endpoints;
+    this.#platform = platform;
+    for (const host of new Set(endpoints.map((each) => each.host))) {
+      this.#lookups.set(host, platform.names.lookup(host));
+    }
+  }
+
+  get isPending(): boolean {
+    return [...this.#lookups.values()].some(({ state }) => state === 'pending');
+  }
+
+  /** What is known so far. */
+  view(): AddressView {
+    const resolved = this.#endpoints.flatMap((endpoint) => {
+      const address = preferredAddress(this.#lookups.get(endpoint.host)?.addresses ?? []);
+      return address === undefined ? [] : [{ ...endpoint, ...address }];
+    });
+    const local = this.#localAddresses();
+    const isLocal = ({ address }: SocketAddress): boolean => isLoopback(address) || (local?.includes(address) ?? true);
+    return { endpoints: this.#endpoints, resolved, isLocal };
+  }
+
+  /**
+   * Logs mistakes as the names resolve, until `close`. It leaves out two findings that a healthy start can have. A name
+   * may be known only to the driver's own resolver, and the driver reports those that it can't resolve. And a member
+   * may list an outside address, while its channel binds another.
+   */
+  watch(logger: ComponentLogger, pollMs = FIRST_POLL_MS): void {
+    this.#timer = undefined;
+    const { endpoints, resolved, isLocal } = this.view();
+    const known = { endpoints: resolved, resolved, isLocal };
+    const wildcards = resolved.filter(({ address }) => isWildcard(address));
+    const loopback = checkLoopback(known);
+    this.#logErrors(logger, [...checkNames({ ...known, endpoints: wildcards }), loopback, ...portFindings(known)]);
+    // Whether loopback is a mistake depends on where the others are, and their names may appear only later.
+    const isOpen = loopback.level === 'warning' && resolved.length < endpoints.length;
+    if (this.isPending || isOpen) {
+      const poll = (): void => this.watch(logger, Math.min(2 * pollMs, MAX_POLL_MS));
+      this.#timer = this.#platform.scheduler.after(pollMs, poll, false);
+      for (const [host, lookup] of this.#lookups) {
+        this.#lookups.set(host, isOpen && lookup.state === 'failed' ? this.#platform.names.lookup(host) : lookup);
+      }
+    } else if (
+      loopback.level === 'warning' &&
+      resolved.some((each) => isLoopback(each.address) !== isLoopback(each.host))
+    ) {
+      // Who writes `localhost` means it. Another name may be loopback by accident.
+      logger.log('SETTINGS', loopback.text);
+    }
+  }
+
+  /** Logs every mistake that is known by now, because it may be why the start has failed. */
+  explainFailure(logger: ComponentLogger): void {
+    this.close();
+    const { endpoints, resolved, isLocal } = this.view();
+    const settled = endpoints.filter(({ host }) => this.#lookups.get(host)?.state !== 'pending');
+    const known = { endpoints: resolved, resolved, isLocal };
+    this.#logErrors(logger, [
+      ...checkNames({ ...known, endpoints: settled }),
+      checkLoopback(known),
+      ...portFindings(known),
+    ]);
+  }
+
+  close(): void {
+    if (this.#timer !== undefined) {
+      this.#platform.scheduler.cancel(this.#timer);
+      this.#timer = undefined;
+    }
+  }
+
+  #localAddresses(): string[] | undefined {
+    try {
+      return this.#platform.datagrams.interfaces().map(({ address }) => address);
+    } catch {
+      // A sandbox may forbid the list, as systemd does without AF_NETLINK. Then no address is known to be foreign.
+      return undefined;
+    }
+  }
+
+  #logErrors(logger: ComponentLogger, findings: readonly AddressFinding[]): void {
+    for (const { text } of findings.filter(({ level }) => level === 'error')) {
+      if (!this.#logged.has(plainText(text))) {
+        this.#logged.add(plainText(text));
+        logger.log('WRONG_ADDRESS', text);
+      }
+    }
+  }
+}
+
+/** Only a list of members says which port has which purpose. */
+export function portFindings({ resolved }: AddressView): AddressFinding[] {
+  return checkPortNumbers(resolved.filter(({ memberId }) => memberId !== undefined));
+}
+
+/** Starts a server, and lets the check watch until that server closes. @throws what `start` throws. */
+export async function startChecked<Started extends Pick<Server, 'close'>>(
+  check: AddressCheck,
+  logger: ComponentLogger,
+  start: () => Promise<Started>,
+): Promise<Started> {
+  check.watch(logger);
+  try {
+    const server = await start();
+    const close = (): void => {
+      check.close();
+      server.close();
+    };
+    return { ...server, close };
+  } catch (error) {
+    check.explainFailure(logger);
+    throw error;
+  }
+}

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The rules for the addresses of a cluster, which `config doctor` and each start apply. Pure. */
+import { isLoopback, type MessageText, PORT_MAX, type SocketAddress, withFields } from '@aeron/core/internal';
+import type { ClusterMember } from './cluster-members.ts';
+
+const PURPOSES = ['ingress', 'consensus', 'log', 'catchup', 'archive'] as const;
+
+export interface Endpoint {
+  readonly isOwn: boolean;
+  readonly purpose: (typeof PURPOSES)[number];
+  /** It is undefined for a backup, and for a member of which only an address is known. */
+  readonly memberId: number | undefined;
+  readonly host: string;
+  readonly port: number;
+}
+
+export type ResolvedEndpoint = Endpoint & SocketAddress;
+
+/** What a machine knows about the endpoints. */
+export interface AddressView {
+  readonly endpoints: readonly Endpoint[];
+  /** The endpoints whose names have resolved. */
+  readonly resolved: readonly ResolvedEndpoint[];
+  readonly isLocal: (endpoint: ResolvedEndpoint) => boolean;
+}
+
+export interface AddressFinding {
+  readonly level: 'ok' | 'warning' | 'error';
+  readonly check: 'names' | 'loopback' | 'ports';
+  readonly text: MessageText;
+}
+
+export function endpointsOf(members: readonly ClusterMember[], ownId: number): Endpoint[] {
+  return members.flatMap((member) =>
+    PURPOSES.map((purpose) => endpointAt(member[`${purpose}Endpoint`], purpose, member.id === ownId, member.id)),
+  );
+}
+
+/** @param text `host:port`. */
+export function endpointAt(text: string, purpose: Endpoint['purpose'], isOwn: boolean, memberId?: number): Endpoint {
+  const colon = text.lastIndexOf(':');
+  const host = text.slice(0, colon).replace(/^\[|\]$/g, '');
+  return { isOwn, purpose, memberId, host, port: Number(text.slice(colon + 1)) };
+}
+
+/** @returns one finding for each host. */
+export function checkNames({ endpoints, resolved, isLocal }: AddressView): AddressFinding[] {
+  return [...new Set(endpoints.map(({ host }) => host))].map((host) => {
+    const isOwn = endpoints.some((each) => each.host === host && each.isOwn);
+    const found = resolved.find((each) => each.host === host);
+    return found === undefined ? unknownName(host, isOwn) : knownName(found, isOwn && !isLocal(found));
+  });
+}
+
+function unknownName(host: string, isOwn: boolean): AddressFinding {
+  const consequence = isOwn ? "This member can't bind its endpoints." : 'The node starts anyway and keeps trying.';
+  return { level: isOwn ? 'error' : 'warning', check: 'names', text: `${host} does not resolve. ${consequence}` };
+}
+
+function knownName({ host, address, memberId }: ResolvedEndpoint, isMisplaced: boolean): AddressFinding {
+  if (isWildcard(address)) {
+    const text = `${host} is a wildcard. List an address that the others can send to.`;
+    return { level: 'error', check: 'names', text };
+  }
+  if (isMisplaced) {
+    const setting = memberId === undefined ? 'aeron.cluster.backup.catchup.endpoint' : 'aeron.cluster.member.id';
+    const text = `${host} is ${address}, which is not an address of this machine. Check ${setting}.`;
+    return { level: 'error', check: 'names', text };
+  }
+  return { level: 'ok', check: 'names', text: `${host} is ${address}` };
+}
+
+export function isWildcard(address: string): boolean {
+  return address === '0.0.0.0' || address === '::';
+}
+
+/** A name that has not resolved counts as another machine. */
+export function checkLoopback({ endpoints, resolved, isLocal }: AddressView): AddressFinding {
+  const loopbacks = resolved.filter(({ address }) => isLoopback(address));
+  const hosts = [...new Set(loopbacks.map(({ host }) => host))].join();
+  if (hosts === '') {
+    return { level: 'ok', check: 'loopback', text: 'no endpoint is on loopback' };
+  }
+  if (resolved.length === endpoints.length && resolved.every(isLocal)) {
+    const text = `${hosts} is loopback. Only this machine or container can reach the cluster.`;
+    return { level: 'warning', check: 'loopback', text };
+  }
+  const details = withFields`host=${hosts} address=${[...new Set(loopbacks.map(({ address }) => address))].join()}`;
+  const advice = loopbacks.every(({ host }) => isLoopback(host))
+    ? 'Use a name or an address that the other machines can reach.'
+    : 'In /etc/hosts of this machine, give the name the address that the other machines use.';
+  const text = withFields`${hosts} is loopback, but other members are elsewhere, and no packet passes between loopback and another machine: ${details}. ${advice}`;
+  return { level: 'error', check: 'loopback', text };
+}
+
+export function checkPortNumbers(endpoints: readonly ResolvedEndpoint[]): AddressFinding[] {
+  return endpoints.flatMap((endpoint): AddressFinding[] => {
+    const { address, port, purpose } = endpoint;
+    if (port > PORT_MAX || (port === 0 && purpose !== 'catchup')) {
+      const text = `${describeEndpoint(endpoint)} needs a port from 1 to ${PORT_MAX}`;
+      return [{ level: 'error', check: 'ports', text }];
+    }
+    const first = endpoints.find((other) => other.address === address && other.port === port) ?? endpoint;
+    return port === 0 || first === endpoint
+      ? []
+      : [{ level: 'error', check: 'ports', text: `${describeEndpoint(endpoint)} is also ${describeEndpoint(first)}` }];
+  });
+}
+
+export function describeEndpoint({ purpose, memberId, host, port }: Endpoint): string {
+  return `the ${purpose} endpoint of member ${memberId} (${host}:${port})`;
+}
