@@ -1,5 +1,6 @@
 # A cluster of three nodes with the echo service, and a client that greets it once a second:
 #   docker compose -f container/compose.cluster.yaml up --build
+# A client on the host uses the published ports. The members have no keys, so they are published only on loopback.
 # See docs/guides/operating/containers.md.
 x-node: &node
   build: { context: .., dockerfile: container/Dockerfile, target: cluster }
@@ -22,17 +23,20 @@ x-settings: &settings
 services:
   node0:
     <<: *node
-    environment: { <<: *settings, AERON_CLUSTER_MEMBER_ID: '0' }
+    environment: { <<: *settings, AERON_CLUSTER_MEMBER_ID: '0', AERON_CLUSTER_REPLY_ENDPOINT: 'node0:9000' }
+    ports: ['127.0.0.1:9000:9000/udp', '127.0.0.1:9002:9002/udp']
     volumes: ['node0:/var/lib/aeron-cluster']
 
   node1:
     <<: *node
-    environment: { <<: *settings, AERON_CLUSTER_MEMBER_ID: '1' }
+    environment: { <<: *settings, AERON_CLUSTER_MEMBER_ID: '1', AERON_CLUSTER_REPLY_ENDPOINT: 'node1:9000' }
+    ports: ['127.0.0.1:9100:9000/udp', '127.0.0.1:9102:9002/udp']
     volumes: ['node1:/var/lib/aeron-cluster']
 
   node2:
     <<: *node
-    environment: { <<: *settings, AERON_CLUSTER_MEMBER_ID: '2' }
+    environment: { <<: *settings, AERON_CLUSTER_MEMBER_ID: '2', AERON_CLUSTER_REPLY_ENDPOINT: 'node2:9000' }
+    ports: ['127.0.0.1:9200:9000/udp', '127.0.0.1:9202:9002/udp']
     volumes: ['node2:/var/lib/aeron-cluster']
 
   client:
