@@ -94,7 +94,7 @@ function testOf(name: string, fault: Record<string, string>, firing: readonly st
   return expectation(name, inputSeries, firing);
 }
 
-/** The series of a member's pod in each of its fates. A crash leaves only `up`, and a pod that is gone leaves nothing. */
+/** The series of a pod in each of its fates. A crash leaves only `up`, and a pod that is gone leaves nothing. */
 const POD_FATES = {
   runs: { up: '1x120', own: '1x120' },
   crashes: { up: '1x90 0x30', own: '1x90 stale' },
