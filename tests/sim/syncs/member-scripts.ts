@@ -307,6 +307,7 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
       member.recordingLog.appendSnapshot(SNAPSHOT);
       cuts.allow('vote=-1 snapshot:64');
       member.storeInBackground().next();
+      cuts.allow('vote=1'); // They are two changes, and neither is confirmed yet.
       await cuts.change('vote=1 snapshot:64', () => member.propose(1, 0, 1));
     },
   },

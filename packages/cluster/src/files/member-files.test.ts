@@ -27,8 +27,8 @@ function start(seed = 1) {
   const world = new SimulatedWorld(seed);
   const { files } = world.platform('member');
   const errors: Error[] = [];
-  const open = (canRepair = true, memberId = 0): MemberFiles =>
-    new MemberFiles(world.platform('member'), DIRECTORY, {
+  const open = (canRepair = true, memberId = 0, platform = world.platform('member')): MemberFiles =>
+    new MemberFiles(platform, DIRECTORY, {
       canRepair,
       identify: (record) => {
         const member = MEMBERS[memberId] as ClusterMember;
@@ -43,7 +43,8 @@ function start(seed = 1) {
   const read = (name: string): Uint8Array => files.read(`${DIRECTORY}/${name}`).slice();
   const write = (name: string, content: Uint8Array): void => files.write(`${DIRECTORY}/${name}`, content);
   files.createDirectories(DIRECTORY);
-  const member = open();
+  const platform = world.platform('member');
+  const member = open(true, 0, platform);
   member.recordingLog.storeTerm(term(0));
   member.recordingLog.appendSnapshot({ ...SNAPSHOT, recordingId: 1, serviceId: 0 });
   member.recordingLog.appendSnapshot({ ...SNAPSHOT, recordingId: 2, serviceId: -1 });
@@ -51,7 +52,7 @@ function start(seed = 1) {
   member.propose(1, 512, 1000);
   member.scrub();
   world.step(2e6);
-  return { world, files, errors, open, read, write, member };
+  return { world, files, process: platform.process, errors, open, read, write, member };
 }
 
 it.each([
@@ -78,6 +79,18 @@ it.each(NAMES)('restores an older %s at the start and in the scrub, also after a
   member.scrub();
   expect([Buffer.compare(read(name), newer), errors.length]).toEqual([0, 1]);
   write(name, older);
+  expect(promisesOf(open())).toBe(promisesOf(member));
+});
+
+it('restores lost files in the scrub without a chain of syncs', () => {
+  const { world, errors, member, open } = start();
+  for (const name of NAMES) {
+    world.host('member').disk.loseFile(`${DIRECTORY}/${name}`);
+  }
+  while (invokeWithSyncLimit({ invoke: () => Number(member.scrub()) }) > 0) {
+    // Each call is one duty cycle.
+  }
+  expect(errors).toHaveLength(NAMES.length);
   expect(promisesOf(open())).toBe(promisesOf(member));
 });
 
@@ -177,6 +190,24 @@ describe('a change in the background', () => {
     world.losePower('member', 'lost');
     world.host('member').disk.loseFile(`${DIRECTORY}/${COPY_NAMES[fileIndex % 2]}`);
     expect(open().record).toMatchObject({ lostSnapshotPosition: 64, latestTermId: 2, vote: { candidateTermId: 7 } });
+  });
+
+  it.each(NAMES)('keeps a vote that has joined it without %s, if the power fails after one sync', (name) => {
+    const { world, member, open } = begin(1, 0);
+    member.propose(7, 2048, 3000);
+    world.step(2e6);
+    world.losePower('member', 'lost');
+    world.host('member').disk.loseFile(`${DIRECTORY}/${name}`);
+    expect(open().candidateTermId).toBe(7);
+  });
+
+  it('lets the change after a vote that has joined it wait for two syncs at most', () => {
+    const { world, member, open, process } = begin(1, 0);
+    process.onBlockingSync = () => world.step(2e6);
+    member.propose(7, 2048, 3000);
+    invokeWithSyncLimit({ invoke: () => Number(member.propose(8, 2048, 4000) ?? 0) });
+    world.losePower('member', 'lost');
+    expect(promisesOf(open())).toBe(promisesOf(member));
   });
 
   it('reports a failed sync, and is written with the next change', () => {

@@ -255,11 +255,13 @@ export class MemberFiles {
       return;
     }
     this.#hasFailed = true;
-    const firstCopy = change.names.splice(0, 1);
-    if (change.names[0] === NODE_STATE_FILE_NAME) {
+    const { names } = change;
+    const firstCopy = names.splice(0, 1);
+    if (names.includes(NODE_STATE_FILE_NAME)) {
       // A vote lies in one sector of this file, which a power cut can't tear. So both files are synced side by side,
-      // and the vote survives the loss of either.
-      this.#advance(change, 1);
+      // and the vote survives the loss of either. It may reach the disk without the rest, which does no harm.
+      names.unshift(...names.splice(names.indexOf(NODE_STATE_FILE_NAME), 1));
+      this.#advance(change, names.length - 1);
     }
     this.#write(change.record, firstCopy);
     this.#record = change.record;
@@ -422,12 +424,21 @@ export class MemberFiles {
     this.#record = record;
   }
 
-  /** Compares the files with the record in memory, and restores those that differ. */
-  scrub(): void {
+  /**
+   * Compares the files with the record in memory, and restores the first that differs. That can block for two syncs.
+   *
+   * @returns whether it has restored a file. If so, call it again in a later duty cycle.
+   */
+  scrub(): boolean {
     this.#completeBackground();
-    const names = NAMES.filter((name) => !this.#agrees(name, this.#record));
-    this.#write({ ...this.#record, commitPosition: this.#commitPosition }, names);
-    this.#reportRestored(names.filter((name) => this.#agrees(name, this.#record)));
+    for (const name of NAMES.filter((each) => !this.#agrees(each, this.#record))) {
+      this.#write({ ...this.#record, commitPosition: this.#commitPosition }, [name]);
+      if (this.#agrees(name, this.#record)) {
+        this.#reportRestored([name]);
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Stores the commit position in both copies. */

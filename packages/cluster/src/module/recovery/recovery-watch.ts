@@ -155,7 +155,9 @@ export class RecoveryWatch {
     const isScrubDue = nowNs >= this.#scrubAtNs && !memberFiles.isStoring;
     if (isScrubDue) {
       this.#scrubAtNs = nowNs + SCRUB_INTERVAL_NS;
-      memberFiles.scrub();
+      while (!memberFiles.isStoring && memberFiles.scrub()) {
+        yield 'RESTORE_FILE';
+      }
     }
     if (this.#view.electionState !== 'CLOSED') {
       yield* this.#checkReach();
