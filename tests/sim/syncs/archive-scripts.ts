@@ -357,6 +357,34 @@ export const SEGMENT_SCRIPTS: readonly Script[] = [
     await archive.rest();
   }),
 
+  inModes('a migration to the end of a recording is atomic', { level0: [], protected: [] }, async (archive, cuts) => {
+    await archive.add('aaaaaaaa');
+    await archive.add('b', 1);
+    await archive.ask((client) => client.truncateRecording(0, SEGMENT_LENGTH)); // deletes the empty second segment
+    await archive.rest();
+    cuts.confirm('a{8},-{8}b');
+    await cuts.change('a{8}b,-{8}', () => archive.ask((client) => client.migrateSegments(1, 0)));
+    await archive.rest();
+  }),
+
+  inModes(
+    'a migration keeps what its active destination records meanwhile',
+    { level0: [], protected: [] },
+    async (archive, cuts) => {
+      await archive.add('aaaaaaaa');
+      await archive.begin(1);
+      await archive.store('b');
+      cuts.confirm('(a{8},-{8}|,a{8})bc?');
+      const migration = archive.client.migrateSegments(0, 1);
+      await archive.store('c');
+      cuts.confirm('(a{8},-{8}|,a{8})bc');
+      await archive.end();
+      await archive.stage.settle(migration);
+      cuts.confirm(',a{8}bc');
+      await archive.rest();
+    },
+  ),
+
   inModes('a recording that becomes protected keeps its earlier messages', { level0: [] }, async (archive, cuts) => {
     await archive.add('a');
     await archive.stage.stopArchive();
