@@ -160,7 +160,7 @@ export const retentionSettings = settingsTable(
     retentionMaxCount: integer({
       property: 'aeron.archive.retention.max.count',
       min: 0,
-      doc: 'Delete the recordings that stopped first while there are more. Unset: any number.',
+      doc: 'Delete the stopped recordings with the oldest last write while there are more. Unset: any number.',
     }),
     retentionStreamIds: list({
       property: 'aeron.archive.retention.stream.ids',

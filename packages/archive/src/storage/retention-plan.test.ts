@@ -59,7 +59,7 @@ describe('retention', () => {
     ]);
   });
 
-  it('by number deletes the recordings that stopped first', () => {
+  it('by number deletes the stopped recordings with the oldest last write', () => {
     expect(cutsOf(recordings, { maxCount: 2 }, NOW_MS)).toEqual([[1, 'all']]);
     expect(cutsOf(recordings, { maxCount: 0 }, NOW_MS)).toEqual([
       [1, 'all'],

@@ -95,12 +95,16 @@ export function planRetention(
   });
 }
 
-/** The oldest stopped recordings, as many as exceed `maxCount`. Active recordings are never chosen. */
+/**
+ * The oldest stopped recordings, as many as exceed `maxCount`. Active recordings are never chosen. The order comes from
+ * the times of the segments, because a step of the wall clock puts the stop timestamps in a wrong order.
+ */
 function beyondCount(recordings: readonly RetainedRecording[], maxCount = recordings.length): RetainedRecording[] {
   const excess = Math.max(0, recordings.length - maxCount);
+  const writtenMs = ({ segments }: RetainedRecording): number => segments.at(-1)?.modifiedMs ?? Number.MIN_SAFE_INTEGER;
   return recordings
     .filter((recording) => !isActive(recording))
-    .sort((a, b) => a.descriptor.stopTimestamp - b.descriptor.stopTimestamp)
+    .sort((a, b) => writtenMs(a) - writtenMs(b))
     .slice(0, excess);
 }
 

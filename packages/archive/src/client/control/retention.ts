@@ -21,7 +21,7 @@ export interface RetentionOptions {
   readonly maxAgeMs?: Duration | undefined;
   /** The oldest segments are deleted until all recordings together have at most this many bytes. */
   readonly maxBytes?: Size | undefined;
-  /** While there are more recordings than this, the recordings that stopped first are deleted. */
+  /** While there are more recordings than this, the stopped ones with the oldest last write are deleted. */
   readonly maxCount?: number | undefined;
   /** Only recordings of this stream are counted and deleted. Default: all streams. */
   readonly streamId?: number | undefined;

@@ -115,6 +115,33 @@ describe('an archive with limits', () => {
     },
   );
 
+  it('keeps what it has recorded during one start with a clock that is a year behind', async () => {
+    const { stage, client, segmentNames } = await open({ retentionMaxAgeNs: '7d' });
+    const restart = async (stepMs: number): Promise<void> => {
+      await stage.advance(2 * INTERVAL_MS, 10); // A start would write unsynced data again, and so make it new.
+      await stage.stopArchive();
+      stage.host.setClockBy(stepMs);
+      await stage.advance(3 * INTERVAL_MS, 10); // for the heartbeat of the driver
+      await stage.startArchive();
+    };
+    await recordStream(stage, client, { messageCount: 1, streamId: 6 });
+    await restart(-YEAR_MS);
+    await recordStream(stage, await RawArchiveClient.connect(stage), { messageCount: 1, streamId: 7 });
+    await restart(YEAR_MS);
+    await stage.advance(3700 * INTERVAL_MS, INTERVAL_MS);
+    expect(segmentNames()).toEqual(['0-0.rec', '1-0.rec']);
+  });
+
+  it.each([YEAR_MS, -YEAR_MS])('keeps the newest recording by number after a step of %i ms', async (stepMs) => {
+    const { stage, client, segmentNames } = await open({ retentionMaxCount: 1 });
+    for (const [recordingId, eachMs] of [0, stepMs, -stepMs].entries()) {
+      stage.host.setClockBy(eachMs);
+      await recordStream(stage, client, { messageCount: 1, streamId: 6 + recordingId });
+      await stage.advance(3 * INTERVAL_MS, 10);
+      expect(segmentNames()).toEqual([`${recordingId}-0.rec`]);
+    }
+  });
+
   it('only says what it would delete in a dry run', async () => {
     const { stage, client, notices, segmentNames } = await open({ retentionMaxAgeNs: '1ms', retentionDryRun: true });
     await recordStream(stage, client, { messageCount: MESSAGES });

@@ -62,13 +62,16 @@ function* retentionPass(archive: ServerOperations, rules: RetentionRules): Reten
   // Segments and descriptors are read in the same step. Otherwise a recording could grow in between, and its new
   // segments would be deleted with the old ones.
   const segments = segmentTimes.list();
-  const descriptors = [...catalog.matching()]
+  const all = [...catalog.matching()];
+  const notBeforeMs = segmentTimes.notBeforeMs(all);
+  const descriptors = all
     .filter(({ streamId }) => rules.streamIds?.includes(streamId) !== false)
     .filter((recording) => rules.mayDelete?.(recording) !== false);
   const recordings = new Map<number, RetainedRecording>();
   for (const descriptor of descriptors) {
     const { recordingId, startPosition } = descriptor;
-    const modifiedMs = (basePosition: number): number => segmentTimes.writtenMs(recordingId, basePosition);
+    const modifiedMs = (basePosition: number): number =>
+      segmentTimes.writtenMs(recordingId, basePosition, notBeforeMs.get(recordingId));
     if (catalog.find(recordingId)?.startPosition === startPosition) {
       recordings.set(recordingId, retainedRecording(descriptor, segments.get(recordingId), modifiedMs));
     }

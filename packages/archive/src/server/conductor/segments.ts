@@ -400,8 +400,29 @@ export class SegmentTimes {
     return segments;
   }
 
-  /** @returns a time of the same clock as `nowMs`. */
-  writtenMs(recordingId: number, basePosition: number): number {
+  /**
+   * Finds for each recording the latest start time among it and the recordings before it. Its files can't be older, so
+   * an earlier time of a file comes from a clock that was behind. A start time in the future proves nothing.
+   *
+   * @param recordings in the order of their ids.
+   * @returns times of the wall clock, by recording id.
+   */
+  notBeforeMs(recordings: readonly RecordingDescriptor[]): ReadonlyMap<number, number> {
+    const wallMs = Math.min(this.#clock.epochMs(), this.nowMs + this.#startOffsetMs);
+    const timesMs = new Map<number, number>();
+    let latestMs = 0;
+    for (const { recordingId, startTimestamp } of recordings) {
+      latestMs = startTimestamp > wallMs ? latestMs : Math.max(latestMs, startTimestamp);
+      timesMs.set(recordingId, latestMs);
+    }
+    return timesMs;
+  }
+
+  /**
+   * @param notBeforeMs what `notBeforeMs` has found for the recording.
+   * @returns a time of the same clock as `nowMs`.
+   */
+  writtenMs(recordingId: number, basePosition: number, notBeforeMs = 0): number {
     const { nowMs } = this;
     const modifiedMs = this.#store.modifiedMs(recordingId, basePosition);
     const sighting = this.#sightings.get(`${recordingId}-${basePosition}`) ?? { seenMs: nowMs };
@@ -411,7 +432,8 @@ export class SegmentTimes {
     sighting.seenMs = nowMs;
     // If the wall clock has jumped since the start, use whichever offset makes the data look younger.
     const offsetMs = Math.min(this.#startOffsetMs, this.#clock.epochMs() - nowMs);
-    return Math.min(Math.max(modifiedMs - offsetMs, sighting.write.earliestMs), sighting.write.latestMs);
+    const wallMs = Math.max(modifiedMs, notBeforeMs);
+    return Math.min(Math.max(wallMs - offsetMs, sighting.write.earliestMs), sighting.write.latestMs);
   }
 }
 
