@@ -51,8 +51,9 @@ describeUnless(namespacesProblem() ?? NO_NFT)('a client outside the containers',
     const { code, stdout, stderr } = await engine.runOnHost('vault', program).ended;
     expect({ code, stdout, stderr }).toMatchObject({ code: 0, stdout: 'recording 0 is on the disk\n' });
 
+    // The timeout outlasts the archive's own, as the default does.
     const naive = program
-      .replace(/controlResponseChannel:.*/, "messageTimeoutNs: '3s',")
+      .replace(/controlResponseChannel:.*/, "messageTimeoutNs: '8s',")
       .replaceAll('vault', 'localhost');
     expect((await engine.runOnHost('vault', naive).ended).stderr).toContain('control-mode=response|control=');
   });

@@ -165,11 +165,14 @@ export class AsyncConnect {
       withFields`controlRequestChannel=${channels.request} controlRequestStreamId=${settings.controlRequestStreamId}`,
       withFields`controlResponseChannel=${channels.response} controlResponseStreamId=${settings.controlResponseStreamId}`,
     ]);
+    // An archive that can't call the client gives up first, so the advice belongs to a rejection too.
+    const isCalled = ChannelUri.parse(channels.response).containsKey('endpoint');
+    const natAdvice = step === 'AWAIT_CONNECT_RESPONSE' && isCalled ? NAT_ADVICE : '';
     const rejection = this.#streams.publication?.rejection;
     if (rejection !== undefined) {
       return new AeronError(
         'TIMEOUT',
-        withFields`no connection to the archive: it rejects this client: ${rejection}: ${details}`,
+        withFields`no connection to the archive: it rejects this client: ${rejection}: ${details}${natAdvice}`,
       );
     }
     const awaited: Partial<Record<ConnectStep, string>> = {
@@ -177,11 +180,9 @@ export class AsyncConnect {
       AWAIT_CONNECT_RESPONSE: channels.response,
     };
     const causes = awaited[step] === undefined ? '' : connectionAdvice(awaited[step]);
-    const isUnanswered =
-      step === 'AWAIT_CONNECT_RESPONSE' && ChannelUri.parse(channels.response).containsKey('endpoint');
     return new AeronError(
       'TIMEOUT',
-      withFields`no connection to the archive: ${CONNECT_STEPS[step]}: ${details}${causes}${isUnanswered ? NAT_ADVICE : ''}`,
+      withFields`no connection to the archive: ${CONNECT_STEPS[step]}: ${details}${causes}${natAdvice}`,
     );
   }
 }
