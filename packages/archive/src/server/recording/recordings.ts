@@ -122,7 +122,7 @@ export class Recordings {
       originalChannel: channel,
       isAutoStop,
       extendedRecordingId,
-      checkEndIdle: (recordingId: number) => this.#deletions.checkEndIdle(recordingId),
+      checkEndIdle: (recordingId: number) => this.checkEndIdle(recordingId),
     };
     const onClosed = (closed: RecordingSubscription): void => void this.#subscriptions.delete(closed);
     const subscription = new RecordingSubscription(this.#dependencies, request, info, onClosed);
@@ -267,6 +267,11 @@ export class Recordings {
     if (refusal !== undefined) {
       throw new ArchiveError('MAX_RECORDINGS', refusal);
     }
+  }
+
+  /** @throws ArchiveError while the end of the recording is being truncated, deleted or moved. */
+  checkEndIdle(recordingId: number): void {
+    this.#deletions.checkEndIdle(recordingId);
   }
 
   #checkExtendable(recordingId: number, streamId: number): void {

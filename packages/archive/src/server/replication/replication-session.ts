@@ -152,6 +152,8 @@ export class ReplicationSession implements Session {
     const source = yield* connectToSource(this.#dependencies, plan);
     this.#source = source;
     const recording = yield* describeSource(source, plan);
+    // A recording that is being truncated to its start looks empty already, but its files are still in use.
+    this.#recordings.checkEndIdle(plan.dstRecordingId);
     const destination = prepareDestination(
       this.#dependencies,
       plan.dstRecordingId,

@@ -108,6 +108,23 @@ describe('a replication', () => {
     expect(stage.errors).toEqual([]);
   });
 
+  it('does not take over a recording whose truncation has not ended', async () => {
+    const { stage, source, destination } = await openStage();
+    await recordStream(stage, source);
+    await recordStream(stage, destination, { streamId: 2000 });
+    stage.host.disk.faults.syncMs = 4000;
+    const truncation = destination.send('TruncateRecordingRequest', { recordingId: 0, position: 0 });
+    while ((await destination.ask('StopPositionRequest', { recordingId: 0 })) > 0) {
+      await stage.advance(100, 10);
+    }
+    const copy = { ...REQUEST, srcRecordingId: 0, dstRecordingId: 0 };
+    const replicationId = await destination.ask('ReplicateRequest2', copy);
+    expect((await destination.responseTo(replicationId)).errorMessage).toContain('outstanding delete operation');
+    expect((await destination.responseTo(truncation)).code).toBe(ControlResponseCode.OK);
+    const listing = destination.send('ListRecordingRequest', { recordingId: 0 });
+    expect((await destination.messageFor('RecordingDescriptor', listing)).streamId).toBe(2000);
+  });
+
   it('joins the live stream, and the recording goes on without the source archive', async () => {
     const { stage, source, destination } = await openStage();
     const streamId = 1000;
