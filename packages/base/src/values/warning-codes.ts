@@ -63,7 +63,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
 
   // A member that waits for others.
   WRONG_ADDRESS:
-    'A starting member or backup has found a mistake in its addresses, such as its own name on loopback. `aeron-cluster config doctor` makes the same checks.',
+    'A starting member or backup has found a mistake in its addresses, such as its own name on loopback. The doctor makes the same checks before a start.',
   WAITING_FOR_MEMBERS: 'A starting member lacks the answers that it needs to decide. Nothing is known to be lost.',
   WAITING_FOR_RESTORE: 'This member was restored, and has not yet heard a majority with the same backup.',
   RESTORE_MISMATCH: 'This member was restored, and so many voters run without its backup that the rest is no majority.',
@@ -74,7 +74,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   JOIN_UNKNOWN_MEMBER: 'A new member was called by a member that `aeron.cluster.join` does not name.',
 
   // A running member.
-  DEV_NODE_FAILED: 'A node of `aeron-cluster dev` was killed, or has ended with an error.',
+  DEV_NODE_FAILED: 'A node of a development cluster was killed, or has ended with an error.',
   MEMBER_FAILING: 'The code of this member keeps throwing errors, and the member makes no progress.',
   CLUSTER_CLOCK:
     'The wall clock of a member is wrong, or its messages arrive seconds late. Check the time service of that machine. If the clock is right, an earlier wrong clock has left cluster time ahead. It is also logged when cluster time jumps ahead by more than a day, which needs no action after a real downtime.',

@@ -158,13 +158,20 @@ describe('the effects of the rules', () => {
   });
 
   it.each([0, 288])('truncate the recording first and the terms second, at position %i', (position) => {
-    const { actions, afterPowerCut, answer, recordingLog } = start();
+    const { actions, afterPowerCut, answer, recordingLog, world } = start();
     actions.carryOut({ type: 'closeLog', commitPosition: 0, truncatePosition: position, truncateTermId: 0 });
     actions.poll();
     answer({ name: 'StopPositionRequest' }, END);
     expect([actions.poll(), recordingLog.terms.at(-1)?.leadershipTermId]).toEqual([undefined, 2]);
     answer({ name: 'TruncateRecordingRequest', position });
-    expect(actions.poll()).toEqual({ type: 'logClosed', appendPosition: position });
+    // The terms are synced in the background.
+    expect(actions.poll()).toBeUndefined();
+    let result: unknown;
+    for (let i = 0; i < 10 && result === undefined; i++) {
+      world.step(1e6);
+      result = actions.poll();
+    }
+    expect(result).toEqual({ type: 'logClosed', appendPosition: position });
     expect(afterPowerCut().recordingLog.terms).toMatchObject([{ leadershipTermId: 0, logPosition: position }]);
   });
 

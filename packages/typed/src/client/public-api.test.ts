@@ -33,6 +33,7 @@ const INTERNAL_NAMES = [
   'Moment',
   'deadlineOf',
   'nowMsOf',
+  'TIME_AHEAD_TIMER_ID',
   // The consensus module needs these too: for gateways (docs/internals/typed-services.md#the-gateway), and to show the
   // builds (docs/internals/typed-services.md#feature-levels).
   'MEMBER_PRINCIPAL',
