@@ -127,9 +127,16 @@ describe('members with different versions that disagree', () => {
         /^versions 1.0.0 and 1.0.1 of the service disagree/,
       );
       expect(cluster.leader?.counter('SNAPSHOT_COUNT')?.get()).toBe(0);
+      expect(upgraded.errors).toContainEqual(
+        expect.objectContaining({ fields: expect.objectContaining({ appVersion: '1.0.1', otherVersion: '1.0.0' }) }),
+      );
       cluster.deploy(upgraded, earlier);
       await agreement(cluster, 1);
     });
+    const remedyIndex = trace.findLastIndex((line) => line.includes('not ready, because its state has diverged'));
+    expect(trace[remedyIndex]).toContain('[WAITING]');
+    expect(trace.findLastIndex((line) => line.includes('pauseMs='))).toBeLessThan(remedyIndex);
+    expect(trace.join()).toContain('pauseMs=2000');
     expect(trace.filter((line) => line.includes('REPAIR_NEEDED'))).toEqual([]);
     expect(trace.join()).toContain('not ready, because versions 1.0.1 and 1.0.0 of the service disagree');
     expect(trace.join()).toMatch(/service 0 has started: .*appVersion=1\.0\.1 /);

@@ -177,6 +177,7 @@ function deleteRecordings(files: Files, archiveDirectory: string): void {
 
 function repairText({ recordingId, oldStopPosition, stopPosition, loss }: RecordingRepair): MessageText {
   const outcome = loss === undefined ? 'it ends with its last whole frame' : `what followed was removed: ${loss}`;
-  const before = oldStopPosition === NULL_POSITION ? 'wasActive=true' : withFields`oldStopPosition=${oldStopPosition}`;
+  const before =
+    oldStopPosition === NULL_POSITION ? withFields`wasActive=${true}` : withFields`oldStopPosition=${oldStopPosition}`;
   return withFields`repaired a recording: recordingId=${recordingId} stopPosition=${stopPosition} ${before}: ${outcome}`;
 }

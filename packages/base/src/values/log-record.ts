@@ -50,7 +50,13 @@ const MAX_NAME_LENGTH = 100;
 const MAX_FIELD_COUNT = 32;
 const FIELD_LIMITS: TextLimits = { maxLength: 1024, maxLineCount: 8 };
 /** These causes are decisions, so their stack says nothing. */
-const DELIBERATE_CODES = ['CONFIGURATION', 'FORMAT_TOO_NEW', 'TERMINATED', 'CLUSTER_RESTART'] as const;
+const DELIBERATE_CODES = [
+  'CONFIGURATION',
+  'FORMAT_TOO_NEW',
+  'TERMINATED',
+  'CLUSTER_RESTART',
+  'CLUSTER_APP_VERSION',
+] as const;
 
 /** Returns a logger that passes whole records to one function. */
 export function loggerOf(write: (record: LogRecord) => unknown): Logger {

@@ -14,8 +14,10 @@ export function divergenceError(finding: MessageText, ownVersion: number, otherV
       withFields`${finding}. If the code has changed, undo the last deployment`,
     );
   }
-  const text = withFields`${versionsDisagree(ownVersion, otherVersion)}: ${finding}. Undo the last deployment`;
-  return new AeronError('CLUSTER_VERSIONS_DISAGREE', text);
+  const { text, fields } =
+    withFields`${versionsDisagree(ownVersion, otherVersion)}: ${finding}. Undo the last deployment`;
+  const versions = { appVersion: formatVersion(ownVersion), otherVersion: formatVersion(otherVersion) };
+  return new AeronError('CLUSTER_VERSIONS_DISAGREE', { text, fields: { ...versions, ...fields } });
 }
 
 export function versionsDisagree(version: number, otherVersion: number): string {

@@ -57,9 +57,9 @@ it('counts each pause after the start, and sums up the short ones once a minute'
   pauses.poll(platform.clock.nanoTime());
   expect(count).toBe(14);
   expect(lines).toEqual([
-    'short pauses in the last minute: count=1 totalMs=150. In the longest, member 0 has paused for 150 ms: the cause is unknown [PAUSES]',
+    'short pauses in the last minute: count=1 totalMs=150 longestMs=150. In the longest, member 0 has paused for 150 ms: the cause is unknown [PAUSES]',
     'member 0 has paused for 1000 ms: a grave cause (durationMs=1000) [LONG_PAUSE]',
-    'short pauses in the last minute: count=12 totalMs=3550. In the longest, member 0 has paused for 1900 ms: a cause [PAUSES]',
+    'short pauses in the last minute: count=12 totalMs=3550 longestMs=1900. In the longest, member 0 has paused for 1900 ms: a cause [PAUSES]',
   ]);
 });
 

@@ -224,13 +224,13 @@ export class Pauses {
 
   #sumUp(): void {
     const { logger, platform } = this.#dependencies;
-    const { count, totalNs, longestText } = this.#short;
+    const { count, totalNs, longestNs, longestText } = this.#short;
     if (count > 0) {
       this.#short = NO_PAUSES;
       this.#periodEndNs = platform.clock.nanoTime() + PERIOD_NS;
       logger.log(
         'PAUSES',
-        withFields`short pauses in the last minute: count=${count} totalMs=${inMs(totalNs)}. In the longest, ${longestText}`,
+        withFields`short pauses in the last minute: count=${count} totalMs=${inMs(totalNs)} longestMs=${inMs(longestNs)}. In the longest, ${longestText}`,
       );
     }
   }

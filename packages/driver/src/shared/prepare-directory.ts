@@ -65,6 +65,8 @@ const HINT = 'delete the directory, or set aeron.dir.delete.on.start=true';
  * `driver-tool terminate`.
  */
 const ACTIVE_HINT = 'stop it (send SIGTERM to that process), or use another directory for this one (aeron.dir)';
+/** Another driver holds the directory, but has not written its process id yet. */
+const STARTING_HINT = 'it is still starting. Use another directory for this one (aeron.dir)';
 
 /**
  * The advice when the heartbeat of another driver is recent, but its process can't be found. That does not prove a
@@ -164,7 +166,7 @@ async function inspectOldDriver(
     const hasHeartbeat = cnc !== undefined && isDriverRunning(platform, cnc, config.driverTimeoutMs, log);
     if (lastDriver === 'active' || (lastDriver === 'unknown' && hasHeartbeat)) {
       const isSeen = lastDriver === 'active' || platform.host.isProcessAlive(cnc?.pid ?? 0);
-      const hint = isSeen ? ACTIVE_HINT : killedHint(config.driverTimeoutMs);
+      const hint = cnc === undefined ? STARTING_HINT : isSeen ? ACTIVE_HINT : killedHint(config.driverTimeoutMs);
       const details = withFields`pid=${cnc?.pid ?? 'unknown'} path=${cncFilePath(config.aeronDirectoryName)}`;
       throw new AeronError('ACTIVE_DRIVER', withFields`active media driver detected: ${details}: ${hint}`);
     }

@@ -6,7 +6,7 @@
  *
  * The comparison can't tell a changed rule from a damaged member. So the last step is left out if the versions differ.
  */
-import { type Task, toError, until, withFields } from '@aeron/core/internal';
+import { NS_PER_MS, type Task, toError, until, withFields } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Comparison, DigestExchange, DigestMessage, MemberDigest } from '../../divergence/digest-exchange.ts';
 import { divergenceError } from '../../divergence/divergence-error.ts';
@@ -46,18 +46,28 @@ interface GuardedMember {
 
 /**
  * Pauses a member that has diverged, as the first step of its start. The pause grows each time that the member is
- * outvoted again.
+ * outvoted again. A member that now has the version of those who outvoted it has got the remedy, and starts at once.
  */
-export function* pauseAfterDivergence({ config, memberFiles, platform, readiness }: ModuleDependencies): Task<void> {
-  const { count = 0, otherVersion = config.appVersion } = memberFiles.record.divergence ?? {};
-  if (count > 0) {
-    const finding = 'its state has diverged, and no majority has confirmed the rebuilt one';
-    const { code, message } = divergenceError(finding, config.appVersion, otherVersion);
-    // With equal versions the advice is left out, because this start may be the one that undoes the deployment.
-    readiness.report(SUBJECT, code, otherVersion === config.appVersion ? finding : message);
-    const endNs = platform.clock.nanoTime() + Math.min(2 ** count - 2, LONGEST_PAUSE_S) * 1e9;
-    yield* until('PAUSE', () => platform.clock.nanoTime() >= endNs || undefined);
+export function* pauseAfterDivergence(dependencies: ModuleDependencies): Task<void> {
+  const { config, logger, memberFiles, platform, readiness } = dependencies;
+  const { count = 0, otherVersion } = memberFiles.record.divergence ?? {};
+  if (count === 0) {
+    return;
   }
+  const finding = 'its state has diverged, and no majority has confirmed the rebuilt one';
+  if (otherVersion === config.appVersion) {
+    readiness.report(SUBJECT, 'CLUSTER_DIVERGED', finding, true);
+    return;
+  }
+  const { code, message, fields } = divergenceError(finding, config.appVersion, otherVersion ?? config.appVersion);
+  // With equal versions the advice is left out, because this start may be the one that undoes the deployment.
+  readiness.report(SUBJECT, code, otherVersion === undefined ? finding : { text: message, fields });
+  const pauseMs = Math.min(2 ** count - 2, LONGEST_PAUSE_S) * 1000;
+  if (pauseMs > 0) {
+    logger.log('WAITING', withFields`the member pauses before it rebuilds its state again: pauseMs=${pauseMs}`);
+  }
+  const endNs = platform.clock.nanoTime() + pauseMs * NS_PER_MS;
+  yield* until('PAUSE', () => platform.clock.nanoTime() >= endNs || undefined);
 }
 
 export class DivergenceGuard {

@@ -8,7 +8,6 @@ import {
   ConfigurationError,
   formatDurationNs,
   isAeronError,
-  joinMessages,
   type MessageText,
   NS_PER_MS,
   type Task,
@@ -202,7 +201,15 @@ export class Maintenance {
         this.#purgedSnapshotCount = snapshotCount;
       }
       if (result.deletedSnapshotPositions.length > 0 || result.deletedLogBytes > 0) {
-        logger.log('RETENTION', withFields`retention ${joinMessages(purgeLines(result, false), '; ')}`);
+        logger.log('RETENTION', {
+          text: `retention ${purgeLines(result, false).join('; ')}`,
+          fields: {
+            deletedSnapshotCount: result.deletedSnapshotPositions.length,
+            keptSnapshotCount: result.keptSnapshotPositions.length,
+            deletedLogBytes: result.deletedLogBytes,
+            logStartPosition: result.logStartPosition,
+          },
+        });
       }
     };
     const run = (): void => this.purge({}, { resolve, reject: this.#report });
