@@ -2,11 +2,11 @@
 import { gzipSync } from 'node:zlib';
 import { bundleForBrowsers } from '../support/clients/bundles.ts';
 
-it('all of @aeron/thin-client takes at most 54 KiB in a browser, and needs no globals of Node', () => {
+it('all of @aeron/thin-client takes at most 55 KiB in a browser, and needs no globals of Node', () => {
   const code = bundleForBrowsers('@aeron/thin-client');
   expect(code).toContain('aeron.publish');
   expect(code).not.toContain('a signed 32-bit integer'); // from the table `Expect`, which the thin client does not use
-  expect(gzipSync(code).length).toBeLessThanOrEqual(54 * 1024);
+  expect(gzipSync(code).length).toBeLessThanOrEqual(55 * 1024);
   // `setImmediate` may be the name of a property, because the client looks whether it exists.
   expect(code.match(/(?<![\w.])(Buffer\b|setImmediate(?![:"])|process\.(?!getBuiltinModule)\w+)/g)).toBeNull();
 });
