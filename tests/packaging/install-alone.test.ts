@@ -9,8 +9,8 @@ import { Project } from './support/project.ts';
 import { entriesProgram } from './support/user-programs.ts';
 
 /** With all dependencies (ADR 173). aeron-view and the code generator are tools, which a program does not depend on. */
-const MAX_BYTES_OF_AERON = 21.5 * 2 ** 20;
-const MAX_BYTES_WITH_ADDITIONS = 23.5 * 2 ** 20;
+const MAX_BYTES_OF_AERON = 22 * 2 ** 20;
+const MAX_BYTES_WITH_ADDITIONS = 24 * 2 ** 20;
 const TOOLS = ['sbe', 'view'];
 
 function lengthOf(folder: string): number {

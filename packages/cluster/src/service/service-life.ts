@@ -33,7 +33,7 @@ import {
   until,
   withFields,
 } from '@aeron/core/internal';
-import { newestReadableVersion } from '../config/versions.ts';
+import { newestReadableVersion } from '../config/snapshot-versions.ts';
 import { restartOnDamage, withArchive } from '../recordings/archive-calls.ts';
 import { CLUSTER_ROLES, type ClusterRole } from '../state/service-log-state.ts';
 import type { RecoveryInfo } from '../status/cluster-counter-details.ts';

@@ -25,7 +25,8 @@ import {
   until,
   withFields,
 } from '@aeron/core/internal';
-import { type AppVersionRule, acceptsAppVersion, requireReadable } from '../config/versions.ts';
+import { requireReadable } from '../config/snapshot-versions.ts';
+import { type AppVersionRule, acceptsAppVersion } from '../config/versions.ts';
 import type { ListedFile } from '../files/service-file-list.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { withArchive } from '../recordings/archive-calls.ts';

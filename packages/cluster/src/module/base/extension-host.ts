@@ -28,7 +28,7 @@ import {
   workCountOf,
 } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
-import { newestReadableVersion, requireReadable } from '../../config/versions.ts';
+import { newestReadableVersion, requireReadable } from '../../config/snapshot-versions.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Effect } from '../../consensus/effects.ts';
 import type { Input } from '../../consensus/inputs.ts';

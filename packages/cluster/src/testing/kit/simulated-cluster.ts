@@ -25,7 +25,7 @@ import { MediaDriver } from '@aeron/driver';
 import { ClusterClient } from '../../client/cluster-client.ts';
 import type { ClusterConnectOptions } from '../../client/cluster-client-options.ts';
 import { type ClusterMember, formatClusterMembers, formatIngressEndpoints } from '../../config/cluster-members.ts';
-import { versionOf } from '../../config/versions.ts';
+import { versionOf } from '../../config/snapshot-versions.ts';
 import { planMembers } from '../../launcher/port-plan.ts';
 import { ControlToggle } from '../../module/base/control-toggle.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
