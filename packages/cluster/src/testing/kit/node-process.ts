@@ -156,7 +156,7 @@ export class NodeProcess {
     const cnc = mapCncFile(platform, cncFilePath(aeronDirectoryName));
     this.countersReader = new CountersReader(cnc.countersMetadata, cnc.countersValues);
     this.#traffic = new DriverTraffic(cnc);
-    this.#schedule('driver', aeron.conductorAgentInvoker, () => this.#notificationCount);
+    this.#schedule('driver', behindItsDriver(aeron, platform), () => this.#notificationCount);
     const controlChannel = `aeron:udp?endpoint=${member.archiveEndpoint}`;
     this.#add(this.#invoked('archive', await Archive.launch({ ...common, controlChannel, threadingMode: 'INVOKER' })));
     let startCount = 0;
@@ -337,4 +337,23 @@ class DriverTraffic {
   #sum(counterId: number, otherCounterId: number): number {
     return this.#counters.getCounterValue(counterId) + this.#counters.getCounterValue(otherCounterId);
   }
+}
+
+/**
+ * The invoker of the kit's own client, which pauses with the driver. After a long pause, it leaves out one step,
+ * because a client that ran before the driver's next heartbeat would give the driver up.
+ */
+function behindItsDriver(aeron: Aeron, { clock }: SimulatedPlatform): Pick<AgentInvoker, 'invoke' | 'isClosed'> {
+  const longPauseNs = (aeron.settings.driverTimeoutMs / 2) * NS_PER_MS;
+  let lastNs = clock.nanoTime();
+  return {
+    invoke() {
+      const pauseNs = clock.nanoTime() - lastNs;
+      lastNs += pauseNs;
+      return pauseNs > longPauseNs ? 1 : (aeron.conductorAgentInvoker?.invoke() ?? 0);
+    },
+    get isClosed() {
+      return aeron.isClosed;
+    },
+  };
 }
