@@ -54,7 +54,7 @@ it('a job with `at` runs at its time once the clock is right again', () =>
         );
         return () => {
           stop.abort();
-          return done.catch(() => undefined);
+          return done;
         };
       };
       const atMs = clock.epochMs() + 45_000;

@@ -145,7 +145,7 @@ export class Recorder implements Agent {
       this.#end(session);
     }
     while (this.#advanceFailedEnds() > 0) {
-      // The conductor must learn where these recordings have ended.
+      // Finish the failed recordings before closing, because the conductor needs their stop positions.
     }
     for (const { sync } of this.#recordings.values()) {
       this.#attempt(() => sync.close());

@@ -140,7 +140,8 @@ export class PendingRequests {
     try {
       result = entry.offer();
     } catch (error) {
-      // An offer throws if the request is too long. This may run in a poll, so only the request must fail.
+      // An offer throws if the request is too long. The error goes to that request alone, because a poll that serves
+      // all requests may have called this method.
       this.#entries.fail(entry, isAeronError(error) ? error : new AeronError('AERON', String(error), { cause: error }));
       return true;
     }

@@ -71,7 +71,8 @@ export class LiveStream {
       image.sessionId === this.#descriptor.sessionId && this.#hasRecordedPositions(image);
     const hasOnlyOthers = images.length > 0 && !images.some(isRecorded);
     this.#otherSinceNs = hasOnlyOthers ? (this.#otherSinceNs ?? nowNs) : undefined;
-    // A publication with the recorded positions gets the time that it may need to extend the recording.
+    // Another publication with the recording's initial term id may be a resuming one that is about to extend the
+    // recording. So the reader waits longer before it calls that publication a replacement.
     const patienceNs = images.some((image) => this.#hasRecordedPositions(image))
       ? this.#reconnectTimeoutNs
       : TAKEOVER_NS;

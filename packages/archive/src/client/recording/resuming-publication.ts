@@ -433,7 +433,8 @@ export class ResumingPublication {
     const recorded = this.#recorded;
     if (recorded !== undefined && sessionId === recorded.sessionId && stopPosition < 0) {
       await this.#client.tryStopRecording(recorded.subscriptionId, limits).catch((error) => {
-        // If the client may not stop recordings, the timeout of the image ends this one.
+        // The archive may refuse this request. That does no harm, because the recording also ends when its image times
+        // out.
         if (!(error instanceof ArchiveError)) {
           throw error;
         }
