@@ -87,13 +87,32 @@ const topicOf = (page: string) => Object.entries(TOPICS).find(([, pattern]) => p
 
 const NAMED_PORT = /(?<=localhost:|127\.0\.0\.1:|port[ =])\d{4,5}\b/g;
 
-/** The ports that the running blocks of all pages name. */
-export function namedPorts(): { port: number; page: string; topic: string | undefined }[] {
+/** What starts a server on its default port, unless the same block has the option that chooses another. */
+export const DEFAULT_PORTS = [
+  { start: /aeron-archive\b(?! --help)|Archiv(e|ingMediaDriver)\.launch\(/, option: /control.?channel/i, port: 8010 },
+  { start: /--no-install aeron-cluster dev\b/, option: /--base-port/, port: 9000 },
+  { start: /--no-install aeron-topics serve\b/, option: /--self/, port: 9000 },
+] as const;
+
+/** Only the pages about the archive need its default port. The others reach their archive through its driver. */
+function archiveVariables(page: string): NodeJS.ProcessEnv {
+  return topicOf(page) === 'archive' ? {} : { AERON_ARCHIVE_CONTROL_CHANNEL: 'aeron:udp?endpoint=localhost:0' };
+}
+
+/** The ports that the running blocks of all pages name, or use by default. */
+export function usedPorts(): { port: number; page: string; topic: string | undefined }[] {
   return pages.flatMap((page) =>
     blocksOf(page)
-      .flatMap(({ text }) => text.match(NAMED_PORT) ?? [])
-      .map((port) => ({ port: Number(port), page, topic: topicOf(page) })),
+      .flatMap((block) => [...(block.text.match(NAMED_PORT) ?? []).map(Number), ...defaultPortsOf(page, block)])
+      .map((port) => ({ port, page, topic: topicOf(page) })),
   );
+}
+
+function defaultPortsOf(page: string, { language, text }: Block): number[] {
+  const chosen = `${text} ${language === 'sh' ? Object.keys(archiveVariables(page)) : ''}`;
+  return DEFAULT_PORTS.filter(
+    ({ start, option }) => language !== 'text' && start.test(text) && !option.test(chosen),
+  ).map(({ port }) => port);
 }
 
 export function describePages(topic: keyof typeof TOPICS): void {
@@ -109,6 +128,7 @@ function describePage(page: string): void {
   const runner = new PageRunner(place, {
     // Embedded drivers have their own directories. All others use this one.
     shellVariables: {
+      ...archiveVariables(page),
       AERON_DIR: join(sharedMemory, page.replaceAll(/\W+/g, '-')),
       PATH: `${page === 'README.md' ? '' : `${quickPrograms}${delimiter}`}${join(root, 'node_modules', '.bin')}${delimiter}${process.env['PATH']}`,
     },

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The parser and the runner of code blocks, which the docs-*.test.ts files use. */
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { folder, LIMIT_MS, namedPorts } from '../support/doc-pages.ts';
+import { DEFAULT_PORTS, folder, LIMIT_MS, usedPorts } from '../support/doc-pages.ts';
 import { type Block, parseBlocks } from '../support/markdown.ts';
 import { PageRunner } from '../support/page-runner.ts';
 
@@ -32,7 +33,7 @@ describe('pages of different topics, which run side by side,', () => {
   const PORTS_PER_NODE = 10;
 
   it('keep their ports apart', () => {
-    const ports = namedPorts();
+    const ports = usedPorts();
     const clashes = ports.flatMap((one) =>
       ports
         .filter(({ topic, port }) => topic !== one.topic && port >= one.port && port < one.port + PORTS_PER_NODE)
@@ -41,6 +42,17 @@ describe('pages of different topics, which run side by side,', () => {
     expect(ports).not.toHaveLength(0);
     expect(clashes).toEqual([]);
   });
+});
+
+it('the other tests, which run beside the pages, start no server on its default port', () => {
+  const paths = readdirSync(__dirname, { recursive: true, encoding: 'utf8' }).filter((path) =>
+    /\.[cm]?[jt]s$/.test(path),
+  );
+  const usesDefault = (path: string): boolean => {
+    const text = readFileSync(join(__dirname, path), 'utf8');
+    return DEFAULT_PORTS.some(({ start, option }) => start.test(text) && !option.test(text));
+  };
+  expect(paths.filter(usesDefault)).toEqual([]);
 });
 
 describe('the runner of blocks', () => {

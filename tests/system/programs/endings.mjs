@@ -36,7 +36,10 @@ const ROLES = {
     (await publishWithOwnDriver()).driver.unref();
   },
   async record() {
-    const options = { driver: { aeronDirectoryName }, archive: { archiveDirectoryName: channel } };
+    const options = {
+      driver: { aeronDirectoryName },
+      archive: { archiveDirectoryName: channel, controlChannelEnabled: false },
+    };
     let server = await ArchivingMediaDriver.launch(options);
     let archive = await ArchiveClient.connect({ aeronDirectoryName, errorHandler: () => undefined });
     const { publication, recording } = await archive.addRecordedPublication('aeron:ipc', 1);
