@@ -28,6 +28,7 @@ const PROGRAMS = [
   'recording',
   'restart',
   'restart-floor',
+  'simulated-calls',
   'streams',
   'subscriber',
   'sweep',

@@ -3,6 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { JAVA, javaContender } from './contenders/contender.ts';
+import { count } from './counts/count.ts';
 import { measureHeadlines } from './headlines/measure.ts';
 import { writeDocs } from './headlines/publish.ts';
 import { JAVA_AERON_VERSION, prepareJavaPrograms } from './java/maven.ts';
@@ -29,6 +30,7 @@ const COMMANDS = {
   sweep,
   overload,
   restart,
+  count,
   run,
 } as const satisfies Record<Options['command'], (options: Options) => number | Promise<number>>;
 

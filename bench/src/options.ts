@@ -11,6 +11,8 @@ export const HELP = `npm run bench -- [options]
   --sweep         looks for cliffs over lengths of messages and numbers of streams; --only takes ways, such as udp or udp.length
   --overload      offers a typed service 0.5 to 10 times its capacity: answered calls, and the p99 of another client
   --restart       the longest call while a follower or the leader restarts, beside a bare program
+  --count         counts instructions with valgrind; --only takes raw, typed, publish or start
+  --profile       with --count: also lists the functions that the instructions belong to
   --only TEXT     only workloads of which a name, id or group contains one of these texts (several: separated by commas)
   --ours          leaves Java Aeron and the peers out
   --rounds N      how often each is measured
@@ -19,7 +21,7 @@ export const HELP = `npm run bench -- [options]
   --micro [TEXT]  runs the micro-benchmarks of bench/micro, or those whose file name contains the text
   --list          names the workloads`;
 
-const COMMAND_FLAGS = ['help', 'list', 'docs', 'headlines', 'micro', 'sweep', 'overload', 'restart'] as const;
+const COMMAND_FLAGS = ['help', 'list', 'docs', 'headlines', 'micro', 'sweep', 'overload', 'restart', 'count'] as const;
 
 export interface Options {
   readonly scale: Scale;
@@ -28,6 +30,7 @@ export interface Options {
   readonly isOursAlone: boolean;
   readonly json: string | undefined;
   readonly isRecorded: boolean;
+  readonly isProfiled: boolean;
   readonly micro: string | undefined;
   readonly command: (typeof COMMAND_FLAGS)[number] | 'run';
 }
@@ -49,6 +52,8 @@ export function parseOptions(args: readonly string[]): Options {
       sweep: { type: 'boolean', default: false },
       overload: { type: 'boolean', default: false },
       restart: { type: 'boolean', default: false },
+      count: { type: 'boolean', default: false },
+      profile: { type: 'boolean', default: false },
       docs: { type: 'boolean', default: false },
       list: { type: 'boolean', default: false },
       help: { type: 'boolean', short: 'h', default: false },
@@ -69,6 +74,7 @@ export function parseOptions(args: readonly string[]): Options {
     isOursAlone: values.ours,
     json: values.json,
     isRecorded: values.record,
+    isProfiled: values.profile,
     micro: values.micro ? (positionals[0] ?? '') : undefined,
     command,
   };

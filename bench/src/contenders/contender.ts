@@ -21,6 +21,7 @@ export type ProgramName =
   | 'ping'
   | 'pong'
   | 'circuit'
+  | 'simulated-calls'
   | 'streams'
   | 'first-message'
   | 'churn'

@@ -63,7 +63,7 @@ export interface ContainerPlan {
   readonly sources: Pick<ServiceContext, 'properties' | 'environment'>;
   readonly service: ClusteredService;
   /** Observes the inputs and outputs of the service. Only simulations set it. */
-  readonly observer?: ServiceObserver;
+  readonly observer?: ServiceObserver | undefined;
   readonly platform: Platform;
   readonly onError: ErrorHandler;
   readonly logger: ComponentLogger;

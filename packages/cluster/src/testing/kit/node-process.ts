@@ -50,7 +50,7 @@ export type PartName = 'driver' | 'archive' | 'module' | 'service';
 
 /** The user's code for one start of module and services. */
 export interface MemberCode {
-  readonly services: readonly { readonly service: ClusteredService; readonly observer: ServiceObserver }[];
+  readonly services: readonly { readonly service: ClusteredService; readonly observer: ServiceObserver | undefined }[];
   readonly module: ConsensusModuleDependencies | undefined;
 }
 

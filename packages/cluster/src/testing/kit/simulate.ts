@@ -113,6 +113,7 @@ const OPTIONS: OptionKinds<SimulationOptions & FaultOptions> = {
   log: Expect.function,
   memory: Expect.object('a pool of memory'),
   hasFixedOrder: Expect.boolean,
+  observesServices: Expect.boolean,
 };
 
 function validate(options: SimulationOptions & FaultOptions): void {

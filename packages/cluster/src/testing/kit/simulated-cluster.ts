@@ -94,6 +94,11 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
    * docs/internals/testing.md#simulation.
    */
   readonly hasFixedOrder?: boolean;
+  /**
+   * @internal Whether the kit records and compares what the services do; default true. A count of instructions turns
+   * that off, because it makes the containers do work that those of a real node do not.
+   */
+  readonly observesServices?: boolean;
 }
 
 const CLIENT_HOST = 'clients';
@@ -124,6 +129,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
       allowsNodeFailures = false,
       allowsServiceErrors = allowsNodeFailures,
       checksDeterminism = true,
+      observesServices = true,
     } = options;
     const hostNames = Array.from({ length: nodes }, (_, id) => `node${id}`);
     const members = planMembers(hostNames);
@@ -139,7 +145,15 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     this.world = timeline.world;
     this.random = timeline.world.random;
     this.#timeline = timeline;
-    this.#setup = { timeline, properties, services, module: options.module, allowsNodeFailures, allowsServiceErrors };
+    this.#setup = {
+      timeline,
+      properties,
+      services,
+      module: options.module,
+      allowsNodeFailures,
+      allowsServiceErrors,
+      observesServices,
+    };
     this.#nodes = hostNames.map((hostName, id) => new SimulatedNode(id, hostName, this.#setup));
     this.#release = { service, appVersion: options.appVersion };
     this.#check('options', this.#release);

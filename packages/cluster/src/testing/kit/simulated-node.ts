@@ -35,6 +35,7 @@ export interface NodeSetup {
   readonly module: ModuleFactory | undefined;
   readonly allowsNodeFailures: boolean;
   readonly allowsServiceErrors: boolean;
+  readonly observesServices: boolean;
 }
 
 /** One member of a simulated cluster, on a machine of its own. */
@@ -311,7 +312,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
   #createCode(factories: readonly ServiceFactory<Service>[], appVersion: number): MemberCode {
     const services = this.#setup.services.map(({ appliedEntries }, serviceId) => ({
       service: (factories[serviceId] as ServiceFactory<Service>)(),
-      observer: appliedEntries.observer(this.id, appVersion),
+      observer: this.#setup.observesServices ? appliedEntries.observer(this.id, appVersion) : undefined,
     }));
     this.#services = services.map(({ service }) => service);
     return { services, module: this.#setup.module?.(this.id) };

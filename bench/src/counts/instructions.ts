@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Runs programs/simulated-calls.ts under callgrind. bench/README.md#counting-instructions explains the method. */
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ours } from '../contenders/contender.ts';
+import type { CallKind } from './loads.ts';
+import { COLLECTOR, type Profile, profileOf, totalOf } from './profile.ts';
+
+const CALLGRIND_OPTIONS = [
+  '--quiet',
+  '--tool=callgrind',
+  // V8 tells valgrind when it changes code.
+  '--smc-check=none',
+  '--dump-before=uv_loadavg',
+  '--dump-line=no',
+  '--compress-strings=no',
+];
+
+/** With these, V8 works on one thread, and decides nothing by the time or by chance. */
+const REPEATABLE = [
+  '--predictable',
+  '--hash-seed=1',
+  '--random-seed=1',
+  '--no-memory-reducer',
+  '--no-incremental-marking',
+  '--min-semi-space-size=16',
+  '--max-semi-space-size=16',
+];
+
+/** With these, two seconds of calls leave the code as optimised as minutes of them do in a real member. */
+const SOON_WARM = [
+  '--no-maglev',
+  '--invocation-count-for-turbofan=150',
+  // The growing files of the simulation would cause full collections, which discard optimised code.
+  '--external-memory-accounted-in-global-limit',
+  '--initial-old-space-size=3072',
+];
+
+/** @returns the instructions of all calls in the window. */
+export function countCalls(kind: CallKind): Profile {
+  return inFolder((folder) => {
+    const { dump, pid } = run(
+      folder,
+      kind,
+      [
+        '--instr-atstart=no',
+        '--zero-before=uv_uptime',
+        // So the instructions of V8's built-in functions count as those of their callers.
+        '--fn-skip=Builtins_*',
+        `--separate-callers40=${COLLECTOR}*`,
+      ],
+      [
+        ...SOON_WARM,
+        // Otherwise V8 runs a copy of its built-in functions, whose names callgrind does not know.
+        '--no-short-builtin-calls',
+        '--perf-basic-prof',
+        `--perf-basic-prof-path=${folder}`,
+        `--logfile=${join(folder, 'v8.log')}`,
+        '--no-logfile-per-isolate',
+      ],
+    );
+    return profileOf(dump, readFileSync(join(folder, `perf-${pid}.map`), 'utf8'));
+  });
+}
+
+/** @returns all instructions from the start of Node until a single member has answered its first call. */
+export function countStart(): number {
+  return inFolder((folder) => totalOf(run(folder, 'start', [], []).dump));
+}
+
+function run(folder: string, kind: string, callgrindOptions: readonly string[], nodeOptions: readonly string[]) {
+  const [vgdbPrefix, output] = [join(folder, 'vgdb'), join(folder, 'counts')];
+  const { command, args } = ours.program('simulated-calls', { kind, vgdbPrefix }, {});
+  const { status, signal, stderr, pid } = spawnSync(
+    'valgrind',
+    [
+      ...[...CALLGRIND_OPTIONS, ...callgrindOptions, `--vgdb-prefix=${vgdbPrefix}`, `--callgrind-out-file=${output}`],
+      ...[command, ...REPEATABLE, ...nodeOptions, ...args],
+    ],
+    { encoding: 'utf8', stdio: ['ignore', 'ignore', 'pipe'] },
+  );
+  if (status !== 0) {
+    throw new Error(`the count has failed: kind=${kind} status=${status ?? signal}\n${stderr}`);
+  }
+  return { dump: readFileSync(`${output}.1`, 'utf8'), pid };
+}
+
+function inFolder<T>(use: (folder: string) => T): T {
+  const folder = mkdtempSync(join(tmpdir(), 'aeron-bench-'));
+  try {
+    return use(folder);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}

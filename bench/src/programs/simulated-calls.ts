@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Calls simulated members in one thread, so that each run executes the same instructions. It runs under callgrind, see
+ * counts/instructions.ts.
+ */
+import { execFileSync } from 'node:child_process';
+import { loadavg, uptime } from 'node:os';
+import { type SimulatedCluster, simulate } from '@aeron/cluster/testing';
+import { topicService } from '@aeron/topics';
+import { defineService, table } from '@aeron/typed';
+import { simulateService } from '@aeron/typed/testing';
+import * as v from 'valibot';
+import { type CallKind, LOADS } from '../counts/loads.ts';
+import { text } from './arguments.ts';
+import { createService } from './cluster-service.ts';
+
+/** As many datagrams as a real socket sends or receives at once. */
+const RUN_LIMIT = 64;
+const LONGEST_CALL_MS = 20;
+
+/** The members differ from real ones only in their paths and in shorter terms and segments. */
+const SIMULATION = {
+  hasFixedOrder: true,
+  observesServices: false,
+  properties: {
+    'aeron.term.buffer.length': '1m',
+    'aeron.cluster.log.channel': 'aeron:udp?term-length=4m',
+    'aeron.archive.segment.file.length': '16m',
+  },
+  prepare: ({ world }: SimulatedCluster) => {
+    world.network.runLimit = RUN_LIMIT;
+  },
+};
+
+const echo = defineService({ version: 1, state: { last: table<Uint8Array, number>() } }).command(
+  'echo',
+  v.instance(Uint8Array),
+  ({ state }, bytes) => {
+    state.last.set(0, bytes);
+    return bytes;
+  },
+);
+
+let answerCount = 0;
+const countAnswer = (): void => void answerCount++;
+
+function counted(answer: Promise<unknown>): boolean {
+  void answer.then(countAnswer);
+  return true;
+}
+
+const RUNS = {
+  raw: () =>
+    simulate({ ...SIMULATION, service: createService }, async (cluster) => {
+      const client = await cluster.connect();
+      client.on('message', countAnswer);
+      await measure('raw', cluster, (message) => client.offer(message) > 0);
+    }),
+  typed: () =>
+    simulateService({ ...SIMULATION, service: echo }, async ({ cluster, connect }) => {
+      const client = await connect();
+      await measure('typed', cluster, (message) => counted(client.echo(message)));
+    }),
+  publish: () =>
+    simulateService({ ...SIMULATION, service: topicService }, async ({ cluster, connect }) => {
+      const topic = await (await connect()).topic('counted');
+      await measure('publish', cluster, (message) => counted(topic.publish(message)));
+    }),
+  start: () =>
+    simulateService({ ...SIMULATION, service: echo, nodes: 1 }, async ({ connect }) => {
+      await (await connect()).echo(new Uint8Array(1));
+      endCount();
+    }),
+};
+
+await RUNS[text('kind') as keyof typeof RUNS]();
+
+/**
+ * The calls begin at a fixed rate of virtual time, whether or not earlier ones are answered.
+ *
+ * @param call returns false under back pressure.
+ */
+async function measure(
+  kind: CallKind,
+  cluster: SimulatedCluster,
+  call: (message: Uint8Array<ArrayBuffer>) => boolean,
+): Promise<void> {
+  const { length, callsPerMs, warmUpMs, windowMs } = LOADS[kind];
+  const message = Uint8Array.from({ length }, (_, index) => index);
+  let callCount = 0;
+  const callFor = async (durationMs: number): Promise<void> => {
+    for (const endCallCount = callCount + durationMs * callsPerMs; callCount < endCallCount; await cluster.advance(1)) {
+      for (let left = callsPerMs; left > 0 && callCount < endCallCount && call(message); left--) {
+        callCount++;
+      }
+    }
+  };
+
+  await callFor(warmUpMs);
+  beginCount();
+  await callFor(windowMs);
+  endCount();
+  // A count must not fall because calls were lost, or have not been answered yet.
+  const waitingCount = callCount - answerCount;
+  if (waitingCount > callsPerMs * LONGEST_CALL_MS) {
+    throw new Error(`the members fall behind the calls: waitingCount=${waitingCount}`);
+  }
+}
+
+/** Without instrumentation, the warm-up is several times as fast. */
+function beginCount(): void {
+  execFileSync('vgdb', [`--pid=${process.pid}`, `--vgdb-prefix=${text('vgdbPrefix')}`, 'instrumentation', 'on']);
+  uptime(); // callgrind sets its counts to zero in uv_uptime
+}
+
+function endCount(): void {
+  loadavg(); // callgrind writes its counts in uv_loadavg
+}
