@@ -96,7 +96,10 @@ async function measure(
     }
   };
 
+  // The first child process makes V8 discard optimised code, so that must happen before the warm-up.
+  setInstrumentation('off');
   await callFor(warmUpMs);
+  setInstrumentation('on');
   beginCount();
   await callFor(windowMs);
   endCount();
@@ -108,8 +111,11 @@ async function measure(
 }
 
 /** Without instrumentation, the warm-up is several times as fast. */
+function setInstrumentation(state: 'on' | 'off'): void {
+  execFileSync('vgdb', [`--pid=${process.pid}`, `--vgdb-prefix=${text('vgdbPrefix')}`, 'instrumentation', state]);
+}
+
 function beginCount(): void {
-  execFileSync('vgdb', [`--pid=${process.pid}`, `--vgdb-prefix=${text('vgdbPrefix')}`, 'instrumentation', 'on']);
   uptime(); // callgrind sets its counts to zero in uv_uptime
 }
 
