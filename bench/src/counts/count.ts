@@ -8,7 +8,7 @@ import { LEFT_OUT } from './profile.ts';
 
 const KINDS = [...Object.keys(LOADS), 'start'];
 /** A profile shows the functions that have at least this share of a count. */
-const SHOWN_SHARE = 0.001;
+const SHOWN_SHARE = 0.0005;
 
 export function count({ only, isProfiled }: Options): number {
   const unknown = only.find((kind) => !KINDS.includes(kind));

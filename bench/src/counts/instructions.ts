@@ -38,6 +38,9 @@ const SOON_WARM = [
   '--initial-old-space-size=3072',
 ];
 
+/** Valgrind counts `rep stosb` and `rep movsb` once for each byte. With this, glibc uses vector instructions instead. */
+const GLIBC_TUNABLES = 'glibc.cpu.x86_rep_stosb_threshold=0x7fffffff:glibc.cpu.x86_rep_movsb_threshold=0x7fffffff';
+
 /** @returns the instructions of all calls in the window. */
 export function countCalls(kind: CallKind): Profile {
   return inFolder((folder) => {
@@ -79,7 +82,7 @@ function run(folder: string, kind: string, callgrindOptions: readonly string[], 
       ...[...CALLGRIND_OPTIONS, ...callgrindOptions, `--vgdb-prefix=${vgdbPrefix}`, `--callgrind-out-file=${output}`],
       ...[command, ...REPEATABLE, ...nodeOptions, ...args],
     ],
-    { encoding: 'utf8', stdio: ['ignore', 'ignore', 'pipe'] },
+    { encoding: 'utf8', stdio: ['ignore', 'ignore', 'pipe'], env: { ...process.env, GLIBC_TUNABLES } },
   );
   if (status !== 0) {
     throw new Error(`the count has failed: kind=${kind} status=${status ?? signal}\n${stderr}`);
