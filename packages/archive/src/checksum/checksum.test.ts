@@ -2,7 +2,7 @@
 import { crc32 } from 'node:zlib';
 import { AtomicBuffer } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';
-import { createChecksum } from './checksum.ts';
+import { continueCrc32, createChecksum } from './checksum.ts';
 import { computeCrc, createCrcTable } from './crc-table.ts';
 
 const CHECK_INPUT = new AtomicBuffer(Buffer.from('123456789'));
@@ -25,6 +25,17 @@ describe('a checksum', () => {
       const offset = random.nextInt(4096);
       const length = random.nextInt(4096);
       expect(checksum(buffer, offset, length)).toBe(computeCrc(table, buffer, offset, length));
+    }
+  });
+
+  it.each([1, 383, 384, 5000])('continues a CRC-32 with %i bytes or characters as zlib does', (length) => {
+    const bytes = new SeededRandom(5).fill(new Uint8Array(length + 1)).subarray(1);
+    const text = 'é'.repeat(length);
+    for (const start of [0, 0xfedcba98]) {
+      expect([continueCrc32(start, bytes), continueCrc32(start, text)]).toEqual([
+        crc32(bytes, start),
+        crc32(text, start),
+      ]);
     }
   });
 

@@ -22,7 +22,7 @@ type ChecksumName = 'CRC-32' | 'CRC-32C';
 
 type NativeCrc = (bytes: Uint8Array, start?: number) => number;
 
-/** Below this length in bytes, a table is faster than a native call. */
+/** Below this length in bytes, a table or Node's zlib is as fast as a call of the native module, or faster. */
 const NATIVE_MIN_LENGTH = 384;
 
 const POLYNOMIALS: Readonly<Record<ChecksumName, number>> = { 'CRC-32': 0xedb88320, 'CRC-32C': 0x82f63b78 };
@@ -85,17 +85,16 @@ export async function loadChecksum(property: string, given: string | Checksum): 
   return (buffer, offset, length) => compute(buffer, offset, length) | 0; // Files hold the signed value.
 }
 
-/** From this length on, the native module is faster than Node's zlib. For long ranges it is three times as fast. */
-const NATIVE_CRC32_MIN_LENGTH = 4096;
 let longCrc32: NativeCrc | undefined;
 
-/** Continues an unsigned CRC-32 with these bytes. */
-export function continueCrc32(checksum: number, bytes: Uint8Array): number {
-  if (bytes.length < NATIVE_CRC32_MIN_LENGTH) {
-    return bytes.length === 0 ? checksum : zlibCrc32(bytes, checksum); // for an empty array zlib may return 0
+/** Continues an unsigned CRC-32 with these bytes, or with this text in UTF-8. */
+export function continueCrc32(checksum: number, data: Uint8Array | string): number {
+  // For a text the native module is no faster, because the conversion takes most of the time.
+  if (typeof data === 'string' || data.length < NATIVE_MIN_LENGTH) {
+    return data.length === 0 ? checksum : zlibCrc32(data, checksum); // for an empty array zlib may return 0
   }
   longCrc32 ??= loadNative('CRC-32') ?? zlibCrc32;
-  return longCrc32(bytes, checksum);
+  return longCrc32(data, checksum);
 }
 
 function forLongRanges(name: ChecksumName, table: Int32Array): Checksum {
