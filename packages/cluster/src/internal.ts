@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a service or a client in another package of this project needs. Not a stable API. */
 
+export { continueCrc32 } from '@aeron/archive/internal';
 export { formatClusterMembers, formatIngressEndpoints, memberAt } from './config/cluster-members.ts';
 export { directorySettings } from './config/directory-settings.ts';
 export { requireFeatureLevel, SUPPORTED_LEVELS, type SupportedLevels } from './config/feature-levels.ts';

@@ -3,7 +3,7 @@
  * Makes frozen copies of plain data. It accepts only values that stay the same when they are encoded and decoded.
  * Otherwise a member that loads a snapshot would differ from a member that has applied the log.
  */
-import { AeronError, fail, fnv1a, type MessageText, mix, mixText, nodeModule, withFields } from '@aeron/base/internal';
+import { AeronError, fnv1a, type MessageText, mix, mixText, withFields } from '@aeron/base/internal';
 
 export const MAX_DEPTH = 64;
 /** The longest header of a value in MessagePack. */
@@ -17,7 +17,7 @@ const LOSSY_TEXT = /^\ufeff|\p{Cs}/u;
 const BEYOND_ASCII = /[\x80-\uffff]/;
 const BEYOND_LATIN_1 = /[\u0100-\uffff]/;
 /**
- * Up to this length, hashing in a loop is faster than calling zlib. Such a call would also make V8 move a short byte
+ * Up to this length, hashing in a loop is faster than a native call. Such a call would also make V8 move a short byte
  * array out of the heap.
  */
 const MAX_LOOP_LENGTH = 64;
@@ -60,14 +60,6 @@ const MIN_SLICE_LENGTH = 13;
 const MAX_INDEX_GAP = 1024;
 const [DIGIT_0, DIGIT_9] = [0x30, 0x39];
 
-let zlib: typeof import('node:zlib') | undefined;
-
-/** Loads zlib at the first use. Only members compute hashes, so a client never loads zlib, which browsers lack. */
-function crc32(data: string | Uint8Array): number {
-  zlib ??= nodeModule<typeof import('node:zlib')>('node:zlib') ?? fail('a member needs process.getBuiltinModule');
-  return zlib.crc32(data);
-}
-
 /**
  * Whether the value is a Date. `instanceof` is avoided, because under a test runner each realm has its own Date class.
  */
@@ -105,6 +97,9 @@ function detached(text: string): string {
  */
 type Purpose = 'state' | 'handler' | 'result' | 'request';
 
+/** Continues a CRC-32. Only members compute hashes, so they supply this function, which browsers lack. */
+type ContinueCrc32 = (checksum: number, data: Uint8Array | string) => number;
+
 /** Copies values for one purpose. The public fields describe the value that was copied last. */
 export class FrozenCopier {
   /** Upper bound of the encoded length. */
@@ -124,12 +119,15 @@ export class FrozenCopier {
   #maxLength = 0;
   #what = '';
   readonly #isForKeeping: boolean;
-  readonly #isHashed: boolean;
+  /** Undefined if the purpose needs no hash. */
+  readonly #continueCrc32: ContinueCrc32 | undefined;
   readonly #isPassing: boolean;
 
-  constructor(purpose: Purpose) {
+  constructor(purpose: 'handler' | 'request');
+  constructor(purpose: 'state' | 'result', continueCrc32: ContinueCrc32);
+  constructor(purpose: Purpose, continueCrc32?: ContinueCrc32) {
     this.#isForKeeping = purpose === 'state';
-    this.#isHashed = purpose === 'state' || purpose === 'result';
+    this.#continueCrc32 = continueCrc32;
     this.#isPassing = purpose === 'result' || purpose === 'request';
   }
 
@@ -201,8 +199,8 @@ export class FrozenCopier {
       this.#count(value.length);
       this.isMutable = true;
       this.heapBytes += HEAP.bytes + value.length;
-      if (this.#isHashed) {
-        const hashOfBytes = value.length > MAX_LOOP_LENGTH ? crc32(value) : fnv1a(0, value);
+      if (this.#continueCrc32 !== undefined) {
+        const hashOfBytes = value.length > MAX_LOOP_LENGTH ? this.#continueCrc32(0, value) : fnv1a(0, value);
         this.hash = mix(mix(this.hash + TAGS.bytes, value.length), hashOfBytes);
       }
       return this.#isPassing ? value : new Uint8Array(value);
@@ -281,7 +279,7 @@ export class FrozenCopier {
     if (text.length > MAX_LOOP_LENGTH) {
       bits = BEYOND_ASCII.test(text) ? (BEYOND_LATIN_1.test(text) ? 0xffff : 0xff) : 0;
       hash = mix(hash, text.length);
-      hash = this.#isHashed ? mix(hash, crc32(text)) : hash;
+      hash = this.#continueCrc32 === undefined ? hash : mix(hash, this.#continueCrc32(0, text));
     } else {
       hash = mixText(hash, text);
       for (let i = 0; i < text.length; i++) {

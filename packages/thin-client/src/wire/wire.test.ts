@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
+import { crc32 } from 'node:zlib';
 import fc from 'fast-check';
 import { decode, encode, PackedWriter } from './encoding.ts';
 import { answerFields, decodeAnswer, decodeRequest, requestFields } from './envelope.ts';
 import { FrozenCopier } from './frozen-copier.ts';
 
-const frozenCopy = (value: unknown, copier = new FrozenCopier('state')) => copier.copy(value, 'value', 1_000_000);
+const continueCrc32 = (checksum: number, data: Uint8Array | string) => crc32(data, checksum);
+const frozenCopy = (value: unknown, copier = new FrozenCopier('state', continueCrc32)) =>
+  copier.copy(value, 'value', 1_000_000);
 const roundTrip = (value: unknown) => decode(encode(value).slice());
 
 describe('frozen copies', () => {
@@ -16,7 +19,7 @@ describe('frozen copies', () => {
     const anything = fc.anything({ withBigInt: true, withUnicodeString: true, withNullPrototype: true });
     fc.assert(
       fc.property(fc.oneof(anything, text, fc.uint8Array(), fc.double(), fc.bigInt()), (value) => {
-        const copier = new FrozenCopier('state');
+        const copier = new FrozenCopier('state', continueCrc32);
         let frozen: unknown;
         try {
           frozen = frozenCopy(value, copier);
@@ -42,12 +45,12 @@ describe('frozen copies', () => {
   it('keep dates, also the earliest and the latest', () => {
     const value = [0, -1, 1, 1e12 + 1, -1e12 - 999, 8.64e15, -8.64e15].map((timeMs) => new Date(timeMs));
     expect(roundTrip(frozenCopy(value))).toEqual(value);
-    const copier = new FrozenCopier('state');
+    const copier = new FrozenCopier('state', continueCrc32);
     expect(new Set([...value, 0].map((each) => frozenCopy([each], copier) && copier.hash)).size).toBe(value.length + 1);
   });
 
   it('of different types have different hashes', () => {
-    const copier = new FrozenCopier('state');
+    const copier = new FrozenCopier('state', continueCrc32);
     const values = [0, -1, -2, -3, -4, '', 'a', true, false, null, [], {}, Uint8Array.of(), Uint8Array.of(97), 1n, '1'];
     expect(new Set(values.map((value) => frozenCopy([value], copier) && copier.hash)).size).toBe(values.length);
   });
@@ -155,7 +158,7 @@ it('the writer makes the bytes that the encoder makes of the same answers', () =
 
 it('a copy for a result has the hash and the length of one for the state, and shares its bytes', () => {
   const value = { text: '\u00e9'.repeat(100), short: Uint8Array.of(1), long: new Uint8Array(100) };
-  const [state, result] = [new FrozenCopier('state'), new FrozenCopier('result')];
+  const [state, result] = [new FrozenCopier('state', continueCrc32), new FrozenCopier('result', continueCrc32)];
   expect(state.copy(value, 'value', 1000).long).not.toBe(value.long);
   expect(result.copy(value, 'value', 1000).long).toBe(value.long);
   expect([result.hash, result.length]).toEqual([state.hash, state.length]);

@@ -29,6 +29,8 @@ const INTERNAL_NAMES = [
   'ENTRY_OVERHEAD_LENGTH',
   'FILE_BLOCK_HEADER_BYTES',
   'SERVICE_METRIC_TYPE_ID',
+  // The hash of results uses the checksum of a service's files, which is faster than that of Node.
+  'continueCrc32',
   // These convert the time of the cluster's clock.
   'Moment',
   'deadlineOf',

@@ -2,6 +2,7 @@
 /** Applies each command exactly once. It stores the answer, and sends that again if the client repeats the command. */
 
 import type { ClientSession } from '@aeron/cluster';
+import { continueCrc32 } from '@aeron/cluster/internal';
 import { mixText } from '@aeron/core/internal';
 import {
   ANSWER_HEADER_LENGTH,
@@ -48,7 +49,7 @@ const SKIPPED = refusal(
   'the service hung on the message with this call, so an operator had it skipped',
 );
 const EXHAUSTED = refusal('NOT_STARTED', 'the commands before it in the same message have done too much work');
-const copier = new FrozenCopier('result');
+const copier = new FrozenCopier('result', continueCrc32);
 
 export class Commands {
   /** Set when the handler of a command runs. `Requests` resets it for each message. */

@@ -2,7 +2,7 @@
 /** Runs the handlers of one version. Changes, events, messages and timers take effect together, or not at all. */
 
 import type { Cluster } from '@aeron/cluster';
-import { DISK_EXHAUSTED, DISK_OK, deadlineOf, type Moment, nowMsOf } from '@aeron/cluster/internal';
+import { continueCrc32, DISK_EXHAUSTED, DISK_OK, deadlineOf, type Moment, nowMsOf } from '@aeron/cluster/internal';
 import { AeronError, AgentTerminationError, type Duration, millisecondsOf } from '@aeron/core';
 import { isName, mix, mixText, withFields } from '@aeron/core/internal';
 import {
@@ -47,9 +47,9 @@ const EFFECTS_PER_STEP = 1000;
 const NO_ACTIONS: Effects['actions'] = [];
 /** The handler of a timer may exceed the memory limit for rows by this factor, because a timer that fails is lost. */
 const TIMER_ALLOWANCE = 1.25;
-const copier = new FrozenCopier('state');
+const copier = new FrozenCopier('state', continueCrc32);
 const inputCopier = new FrozenCopier('handler');
-const resultCopier = new FrozenCopier('result');
+const resultCopier = new FrozenCopier('result', continueCrc32);
 /**
  * What a permission of `allow` gets in the place of an input. `allow` refuses a function with a second parameter, but
  * can't see one with a default. Such a permission must fail, and not decide by that default.

@@ -2,6 +2,7 @@
 /** The replicated state of a typed service. It changes only while a log entry is applied. */
 
 import {
+  continueCrc32,
   DISK_OK,
   type DiskLevel,
   requireFeatureLevel,
@@ -55,7 +56,7 @@ export type StoredTimer = readonly [name: string, input?: unknown];
  * module, which runs in the same process.
  */
 export const TIMER_LENGTH = 512;
-const copier = new FrozenCopier('state');
+const copier = new FrozenCopier('state', continueCrc32);
 
 const SCALARS = storedForm<Partial<ServiceState['scalars']>>({
   featureLevel: 'featureLevel',

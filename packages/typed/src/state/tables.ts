@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The tables of the user, and the undo log that makes a command atomic. */
+import { continueCrc32 } from '@aeron/cluster/internal';
 import { AeronError } from '@aeron/core';
 import { mix, mixText, withFields } from '@aeron/core/internal';
 import { type Bounds, FrozenCopier, type IndexSpec, type TableKey, type TableSpecs } from '@aeron/thin-client/internal';
@@ -21,7 +22,7 @@ const ROWS_PER_INDEX_STEP = 2000;
  */
 const STACK_PROBE = Array<number>(8192).fill(0);
 const CHANGES_PER_PROBE = 16;
-const copier = new FrozenCopier('state');
+const copier = new FrozenCopier('state', continueCrc32);
 const handOutCopier = new FrozenCopier('handler');
 
 type Rows = OrderedMap<TableKey, unknown>;
