@@ -15,9 +15,10 @@ import {
 } from '@aeron/base/internal';
 import { type Schema, validate } from '../definition/shape.ts';
 import { storedInputOf } from '../definition/stored-values.ts';
+import { recyclableCopyOf, recycleBytes } from '../wire/byte-pool.ts';
 import { BYTES } from '../wire/bytes.ts';
 import { CALL_ERRORS, CallError, failureText, messageOf } from '../wire/call-error.ts';
-import { decode, encode, PackedWriter } from '../wire/encoding.ts';
+import { decode, encode, encodeWithTail, PackedWriter } from '../wire/encoding.ts';
 import {
   ACTIVATE,
   COMMAND,
@@ -61,6 +62,8 @@ const MIN_ITEM_LENGTH = 64;
  * `#pack` updates the value when the command is sent.
  */
 const FRESH_COUNT = 32;
+/** The header of a list with fewer than 16 items. */
+const SHORT_LIST_HEADER_LENGTH = 1;
 const copier = new FrozenCopier('request');
 const writer = new PackedWriter();
 
@@ -102,6 +105,13 @@ export interface CommandOptions extends CallOptions {
   readonly idempotencyKey?: string | undefined;
 }
 
+/** The options that only this package gives to a command. */
+interface OwnCommandOptions extends CommandOptions {
+  readonly step?: SinkStep;
+  /** The contents of the empty byte array with which the input ends. They must not change until the call has ended. */
+  readonly tail?: readonly Uint8Array[];
+}
+
 /** The options of a request that does no harm if it is handled twice. */
 export interface AskOptions
   extends CallOptions,
@@ -134,7 +144,7 @@ export class Calls {
   constructor(transport: CallTransport) {
     this.nowMs = transport.host.nowMs;
     this.#transport = transport;
-    transport.useEnvelope({ ...ENVELOPE, pack: (commands) => this.#pack(commands) });
+    transport.useEnvelope({ ...ENVELOPE, pack: (lists) => this.#pack(lists) });
   }
 
   /**
@@ -205,10 +215,10 @@ export class Calls {
     name: string,
     schema: Schema | undefined,
     input: unknown,
-    options: CommandOptions & { readonly step?: SinkStep } = {},
+    options: OwnCommandOptions = {},
     pinned?: Registration,
   ): Promise<unknown> {
-    const { idempotencyKey = null, step, signal, timeoutMs: given = DEFAULT_TIMEOUT_MS } = options;
+    const { idempotencyKey = null, step, tail, signal, timeoutMs: given = DEFAULT_TIMEOUT_MS } = options;
     const timeoutMs = typeof given === 'string' ? durationOf('timeoutMs', given) : given;
     let plain = schema === undefined ? input : checkedInput(name, schema, input, idempotencyKey);
     if (idempotencyKey !== null && !isName(idempotencyKey)) {
@@ -243,7 +253,11 @@ export class Calls {
         traceparent,
         input: plain,
       });
-      command = BYTES.from(encode(fields));
+      // The input of a later attempt comes from the last command, so it has its tail already.
+      command =
+        tail === undefined || command !== undefined
+          ? recyclableCopyOf(encode([fields]))
+          : encodeWithTail([fields], tail);
       let sendCount = 0;
       let answer: Outcome;
       try {
@@ -255,7 +269,7 @@ export class Calls {
           isRepeatable: true,
           isQuery: false,
           onSent: () => sendCount++,
-          itemLength: Math.max(command.length, MIN_ITEM_LENGTH),
+          itemLength: Math.max(command.length - SHORT_LIST_HEADER_LENGTH, MIN_ITEM_LENGTH),
         });
       } catch (error) {
         throw unanswered(name, error, signal, sendCount > 0);
@@ -269,6 +283,7 @@ export class Calls {
         return resultOf(name, { ...answer, data: undefined }, sendCount > 1 ? 'unknown' : 'not-applied');
       }
       if (answer.code !== 'CLIENT_FORGOTTEN') {
+        recycleBytes(command);
         return resultOf(name, answer, 'not-applied');
       }
       this.#registration = this.#registration === registration ? undefined : this.#registration;
@@ -290,24 +305,27 @@ export class Calls {
    * Packs commands into one message. If they have waited in a long queue, the first one gets the current
    * `oldestPendingId`, which tells the service which answers have arrived meanwhile. Otherwise the service would keep
    * the answers for the whole queue, and forget this client when they fill its memory.
+   *
+   * @param lists each command as a list of one. So a long command, which is always sent alone, needs no copy.
    */
-  #pack(commands: readonly Uint8Array[]): Uint8Array {
+  #pack(lists: readonly Uint8Array[]): Uint8Array {
+    const first = lists[0] ?? fail('a message lacks a command');
+    const isBehind = this.#oldestPendingId < this.#behindUntilId;
+    if (lists.length === 1 && !isBehind) {
+      return first;
+    }
     writer.clear();
     const start = writer.beginList();
-    let next = 0;
-    if (this.#oldestPendingId < this.#behindUntilId) {
+    if (isBehind) {
       this.#advanceOldest(this.#nextId);
-      for (const part of withOldestPendingId(
-        commands[next++] ?? fail('a list lacks a command'),
-        encode(this.#oldestPendingId),
-      )) {
+      for (const part of withOldestPendingId(onlyItemOf(first), encode(this.#oldestPendingId))) {
         writer.add(part);
       }
     }
-    while (next < commands.length) {
-      writer.add(commands[next++] ?? fail('a list lacks a command'));
+    for (let next = isBehind ? 1 : 0; next < lists.length; next++) {
+      writer.add(onlyItemOf(lists[next] ?? fail('a message lacks a command')));
     }
-    return writer.message(start, writer.length, commands.length);
+    return writer.message(start, writer.length, lists.length);
   }
 
   #registerUntil(deadlineMs: number | undefined, options: AskOptions): Promise<Registration> {
@@ -361,8 +379,16 @@ export function invalid(message: string, issues?: unknown): CallError {
   return new CallError('INVALID_INPUT', message, { outcome: 'not-applied', data: issues });
 }
 
+function onlyItemOf(list: Uint8Array): Uint8Array {
+  return new Uint8Array(
+    list.buffer,
+    list.byteOffset + SHORT_LIST_HEADER_LENGTH,
+    list.length - SHORT_LIST_HEADER_LENGTH,
+  );
+}
+
 function inputOf(command: Uint8Array): unknown {
-  const request = decodeRequest(decode(command));
+  const request = decodeRequest(decode(onlyItemOf(command)));
   assert(request?.type === COMMAND, 'the client has encoded an invalid command');
   return request.input;
 }

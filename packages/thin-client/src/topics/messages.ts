@@ -5,6 +5,7 @@ import { type Bytes, type Duration, isName } from '@aeron/base/internal';
 import { type Schema, validate } from '../definition/shape.ts';
 import { storedValueOf } from '../definition/stored-values.ts';
 import { invalid } from '../session/calls.ts';
+import { recyclableCopyOf } from '../wire/byte-pool.ts';
 import { BYTES } from '../wire/bytes.ts';
 import { CallError, messageOf } from '../wire/call-error.ts';
 import { decode, encode } from '../wire/encoding.ts';
@@ -161,7 +162,7 @@ function unpackedValue(bytes: Uint8Array): unknown {
 }
 
 /**
- * Encodes a value and its options as a record. The record contains a copy of the value.
+ * Encodes a value and its options as a record. The record contains a copy of the value, and can be recycled.
  *
  * @param isTraced whether to add the active span as a header. It is false on the members, because each has different
  * spans but all must produce the same record.
@@ -174,7 +175,7 @@ export function recordOf(
   isTraced = true,
 ): Bytes {
   if (schema === VERBATIM) {
-    return BYTES.from(plainBytes(given));
+    return recyclableCopyOf(plainBytes(given));
   }
   const traceparent = isTraced ? activeTraceparent() : undefined;
   const record = encodeRecord({

@@ -12,7 +12,7 @@ import {
   MAX_REGISTRATIONS,
   type Registration,
 } from '../session/calls.ts';
-import { BYTES } from '../wire/bytes.ts';
+import { recycleBytes } from '../wire/byte-pool.ts';
 import { CallError, messageOf } from '../wire/call-error.ts';
 import { isPackedAt } from '../wire/records.ts';
 import { PUBLISH_RESULT } from '../wire/results.ts';
@@ -26,6 +26,7 @@ import { hasCode, type TopicLink } from './topic-link.ts';
 const MAX_SHORT_BATCHES = 2;
 const MAX_FULL_BATCHES = 16;
 const MAX_BATCH_COUNT = 1000;
+const NO_RECORDS = new Uint8Array(0);
 
 /** What the cluster has confirmed. */
 export interface Published {
@@ -81,7 +82,10 @@ export class Producer {
     this.#topic = topic;
   }
 
-  /** @throws CallError ABORTED at once if the signal is aborted already. */
+  /**
+   * @param record a result of `recordOf`. It is recycled when the cluster has confirmed it.
+   * @throws CallError ABORTED at once if the signal is aborted already.
+   */
   publish(record: Bytes, options: CallOptions): Promise<Published> {
     if (options.signal?.aborted) {
       const cause = options.signal.reason;
@@ -174,15 +178,13 @@ export class Producer {
   }
 
   #send(batch: Batch): void {
-    const { entries, length, deadlineMs } = batch;
-    const records =
-      (entries.length === 1 ? entries[0]?.record : undefined) ?? BYTES.concat(entries.map(recordOf), length);
+    const { entries, deadlineMs } = batch;
     this.#sentCount++;
     batch.attemptCount++;
-    const options =
-      deadlineMs === 0 ? undefined : { timeoutMs: Math.max(DEFAULT_TIMEOUT_MS, deadlineMs - this.#link.nowMs()) };
+    const timeoutMs = deadlineMs === 0 ? undefined : Math.max(DEFAULT_TIMEOUT_MS, deadlineMs - this.#link.nowMs());
+    const options = { timeoutMs, tail: entries.map(recordOf) };
     this.#link.calls
-      .command('aeron.publish', undefined, { topic: this.#topic, records }, options, this.#registration)
+      .command('aeron.publish', undefined, { topic: this.#topic, records: NO_RECORDS }, options, this.#registration)
       .then(
         (result) => this.#onAnswered(() => confirm(entries, PUBLISH_RESULT.unpack(result))),
         (error) => this.#onAnswered(() => this.#onError(batch, error)),
@@ -248,7 +250,8 @@ function recordOf({ record }: Entry): Bytes {
 function confirm(entries: readonly Entry[], { offset, duplicates }: PublishResult): void {
   let index = 0;
   let duplicateCount = 0;
-  for (const { resolve } of entries) {
+  for (const { record, resolve } of entries) {
+    recycleBytes(record);
     const duplicate = duplicates[duplicateCount];
     if (duplicate?.index === index) {
       duplicateCount++;

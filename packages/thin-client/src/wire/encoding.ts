@@ -4,8 +4,9 @@
  * file that uses the MessagePack library.
  */
 
-import { skipPackedValues } from '@aeron/base/internal';
+import { assert, type Bytes, skipPackedValues } from '@aeron/base/internal';
 import { Decoder, Encoder, ExtensionCodec } from '@msgpack/msgpack';
+import { allocateBytes } from './byte-pool.ts';
 import { BYTES } from './bytes.ts';
 import { MAX_BIGINT_DIGITS } from './frozen-copier.ts';
 
@@ -16,6 +17,7 @@ import { MAX_BIGINT_DIGITS } from './frozen-copier.ts';
 const BIGINT_TYPE = 0;
 
 export const NIL = 0xc0;
+const [BYTES_8, BYTES_16, BYTES_32] = [0xc4, 0xc5, 0xc6];
 const FIXED_ARRAY = 0x90;
 const ARRAY_16 = 0xdc;
 const [UINT_8, UINT_16, UINT_32, UINT_64] = [0xcc, 0xcd, 0xce, 0xcf];
@@ -49,6 +51,37 @@ const snapshotDecoder = new Decoder({ extensionCodec });
 /** @returns bytes that are valid until the next call. */
 export function encode(value: unknown): Uint8Array {
   return encoder.encodeSharedRef(value);
+}
+
+/**
+ * Encodes a value that ends with an empty byte array, as if that array held the joined parts of `tail`. So the parts
+ * are copied only once.
+ *
+ * @returns bytes that can be recycled.
+ */
+export function encodeWithTail(value: unknown, tail: readonly Uint8Array[]): Bytes {
+  const head = encode(value);
+  const markerOffset = head.length - 2;
+  assert(head[markerOffset] === BYTES_8 && head[markerOffset + 1] === 0, 'the value does not end with empty bytes');
+  const length = tail.reduce((sum, part) => sum + part.length, 0);
+  const count = length < 2 ** 8 ? 1 : length < 2 ** 16 ? 2 : 4;
+  let offset = markerOffset + 1 + count;
+  const bytes = allocateBytes(offset + length);
+  bytes.set(head);
+  bytes[markerOffset] = count === 1 ? BYTES_8 : count === 2 ? BYTES_16 : BYTES_32;
+  putBigEndian(bytes, markerOffset + 1, count, length);
+  for (const part of tail) {
+    bytes.set(part, offset);
+    offset += part.length;
+  }
+  return bytes;
+}
+
+/** Writes a whole number into `count` bytes. */
+function putBigEndian(bytes: Uint8Array, offset: number, count: number, value: number): void {
+  for (let i = count - 1, rest = value; i >= 0; i--, rest = Math.floor(rest / 256)) {
+    bytes[offset + i] = rest;
+  }
 }
 
 /**
@@ -128,9 +161,7 @@ export class PackedWriter {
     bytes[start] = (fields[0] as number) + 1;
     bytes[start + 1] =
       count === 0 ? (id ?? NIL) : count === 1 ? UINT_8 : count === 2 ? UINT_16 : count === 4 ? UINT_32 : UINT_64;
-    for (let i = count, rest = id ?? 0; i > 0; i--, rest = Math.floor(rest / 256)) {
-      bytes[start + 1 + i] = rest;
-    }
+    putBigEndian(bytes, start + 2, count, id ?? 0);
     this.length += 1 + count + fields.length;
   }
 

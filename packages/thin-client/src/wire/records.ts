@@ -11,6 +11,7 @@
  * ```
  */
 import { type Bytes, hashOfKey } from '@aeron/base/internal';
+import { allocateBytes } from './byte-pool.ts';
 import { BYTES } from './bytes.ts';
 
 const PREFIX_LENGTH = 8;
@@ -94,8 +95,9 @@ function writeRecord(target: Bytes, start: number, parts: RecordFields): number 
   return position + value.length;
 }
 
+/** @returns bytes that can be recycled. */
 export function encodeRecord(parts: RecordFields): Bytes {
-  const record = BYTES.allocUnsafe(recordLengthOf(parts));
+  const record = allocateBytes(recordLengthOf(parts));
   writeRecord(record, 0, parts);
   return record;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { crc32 } from 'node:zlib';
 import fc from 'fast-check';
-import { decode, encode, PackedWriter } from './encoding.ts';
+import { decode, encode, encodeWithTail, PackedWriter } from './encoding.ts';
 import { answerFields, decodeAnswer, decodeRequest, requestFields } from './envelope.ts';
 import { FrozenCopier } from './frozen-copier.ts';
 
@@ -171,4 +171,11 @@ it('a copy for a result has the hash and the length of one for the state, and sh
     result.copy({ ...value, ...change }, 'value', 1000);
     expect(result.hash).not.toBe(state.hash);
   }
+});
+
+it.each([0, 1, 255, 256, 65_535, 65_536])('a tail of %i bytes is encoded like a byte array in its place', (length) => {
+  const bytes = Uint8Array.from({ length }, (_, index) => index % 251);
+  const tail = [bytes.subarray(0, length >> 1), bytes.subarray(length >> 1)];
+  const joined = encodeWithTail([1, { topic: 'a', records: new Uint8Array(0) }], tail);
+  expect(Buffer.compare(joined, encode([1, { topic: 'a', records: bytes }]))).toBe(0);
 });

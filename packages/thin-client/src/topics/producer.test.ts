@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+import { type Envelope, fail, type RequestLimits } from '@aeron/base/internal';
+import type { CallTransport } from '../session/call-transport.ts';
+import { Calls } from '../session/calls.ts';
+import { portableHost } from '../thin/portable-host.ts';
+import { bufferOf } from '../wire/bytes.ts';
+import { decode } from '../wire/encoding.ts';
+import { COMMAND, decodeRequest, isList, type Outcome } from '../wire/envelope.ts';
+import { decodeRecord, recordEndOf } from '../wire/records.ts';
+import { recordOf } from './messages.ts';
+import { Producer } from './producer.ts';
+import { TopicLink } from './topic-link.ts';
+
+/** A service that reads each request as late as a failover can make it: just before it answers. */
+function lateService(refusalOf: (commandCount: number) => string | undefined) {
+  const stored: Uint8Array[] = [];
+  let envelope: Envelope;
+  let commandCount = 0;
+  const outcomeOf = (message: unknown): Outcome => {
+    const request = decodeRequest(isList(message) ? message[0] : message) ?? fail('the request is invalid');
+    if (request.type !== COMMAND) {
+      return { code: null, result: 1 };
+    }
+    const code = refusalOf(++commandCount);
+    if (code !== undefined) {
+      return { code, message: '' };
+    }
+    const offset = stored.length;
+    const records = bufferOf((request.input as { records: Uint8Array }).records);
+    for (let start = 0; start < records.length; start = recordEndOf(records, start)) {
+      stored.push(Uint8Array.from(decodeRecord(records, start).value));
+    }
+    return { code: null, result: [offset] };
+  };
+  const transport: CallTransport = {
+    host: portableHost((error) => fail(error.message)),
+    isStandby: false,
+    batchLength: 20_000,
+    maxRequestBytes: () => undefined,
+    incarnationId: () => 'only',
+    useEnvelope: (given) => {
+      envelope = given;
+    },
+    async request<Answer>(message: Uint8Array, _id: number, { itemLength }: RequestLimits) {
+      await new Promise(setImmediate);
+      return outcomeOf(decode(itemLength > 0 ? envelope.pack([message]) : message)) as Answer;
+    },
+    hasItem: () => false,
+    onSessionLost: () => undefined,
+    close: async () => undefined,
+  };
+  return { stored, producer: new Producer(new TopicLink(transport, new Calls(transport)), 'orders') };
+}
+
+it.each([undefined, 'NOT_STARTED', 'CLIENT_FORGOTTEN'])(
+  'long messages arrive intact while their memory is reused, also after the refusal %s',
+  async (code) => {
+    const { stored, producer } = lateService((commandCount) => (commandCount % 7 === 0 ? code : undefined));
+    const value = new Uint8Array(6000);
+    const offsets: number[] = [];
+    let count = 0;
+    const publishSome = async (): Promise<void> => {
+      while (count < 100) {
+        const index = count++;
+        offsets[index] = (await producer.publish(recordOf(undefined, value.fill(index), {}), {})).offset;
+      }
+    };
+    await Promise.all(Array.from({ length: 10 }, publishSome));
+    expect(stored).toHaveLength(100);
+    const damaged = offsets.filter((offset, index) => Buffer.compare(stored[offset] ?? value, value.fill(index)) !== 0);
+    expect(damaged).toEqual([]);
+  },
+);
