@@ -89,7 +89,7 @@ export function hasTooManyValues(bytes: Uint8Array, maxCount = MAX_DECODED_COUNT
       }
       step(depth);
     }
-    count += slotCountOf(names) / SLOTS_PER_VALUE;
+    count += names.length === 0 ? 0 : slotCountOf(names) / SLOTS_PER_VALUE;
   };
   step(0);
   return count > maxCount;

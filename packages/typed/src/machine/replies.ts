@@ -27,9 +27,9 @@ export interface Reply {
 
 export class Replies {
   readonly #cluster: Cluster;
-  readonly #messages: Reply[] = [];
+  #messages: Reply[] = [];
   readonly #writer = new PackedWriter();
-  readonly #requests: (() => void)[] = [];
+  #requests: (() => void)[] = [];
   /** The first unexpected failure in the current log entry. `flush` reports it to the cluster. */
   #defect: AeronError | undefined;
 
@@ -105,10 +105,14 @@ export class Replies {
       this.#cluster.reportFailure(this.#defect);
       this.#defect = undefined;
     }
-    for (const send of this.#requests.splice(0)) {
+    const requests = this.#requests;
+    this.#requests = [];
+    for (const send of requests) {
       send();
     }
-    for (const { session, fields, start, end, count, hasError } of this.#messages.splice(0)) {
+    const messages = this.#messages;
+    this.#messages = [];
+    for (const { session, fields, start, end, count, hasError } of messages) {
       const message = fields === undefined ? this.#writer.message(start, end, count) : encode(fields);
       if (hasError) {
         // `asQuery` keeps this message out of the members' comparison of answers, because the texts of errors can

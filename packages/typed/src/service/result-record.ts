@@ -37,7 +37,7 @@ const CHECKSUM = 20;
 export class ResultRecord {
   readonly #cluster: Cluster;
   readonly #path: string;
-  #file: { readonly view: DataView; unmap(): void } | undefined;
+  #file: { readonly view: DataView; readonly bytes: Uint8Array; unmap(): void } | undefined;
   /** The newest record of an earlier run, until the replay has reached it. */
   #expected: ReturnType<typeof newestRecord>;
   #offset = FIRST_SLOT;
@@ -69,14 +69,14 @@ export class ResultRecord {
       this.#onOtherResults(logPosition);
     }
     this.#expected = undefined;
-    const view = this.#file?.view;
-    if (view !== undefined) {
+    if (this.#file !== undefined) {
+      const { view, bytes } = this.#file;
       const offset = this.#offset;
       this.#offset = offset === FIRST_SLOT ? SECOND_SLOT : FIRST_SLOT;
       view.setFloat64(offset + POSITION, logPosition, true);
       view.setFloat64(offset + TIME, time, true);
       view.setInt32(offset + HASH, hash, true);
-      view.setInt32(offset + CHECKSUM, checksumOf(view, offset), true);
+      view.setInt32(offset + CHECKSUM, checksumOf(bytes, offset), true);
     }
   }
 
@@ -105,7 +105,7 @@ export class ResultRecord {
     );
     // The old record has the same position as the next one, so the next start could mistake it for the newer.
     for (const offset of [FIRST_SLOT, SECOND_SLOT]) {
-      this.#file?.view.setInt32(offset + CHECKSUM, ~checksumOf(this.#file.view, offset), true);
+      this.#file?.view.setInt32(offset + CHECKSUM, ~checksumOf(this.#file.bytes, offset), true);
     }
   }
 
@@ -122,10 +122,11 @@ export class ResultRecord {
         ? mapper.map(this.#path, { access: 'read-write' })
         : mapper.create(this.#path, FILE_LENGTH, { sparse: false });
     const view = new DataView(mapped.memory, mapped.memoryOffset, FILE_LENGTH);
+    const bytes = new Uint8Array(mapped.memory, mapped.memoryOffset, FILE_LENGTH);
     this.#expected = newestRecord(view, this.#path);
-    this.#file = { view, unmap: () => mapped.unmap() };
+    this.#file = { view, bytes, unmap: () => mapped.unmap() };
     if (this.#expected === undefined) {
-      new Uint8Array(mapped.memory, mapped.memoryOffset, FILE_LENGTH).fill(0).set(FORMAT_HEADER);
+      bytes.fill(0).set(FORMAT_HEADER);
     }
   }
 }
@@ -139,9 +140,10 @@ export function newestRecord(
   view: DataView,
   path: string,
 ): { logPosition: number; time: number; hash: number } | undefined {
-  const slots = behindFormatHeaders(FORMAT_HEADER, new Uint8Array(view.buffer, view.byteOffset, view.byteLength), path);
+  const bytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength);
+  const slots = behindFormatHeaders(FORMAT_HEADER, bytes, path);
   return (slots?.length === FILE_LENGTH - FORMAT_HEADER_LENGTH ? [FIRST_SLOT, SECOND_SLOT] : [])
-    .filter((offset) => view.getInt32(offset + CHECKSUM, true) === checksumOf(view, offset))
+    .filter((offset) => view.getInt32(offset + CHECKSUM, true) === checksumOf(bytes, offset))
     .map((offset) => ({
       logPosition: view.getFloat64(offset + POSITION, true),
       time: view.getFloat64(offset + TIME, true),
@@ -150,6 +152,6 @@ export function newestRecord(
     .sort((a, b) => b.logPosition - a.logPosition)[0];
 }
 
-function checksumOf(view: DataView, offset: number): number {
-  return fnv1a(FNV_OFFSET_BASIS, new Uint8Array(view.buffer, view.byteOffset + offset, CHECKSUM));
+function checksumOf(bytes: Uint8Array, offset: number): number {
+  return fnv1a(FNV_OFFSET_BASIS, bytes, offset, offset + CHECKSUM);
 }

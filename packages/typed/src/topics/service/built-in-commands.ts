@@ -44,10 +44,10 @@ export function applyBuiltIn(
   const execution = dependencies.executor.runBuiltIn(true, () => {
     const change = prepare(dependencies, session, name, command, true);
     hasRun = true;
-    return { outcome: { code: null, result: resultCodecOf(name).pack(change()) }, length: 0 };
+    return { outcome: { code: null, result: resultCodecOf(name).pack(change()) }, length: 0, hasRun };
   });
-  // On Node 20, a property after a spread takes a slow path of V8. `runBuiltIn` sets no `hasRun`.
-  return { hasRun, ...execution };
+  // `runBuiltIn` sets no `hasRun` in a failure.
+  return execution.outcome.code === null ? execution : { hasRun, ...execution };
 }
 
 /** Runs only the checks of a command, on the leader alone. */

@@ -18,7 +18,8 @@ import { bufferOf, recordEndOf } from '@aeron/thin-client/internal';
 export const BATCH_HEADER_LENGTH = 28;
 export const SPAN_LENGTH = 64 * 1024;
 const INDEX_ENTRY_LENGTH = 24;
-const header = Buffer.alloc(BATCH_HEADER_LENGTH);
+const header = new Uint8Array(BATCH_HEADER_LENGTH);
+const headerView = new DataView(header.buffer);
 
 /** Where a batch begins, or where the last one of a segment ends. */
 export interface Boundary {
@@ -72,11 +73,11 @@ export class Batch {
 
 /** @returns bytes that are valid until the next call. */
 export function batchHeaderOf(start: Boundary, count: number, fingerprint: number): Uint8Array {
-  header.writeDoubleLE(start.offset, 0);
-  header.writeDoubleLE(start.timeMs, 8);
-  header.writeUInt32LE(count, 16);
-  header.writeUInt32LE(start.fingerprint, 20);
-  header.writeUInt32LE(fingerprint, 24);
+  headerView.setFloat64(0, start.offset, true);
+  headerView.setFloat64(8, start.timeMs, true);
+  headerView.setUint32(16, count, true);
+  headerView.setUint32(20, start.fingerprint, true);
+  headerView.setUint32(24, fingerprint, true);
   return header;
 }
 
