@@ -21,6 +21,7 @@ const PROGRAMS = [
   'gateway',
   'heap-check',
   'hostile',
+  'kernel-calls',
   'overload-clients',
   'ping',
   'pong',

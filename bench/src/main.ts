@@ -30,7 +30,7 @@ const COMMANDS = {
   sweep,
   overload,
   restart,
-  count,
+  count: (options: Options) => count(ROOT, options),
   run,
 } as const satisfies Record<Options['command'], (options: Options) => number | Promise<number>>;
 

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Parses the command line. */
 import { parseArgs } from 'node:util';
+import { BASELINE_PATH } from './counts/baseline.ts';
 import { MIN_ROUNDS, RECORD_PATH } from './headlines/record.ts';
 import { FULL, QUICK, type Scale } from './workloads/scale.ts';
 
 export const HELP = `npm run bench -- [options]
   --quick         only the most telling workloads, briefly: within two minutes
   --headlines     all figures of docs/performance.md, in five rounds; --only takes jobs, such as replicated.typed
-  --record        with --headlines: saves each measurement in ${RECORD_PATH}, and skips those that are there
+  --record        with --headlines: saves each measurement in ${RECORD_PATH}, and skips those that are there; with --count: saves the baseline
   --sweep         looks for cliffs over lengths of messages and numbers of streams; --only takes ways, such as udp or udp.length
   --overload      offers a typed service 0.5 to 10 times its capacity: answered calls, and the p99 of another client
   --restart       the longest call while a follower or the leader restarts, beside a bare program
-  --count         counts instructions with valgrind; --only takes raw, typed, publish or start
+  --count         counts instructions with valgrind, and fails if they exceed ${BASELINE_PATH}; --only takes raw, typed, publish, start or kernel
   --profile       with --count: also lists the functions that the instructions belong to
   --only TEXT     only workloads of which a name, id or group contains one of these texts (several: separated by commas)
   --ours          leaves Java Aeron and the peers out
@@ -62,8 +63,8 @@ export function parseOptions(args: readonly string[]): Options {
   if (positionals.length > (values.micro ? 1 : 0)) {
     throw new Error(`unexpected argument: ${positionals.at(-1)}`);
   }
-  if (values.record && !values.headlines) {
-    throw new Error('--record needs --headlines');
+  if (values.record && !values.headlines && !values.count) {
+    throw new Error('--record needs --headlines or --count');
   }
   const base = values.quick ? QUICK : { ...FULL, ...(values.headlines && { rounds: MIN_ROUNDS }) };
   const command = COMMAND_FLAGS.find((flag) => values[flag]) ?? 'run';

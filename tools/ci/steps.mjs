@@ -131,6 +131,8 @@ export const WEEKLY_STEPS = [
   ['site', 'npm run site'],
   ['bench', 'npm run bench -- --quick'],
   ['bench-headlines', 'npm run bench -- --headlines --quick'],
+  ['valgrind', `${INSTALL} valgrind`],
+  ['counts', 'npm run bench -- --count'],
   ['sweep', 'npm run bench -- --sweep'],
   ['settings', 'npm run script -- tests/settings/main.ts simulated real'],
   ['settings-java', 'npm run script -- tests/settings/main.ts java'],

@@ -35,6 +35,7 @@ export type ProgramName =
   | 'cluster-calls'
   | 'cluster-client'
   | 'counted-client'
+  | 'kernel-calls'
   | 'overload-clients'
   | 'typed-member'
   | 'typed-pause'

@@ -26,6 +26,11 @@ export class JobSite {
     mkdirSync(this.memory);
   }
 
+  /** The processes that were started. */
+  get pids(): number[] {
+    return this.#programs.map(({ pid }) => pid);
+  }
+
   start(command: Command): Program {
     const program = new Program(command);
     this.#programs.push(program);

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Counts what three real members ask of the kernel for a typed call of 2 KiB. The calls are made one after the other,
+ * because strace slows the members down, and concurrent calls would then share more of their work.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Subprocess } from '../../../tests/support/child.ts';
+import { LOADS } from '../counts/loads.ts';
+import { systemCallsIn } from '../counts/system-calls.ts';
+import { OUR_JOBS } from './everyday/our-jobs.ts';
+import { JobSite } from './everyday/site.ts';
+
+const WARM_UP_COUNT = 1000;
+const CALL_COUNT = 300;
+
+const site = new JobSite();
+console.log(JSON.stringify(await site.closeAfter(measure())));
+
+async function measure(): Promise<Record<string, number>> {
+  const call = await OUR_JOBS.typed(site);
+  const message = Buffer.alloc(LOADS.typed.length);
+  const makeCalls = async (count: number): Promise<void> => {
+    for (let left = count; left > 0; left--) {
+      await call(message);
+    }
+  };
+  await makeCalls(WARM_UP_COUNT);
+
+  // Each stop under strace would count as a wake-up too, so the two are counted one after the other.
+  const earlierWakeUps = wakeUpCount();
+  await makeCalls(CALL_COUNT);
+  const wakeUps = wakeUpCount() - earlierWakeUps;
+  const systemCalls = await traced(() => makeCalls(CALL_COUNT));
+  return Object.fromEntries(
+    Object.entries({ ...systemCalls, wakeUps }).map(([name, count]) => [name, count / CALL_COUNT]),
+  );
+}
+
+/** A thread that has given up its core by itself runs again only when it is woken. */
+function wakeUpCount(): number {
+  return site.pids
+    .flatMap((pid) =>
+      readdirSync(`/proc/${pid}/task`).map((id) => readFileSync(`/proc/${pid}/task/${id}/status`, 'utf8')),
+    )
+    .reduce((sum, status) => sum + Number(/^voluntary_ctxt_switches:\s+(\d+)/m.exec(status)?.[1]), 0);
+}
+
+/** @throws Error if strace may not attach to the members, which on many machines needs root. */
+async function traced(run: () => Promise<void>): Promise<Record<string, number>> {
+  const path = join(site.memory, 'summary');
+  const options = ['--follow-forks', '--summary-only', '--summary-columns=name,calls', `--output=${path}`];
+  const strace = new Subprocess('strace', [...options, ...site.pids.map((pid) => `--attach=${pid}`)]);
+  try {
+    await Promise.all(site.pids.map((pid) => strace.untilPrinted(new RegExp(`Process ${pid} attached`))));
+    await run();
+  } finally {
+    await strace.kill('SIGINT');
+  }
+  return systemCallsIn(readFileSync(path, 'utf8'));
+}
