@@ -3,18 +3,20 @@
  * Something in shared memory that threads can wait for, such as new data in a log
  * (docs/internals/transport.md#wake-ups).
  *
- *     sleeper:   arm      ─▶ fence ─▶ poll once more ─▶ sleep
- *     producer:  publish  ─▶ fence ─▶ if armed: disarm, and wake the sleepers
+ *     sleeper:   arm      ─▶ poll once more ─▶ sleep
+ *     producer:  publish  ─▶ disarm ─▶ if it was armed: wake the sleepers
  *
- * A fence costs as much as a short message, so a producer leaves it out while nobody sleeps. When the producer stops
- * using fences, it increments the wait queue's epoch. A sleeper that finds a new epoch may have missed a message that
- * was published without a fence, so it polls again a millisecond later.
+ * Arming and disarming are atomic read-modify-writes of the same word, so one of them comes first, and acts as a fence
+ * for the other. Either the producer finds the word armed, or the sleeper sees all that the producer has published.
+ *
+ * Such a fence costs as much as a short message, so a producer leaves it out while nobody sleeps. When the producer
+ * stops using fences, it increments the wait queue's epoch. A sleeper that finds a new epoch may have missed a message
+ * that was published without a fence, so it polls again a millisecond later.
  *
  * Other processes can write anything here. That causes needless or late wake-ups, and nothing else.
  *
  * @hot
  */
-import { fullFence } from '../buffer/memory-order.ts';
 import type { WakePipe } from '../platform/platform.ts';
 
 /** A wake pipe that a sleeper has claimed, with its slot in the wake file. */
@@ -27,10 +29,9 @@ export interface ClaimedSlot {
   readonly stateIndex: number;
 }
 
-/** The states of a sleeper. */
+/** The states of a sleeper without signals. A signal sets one of the higher bits of the state, see `WakeFile`. */
 export const AWAKE = 0;
 export const ASLEEP = 1;
-export const SIGNALLED = 2;
 
 /** A wake file, as wait queues and sleepers use it. `WakeFile` describes the calls. */
 export interface WaitQueueFile {
@@ -121,15 +122,13 @@ export class WaitQueue {
     }
     Atomics.or(words, SLEEPERS + (slot >> 5), 1 << slot);
     const epoch = Atomics.or(words, STATE, WAIT_QUEUE_FLAGS) >>> 2;
-    fullFence();
     // Checks the token again, because a producer that does not signal may have joined meanwhile.
     return words[TOKEN] === this.#token ? epoch : -1;
   }
 
   #signalFenced(): void {
     const words = this.#words;
-    fullFence();
-    const state = Atomics.load(words, STATE);
+    const state = Atomics.and(words, STATE, ~ARMED);
     if ((state & ARMED) === 0) {
       if (++this.#unheardCount >= SIGNALS_UNTIL_UNFENCED) {
         this.#unheardCount = 0;
@@ -138,9 +137,10 @@ export class WaitQueue {
       return;
     }
     this.#unheardCount = 0;
-    Atomics.and(words, STATE, ~ARMED);
     for (let i = 0; i < SLEEPER_COUNT >> 5; i++) {
-      for (let bits = Atomics.exchange(words, SLEEPERS + i, 0); bits !== 0; bits &= bits - 1) {
+      // A sleeper sets its bit before it arms, and the disarming has made that visible, so a plain load is enough.
+      let bits = words[SLEEPERS + i] === 0 ? 0 : Atomics.exchange(words, SLEEPERS + i, 0);
+      for (; bits !== 0; bits &= bits - 1) {
         this.file?.wake((i << 5) + 31 - Math.clz32(bits & -bits), this.key);
       }
     }

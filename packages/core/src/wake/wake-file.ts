@@ -16,7 +16,6 @@ import {
   type ClaimedSlot,
   KEY_COUNT,
   NO_WAIT_QUEUE,
-  SIGNALLED,
   SLEEPER_COUNT,
   WAIT_QUEUE_LENGTH,
   WaitQueue,
@@ -33,10 +32,16 @@ export type WaitQueueName = (typeof WAIT_QUEUE_NAMES)[number];
  * The version of the wake file's layout, which also covers the wait queues in logs. A client that finds another version
  * polls.
  */
-const WAKE_FILE_VERSION = 1;
+const WAKE_FILE_VERSION = 2;
 const COUNTER_WAIT_QUEUE_COUNT = 512;
 const CLIENT_COUNT = 1024;
 const KEY_WORDS = KEY_COUNT >> 5;
+/**
+ * The keys of a sleeper are divided into 16 groups of this many words. Bit `1 + group` of its state says that a key of
+ * this group was signalled, so that the sleeper need not search all keys.
+ */
+const GROUP_WORDS = KEY_WORDS >> 4;
+const GROUP_BITS = 0xffff;
 /** The following lengths and offsets are in 32-bit words. */
 const LINE = WAIT_QUEUE_LENGTH >> 2;
 const CLIENTS = (1 + WAIT_QUEUE_NAMES.length + COUNTER_WAIT_QUEUE_COUNT) * LINE;
@@ -149,7 +154,7 @@ export class WakeFile implements WaitQueueFile {
     }
     const state = SLEEPERS + slot * SLEEPER_WORDS;
     Atomics.or(this.#words, state + LINE + (key >> 5), 1 << key);
-    if (Atomics.exchange(this.#words, state, SIGNALLED) === ASLEEP) {
+    if (Atomics.or(this.#words, state, 2 << Math.floor((key >> 5) / GROUP_WORDS)) === ASLEEP) {
       this.#pushes[slot] ??= this.#platform.wakePipes?.open(`${this.directory}/${slot}`);
       this.#pushes[slot]?.wake();
     }
@@ -169,18 +174,18 @@ export class WakeFile implements WaitQueueFile {
   takeKeys(slot: number, onKey: (key: number) => void): boolean {
     const words = this.#words;
     const state = SLEEPERS + slot * SLEEPER_WORDS;
-    if (words[state] === AWAKE || Atomics.exchange(words, state, AWAKE) === ASLEEP) {
-      return false;
-    }
-    for (let i = 0; i < KEY_WORDS; i++) {
-      const index = state + LINE + i;
-      // The atomic exchange of the state above has made the keys visible, so a plain load is enough.
-      let bits = words[index] === 0 ? 0 : Atomics.exchange(words, index, 0);
-      for (; bits !== 0; bits &= bits - 1) {
-        onKey((i << 5) + 31 - Math.clz32(bits & -bits));
+    const signals = words[state] === AWAKE ? 0 : Atomics.exchange(words, state, AWAKE) >>> 1;
+    for (let groups = signals & GROUP_BITS; groups !== 0; groups &= groups - 1) {
+      const first = lowestBit(groups) * GROUP_WORDS;
+      for (let i = first; i < first + GROUP_WORDS; i++) {
+        const index = state + LINE + i;
+        // The atomic exchange of the state above has made the keys visible, so a plain load is enough.
+        for (let bits = words[index] === 0 ? 0 : Atomics.exchange(words, index, 0); bits !== 0; bits &= bits - 1) {
+          onKey((i << 5) + lowestBit(bits));
+        }
       }
     }
-    return true;
+    return signals !== 0;
   }
 
   /**
@@ -221,6 +226,10 @@ export function announcedCounterWaitQueue(
   const waitQueue = counterWaitQueue(file, counters, counterId);
   waitQueue.isAnnounced = true;
   return waitQueue;
+}
+
+function lowestBit(bits: number): number {
+  return 31 - Math.clz32(bits & -bits);
 }
 
 function tryMap({ mapper }: WakeFilePlatform, path: string): MappedFile | undefined {

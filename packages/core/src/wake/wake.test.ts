@@ -3,7 +3,7 @@ import { REST_UNSIGNALLED, Schedule } from '../agent/schedule.ts';
 import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
 import { Sleeper } from './sleeper.ts';
 import { Spin } from './spin.ts';
-import { SLEEPER_COUNT } from './wait-queue.ts';
+import { KEY_COUNT, SLEEPER_COUNT } from './wait-queue.ts';
 import { namedWaitQueue, WakeFile } from './wake-file.ts';
 import { WatchSet } from './watch-set.ts';
 
@@ -97,6 +97,20 @@ describe('a wait queue', () => {
       expect([pass(), isPolled()]).toEqual([0, false]);
       signal(1);
       expect(pass()).toBe(1);
+    }
+  });
+});
+
+describe('a wake file', () => {
+  it('gives a sleeper each signalled key once, alone or among others', () => {
+    const file = WakeFile.create(new SimulatedWorld(1).platform('host'), DIRECTORY) as WakeFile;
+    const all = Array.from({ length: KEY_COUNT }, (_, key) => key);
+    for (const keys of [...all.map((key) => [key]), all, []]) {
+      const taken: number[] = [];
+      for (const key of keys) {
+        file.wake(3, key);
+      }
+      expect([file.takeKeys(3, (key) => taken.push(key)), taken]).toEqual([keys.length > 0, keys]);
     }
   });
 });
