@@ -21,7 +21,7 @@ import {
   storeInt64Release,
   storeInt64Volatile,
 } from './int64.ts';
-import { IS_STRONGLY_ORDERED } from './memory-order.ts';
+import { IS_STRONGLY_ORDERED, storeInt32Release } from './memory-order.ts';
 
 const { add, compareExchange, load, store } = Atomics;
 const NO_BYTES = new ArrayBuffer(0);
@@ -211,7 +211,11 @@ export class AtomicBuffer implements Int64Views, CopyViews {
 
   /** Store with release order. `offset` must be a multiple of 4. */
   putInt32Release(offset: number, value: number): void {
-    store(this.int32, (offset & ~3) === offset ? offset >> 2 : throwUnaligned(offset, 4), value);
+    const index = (offset & ~3) === offset ? offset >> 2 : throwUnaligned(offset, 4);
+    if (index < 0 || index >= this.int32.length) {
+      throwOutOfRange('access', offset, 4, this.capacity);
+    }
+    storeInt32Release(this.int32, index, value);
   }
 
   /** Atomic addition. @returns the previous value. */

@@ -24,15 +24,20 @@ export interface CopyViews {
 }
 
 /**
- * Up to this length, a loop over aligned words is faster than a native copy call: 91 ns instead of 114 ns for 1344
- * bytes.
+ * Whether `Buffer.copy` works without creating a view. On Node 20 it creates one internally, and takes 30 ns longer
+ * than `set` with a view of our own.
  */
-const SHORT_ALIGNED_LENGTH = 2048;
+const HAS_FAST_COPY = Number.parseInt(globalThis.process?.versions?.node, 10) >= 22;
+/**
+ * Up to this length, a loop over aligned words is faster than a native copy call. On Node 20, it takes 91 ns instead of
+ * 114 ns for 1344 bytes.
+ */
+const SHORT_ALIGNED_LENGTH = HAS_FAST_COPY ? 384 : 2048;
 const SHORT_UNALIGNED_LENGTH = 128;
 /** From this length on, a whole array is copied with `set`. */
 const WHOLE_LENGTH = 256;
 /** Up to this length, an array is copied byte by byte. */
-const SHORT_ARRAY_LENGTH = 32;
+const SHORT_ARRAY_LENGTH = HAS_FAST_COPY ? 16 : 32;
 /**
  * Messages of at least this length are copied with `copyFragment`. Shorter messages avoid that function, because it
  * creates garbage on Node 20.
@@ -40,11 +45,6 @@ const SHORT_ARRAY_LENGTH = 32;
 export const LONG_MESSAGE_LENGTH = 32 * 1024;
 /** From this length on, a fragment is copied by a native call instead of a loop. */
 const BLOCK_FRAGMENT_LENGTH = 1024;
-/**
- * Whether `Buffer.copy` works without creating a view. On Node 20 it creates one internally, and takes 30 ns longer
- * than `set` with a view of our own.
- */
-const HAS_FAST_COPY = Number.parseInt(globalThis.process?.versions?.node, 10) >= 22;
 
 interface BufferMethods {
   copy(this: Uint8Array, target: Uint8Array, targetStart: number, sourceStart: number, sourceEnd: number): void;

@@ -7,13 +7,13 @@
  * double may not preserve the bits of a NaN, and small negative values and the largest int64 have such bit patterns. So
  * these values, and all other negative values, are read as BigInts, which is slower, but rare.
  *
- * `loadInt64Volatile` acquires and `storeInt64Release` releases on every processor, because both include an atomic
+ * `loadInt64Volatile` acquires and `storeInt64Release` releases on every processor, because both include an ordered
  * access to the low word.
  *
  * @hot
  */
 
-import { IS_STRONGLY_ORDERED } from './memory-order.ts';
+import { IS_STRONGLY_ORDERED, storeInt32Release } from './memory-order.ts';
 
 // These functions are cached in constants, because looking up a global takes microseconds in the separate VM contexts
 // of tests.
@@ -104,13 +104,13 @@ export function storeInt64(views: Int64Views, index: number, value: number): voi
 /**
  * Store with release order, for a field that has one writer at a time.
  *
- * If the high word does not change, an atomic store of the low word changes the whole value without tearing. The high
+ * If the high word does not change, a release store of the low word changes the whole value without tearing. The high
  * word changes once in 4 GiB; then the value is written with one 64-bit atomic store.
  */
 export function storeInt64Release(views: Int64Views, index: number, value: number): void {
   const high = (value / TWO_POW_32) | 0;
   if (value >= 0 && value <= MAX_EXACT && views.int32[(index << 1) + 1] === high) {
-    store(views.int32, index << 1, (value - high * TWO_POW_32) | 0);
+    storeInt32Release(views.int32, index << 1, (value - high * TWO_POW_32) | 0);
     return;
   }
   store(views.bigInt64, index, toBigInt(value));
@@ -145,7 +145,7 @@ export function loadInt64VolatileCell(views: Int64Views, index: number, cell: In
 /** As `storeInt64Release`, from a cell. */
 export function storeInt64ReleaseCell(views: Int64Views, index: number, { value }: Int64Cell): void {
   if (value >= 0 && value <= MAX_EXACT && views.int32[(index << 1) + 1] === ((value / TWO_POW_32) | 0)) {
-    store(views.int32, index << 1, value | 0);
+    storeInt32Release(views.int32, index << 1, value | 0);
   } else {
     storeInt64Release(views, index, value);
   }
