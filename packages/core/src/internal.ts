@@ -38,6 +38,7 @@ export {
   kindOf,
   type LogCode,
   loggerOf,
+  MAX_DIGEST_BYTES,
   MAX_LIST_HEADER_LENGTH,
   type MessageText,
   mayBeLongCommand,

@@ -75,23 +75,22 @@ export function digestLong(hash: number, value: number | bigint): number {
   return high ^ (high >>> 15);
 }
 
-/** Adds a range of bytes to a digest. It is meant for short ranges. Long ranges are hashed by native code instead. */
+/** The longest range that `digestBytes` takes. Longer ranges are hashed by native code instead. */
+export const MAX_DIGEST_BYTES = 255;
+
+/** A range is first copied here, because that costs less than joining its bytes to words. */
+const digestedWords = new Int32Array((MAX_DIGEST_BYTES + 3) >> 2);
+const digestedBytes = new Uint8Array(digestedWords.buffer);
+
+/** Adds a range of at most `MAX_DIGEST_BYTES` to a digest: its little-endian words, and then the remaining bytes. */
 export function digestBytes(hash: number, bytes: Uint8Array, offset: number, length: number): number {
-  const end = offset + length;
+  digestedBytes.set(length === bytes.length ? bytes : bytes.subarray(offset, offset + length));
   let result = digestWord(hash, length);
-  let i = offset;
-  for (; i + 4 <= end; i += 4) {
-    const word =
-      (bytes[i] as number) |
-      ((bytes[i + 1] as number) << 8) |
-      ((bytes[i + 2] as number) << 16) |
-      ((bytes[i + 3] as number) << 24);
-    const product = Math.imul((result ^ word) + 1, MULTIPLIER); // `digestWord`, without a call
-    result = product ^ (product >>> 15);
+  for (let i = 0; i < length >> 2; i++) {
+    result = digestWord(result, digestedWords[i] as number);
   }
-  for (; i < end; i++) {
-    const product = Math.imul((result ^ (bytes[i] as number)) + 1, MULTIPLIER);
-    result = product ^ (product >>> 15);
+  for (let i = length & ~3; i < length; i++) {
+    result = digestWord(result, digestedBytes[i] as number);
   }
   return result;
 }

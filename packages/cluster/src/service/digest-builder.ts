@@ -7,7 +7,7 @@
  */
 
 import { continueCrc32 } from '@aeron/archive/internal';
-import { digestBytes, digestLong, digestWord } from '@aeron/core/internal';
+import { digestBytes, digestLong, digestWord, MAX_DIGEST_BYTES } from '@aeron/core/internal';
 import type { ServiceDigest } from '../divergence/service-digest.ts';
 import { UNITS_PER_MS } from '../state/cluster-clock.ts';
 import type { LogState } from '../state/service-log-state.ts';
@@ -25,8 +25,6 @@ const PAUSE_NS = 200_000_000;
  * earlier ones since the snapshot.
  */
 const MAX_WAITING_COUNT = 64;
-/** Input of at least this length is hashed by native code, which then saves more time than the call costs. */
-const NATIVE_LENGTH = 256;
 
 type Origin = Pick<ServiceDigest, 'serviceId' | 'appVersion'>;
 
@@ -185,7 +183,7 @@ export class DigestBuilder {
  * two hashes differ, equal input never makes them equal again.
  */
 export function digestOf(hash: number, bytes: Uint8Array, offset: number, length: number): number {
-  return length < NATIVE_LENGTH
+  return length <= MAX_DIGEST_BYTES
     ? digestBytes(hash, bytes, offset, length)
     : digestWord(continueCrc32(hash >>> 0, bytes.subarray(offset, offset + length)) | 0, length);
 }
