@@ -76,6 +76,9 @@ export function checkAtomicBuffer(buffer: AtomicBuffer): void {
  * @throws AeronError INVALID_ARGUMENT.
  */
 export function checkMessage(message: unknown): void {
+  if (message instanceof Uint8Array) {
+    return;
+  }
   if (Array.isArray(message)) {
     for (const part of message) {
       if (!isValidMessage(part, Number.POSITIVE_INFINITY)) {

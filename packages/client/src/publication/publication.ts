@@ -658,7 +658,8 @@ export abstract class Publication {
       secondOffset as number,
       secondLength as number,
     );
-    return this.#offerParts(this.#pair, checkedSupplier(supplier));
+    const checked = checkedSupplier(supplier);
+    return this.closed ? CLOSED : this.offerVectors(this.#pair, this.#pair[0].length + this.#pair[1].length, checked);
   }
 
   #offerWhole(message: MessageBytes | MessageParts, supplier: ReservedValueSupplier | undefined): number {

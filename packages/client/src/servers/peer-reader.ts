@@ -135,11 +135,11 @@ export class PeerReader {
       const { images } = peers[i] as Peer;
       for (let k = images.length - 1; k >= 0; k--) {
         if (!(images[k] as Image).hasUnread) {
-          images.copyWithin(k, k + 1).pop();
+          removeAt(images, k);
         }
       }
       if (images.length === 0) {
-        peers.copyWithin(i, i + 1).pop();
+        removeAt(peers, i);
       }
     }
     return peers.length > 0;
@@ -389,4 +389,12 @@ class PeerAssembler {
     this.#quotas.count();
     image.reject(`${problem} identity=${image.identity}`).catch(this.#onError);
   }
+}
+
+/** Keeps the order. `splice` would allocate, and `copyWithin` is slow. */
+function removeAt<Item>(items: Item[], index: number): void {
+  for (let i = index + 1; i < items.length; i++) {
+    items[i - 1] = items[i] as Item;
+  }
+  items.pop();
 }
