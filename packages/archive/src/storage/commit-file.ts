@@ -145,8 +145,9 @@ export function encodeCommitRecord(record: CommitRecord): Uint8Array {
  * Writes the format headers and the confirmation to the first sector of `head`. The confirmation is written twice, so
  * that one flipped bit does not destroy it.
  */
-export function putConfirmation(head: Uint8Array, confirmation: Confirmation): Uint8Array {
-  const line = lineOf(JSON.stringify(CONFIRMATION.encode(confirmation)));
+export function putConfirmation(head: Uint8Array, { position, epoch, boot }: Confirmation): Uint8Array {
+  // This is the JSON of `CONFIRMATION`. It is written out, because each commit needs it.
+  const line = lineOf(`{"position":${position},"epoch":${epoch},"boot":${boot}}`);
   head.set(FORMAT_HEADERS);
   const { written } = encoder.encodeInto(line + line, head.subarray(FORMAT_HEADERS.length));
   return head.fill(0, FORMAT_HEADERS.length + written, SECTOR_LENGTH);
