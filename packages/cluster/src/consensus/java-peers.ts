@@ -14,10 +14,11 @@ import type { LogEnd } from './quorum.ts';
 import { leaveForLaterTerm } from './start-election.ts';
 
 export function identifyPeer({ peers }: Member, input: Input): void {
-  if (input.type === 'CanvassPosition' || input.type === 'RequestVote') {
-    const memberId = input.type === 'RequestVote' ? input.candidateMemberId : input.followerMemberId;
+  const { type } = input;
+  if (type === 'CanvassPosition' || type === 'RequestVote') {
+    const memberId = type === 'RequestVote' ? input.candidateMemberId : input.followerMemberId;
     peers.get(memberId).isJava = input.protocolVersion < MEMBER_PROTOCOL_VERSION;
-  } else if ((input.type === 'NewLeadershipTerm' || input.type === 'CommitPosition') && input.isFromJava === true) {
+  } else if ((type === 'NewLeadershipTerm' || type === 'CommitPosition') && input.isFromJava === true) {
     peers.get(input.leaderMemberId).isJava = true;
   }
 }

@@ -152,7 +152,9 @@ export class Member {
   }
 
   beginStep(nowMs: number): void {
-    this.effects.length = 0;
+    while (this.effects.length > 0) {
+      this.effects.pop(); // setting the length is a call into V8's runtime
+    }
     this.#nowMs = nowMs;
     if (this.module.state === 'INIT') {
       this.#change({ role: new Elector(nowMs) });

@@ -69,14 +69,14 @@ export class RuleRunner {
    * disk, or with what this member has promised to other members.
    */
   readonly submit = (input: Input): number => {
-    this.#inputs.push(input);
     if (this.#isStepping) {
+      this.#inputs.push(input);
       return 0;
     }
     this.#isStepping = true;
     let effectCount = 0;
     try {
-      for (let next = this.#inputs.shift(); next !== undefined; next = this.#inputs.shift()) {
+      for (let next: Input | undefined = input; next !== undefined; next = this.#inputs.shift()) {
         for (const effect of this.#view.step(this.#clock.read(this.#now.ns) / NS_PER_MS, next)) {
           this.#onEffect(effect);
           effectCount++;

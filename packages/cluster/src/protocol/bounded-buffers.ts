@@ -5,7 +5,7 @@
  */
 import { Header } from '@aeron/client/internal';
 import { computeMaxMessageLength, DATA_HEADER_BLOCK_LENGTH, TERM_MAX_LENGTH } from '@aeron/codecs/internal';
-import { AtomicBuffer, Expect } from '@aeron/core/internal';
+import { AtomicBuffer, copyLongs, Expect } from '@aeron/core/internal';
 
 /**
  * The buffers up to this length are kept, so that short messages allocate nothing. For a longer message, a new view
@@ -18,8 +18,9 @@ export const CLAIM_LENGTH = Expect.integer(0, computeMaxMessageLength(TERM_MAX_L
 
 /** All buffers of one instance share their memory, so each is valid until the next one is taken. */
 export class BoundedBuffers {
-  #memory = new ArrayBuffer(MAX_KEPT_LENGTH);
-  #memoryLength = MAX_KEPT_LENGTH;
+  #memory = new Uint8Array(MAX_KEPT_LENGTH);
+  /** The buffer that was taken last. Messages often have the same length. */
+  #last = new AtomicBuffer(this.#memory);
   readonly #byLength = new Map<number, AtomicBuffer>();
   readonly #header = new Header(0, 0);
   #headerBuffer = AtomicBuffer.allocate(DATA_HEADER_BLOCK_LENGTH);
@@ -43,7 +44,7 @@ export class BoundedBuffers {
     if (this.#headerBuffer.bytes.length === 0) {
       this.#headerBuffer = AtomicBuffer.allocate(DATA_HEADER_BLOCK_LENGTH); // see `#take`
     }
-    this.#headerBuffer.putBytes(0, header.buffer, header.offset, DATA_HEADER_BLOCK_LENGTH);
+    copyLongs(this.#headerBuffer, 0, header.buffer, header.offset, DATA_HEADER_BLOCK_LENGTH);
     const copy = this.#header;
     copy.buffer = this.#headerBuffer;
     copy.offset = 0;
@@ -55,10 +56,11 @@ export class BoundedBuffers {
 
   #take(length: number): AtomicBuffer {
     // The memory is empty if the application has transferred it to another thread.
-    if (length > this.#memoryLength || this.#memory.byteLength === 0) {
-      this.#memoryLength = Math.max(this.#memoryLength, length + (length >> 2));
-      this.#memory = new ArrayBuffer(this.#memoryLength);
+    if (length >= this.#memory.length) {
+      this.#memory = new Uint8Array(Math.max(MAX_KEPT_LENGTH, length + (length >> 2)));
       this.#byLength.clear();
+    } else if (length === this.#last.capacity) {
+      return this.#last;
     }
     let buffer = this.#byLength.get(length);
     if (buffer === undefined) {
@@ -67,6 +69,7 @@ export class BoundedBuffers {
         this.#byLength.set(length, buffer);
       }
     }
+    this.#last = buffer;
     return buffer;
   }
 }

@@ -76,7 +76,8 @@ export class MessageWriter {
 
 function variableLength(fields: object): number {
   let length = 0;
-  for (const value of Object.values(fields)) {
+  for (const name in fields) {
+    const value: unknown = fields[name as keyof object];
     if (typeof value === 'string' || value instanceof Uint8Array) {
       length += value.length;
     } else if (Array.isArray(value)) {

@@ -170,7 +170,7 @@ export class CostMeter {
   }
 
   #begin(session: ClientSession, length: number): void {
-    let current = this.#costs[this.#costs.length - 1];
+    let current = this.#costs.at(-1);
     if (current?.clusterSessionId !== session.id) {
       current = { clusterSessionId: session.id, durationNs: 0, refusedLength: 0 };
       this.#costs.push(current);

@@ -112,8 +112,9 @@ export class LogEntries {
       return;
     }
     const { service, callbacks, meter, sessions, state, tap } = this.#dependencies;
-    const { timestamp, clusterSessionId } = this.#message.wrap(buffer, offset);
+    const { clusterSessionId } = this.#message.wrap(buffer, offset);
     this.#advance(header, this.#message);
+    const timestamp = state.time;
     this.versions.check(state.logPosition);
     // An entry of a typed service is already a batch of calls, with one answer.
     const session =

@@ -160,7 +160,9 @@ function decode<Name extends MessageName, Fields extends object>(
   type: Name,
   flyweight: { toObject(): Fields },
 ): Fields & { readonly type: Name } {
-  return Object.assign(flyweight.toObject(), { type });
+  const message = flyweight.toObject() as Fields & { type: Name };
+  message.type = type;
+  return message;
 }
 
 /**
