@@ -38,7 +38,7 @@ const SOON_WARM = [
   '--initial-old-space-size=3072',
 ];
 
-/** Valgrind counts `rep stosb` and `rep movsb` once for each byte. With this, glibc uses vector instructions instead. */
+/** Valgrind counts `rep stosb` and `rep movsb` once for each byte. With this, glibc does not use them. */
 const GLIBC_TUNABLES = 'glibc.cpu.x86_rep_stosb_threshold=0x7fffffff:glibc.cpu.x86_rep_movsb_threshold=0x7fffffff';
 
 /** @returns the instructions of all calls in the window. */
