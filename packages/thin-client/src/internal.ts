@@ -47,7 +47,7 @@ export {
   type TableSpecs,
   validate,
 } from './definition/shape.ts';
-export { storedInputOf } from './definition/stored-values.ts';
+export { isSame, storedInputOf } from './definition/stored-values.ts';
 export { BATCH_LENGTH, type CallTransport, type ClientHost } from './session/call-transport.ts';
 export { Calls, DEFAULT_TIMEOUT_MS, resultOf } from './session/calls.ts';
 export { type OutageOptions, OutageReport } from './session/outage-report.ts';

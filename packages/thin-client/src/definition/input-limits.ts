@@ -18,6 +18,9 @@ const BASE_LIMIT_MS = 100;
 const VALUES_PER_MS = 32;
 const BYTES_PER_MS = 1024;
 
+/** V8 keeps a byte array of up to this length in the heap, until its ArrayBuffer is asked for. So a copy is cheap. */
+const MAX_INLINE_LENGTH = 64;
+
 /** The part of the platform that interrupts a schema. */
 export interface Interrupter {
   runWithin<Result>(limitMs: number, run: () => Result): { readonly result: Result } | undefined;
@@ -63,11 +66,13 @@ export function withinTimeLimit<Result>(host: Interrupter, input: unknown, run: 
  * may double its work at each level.
  *
  * @param input a value without an `inputSizeProblem`.
+ * @returns whether the schema may have changed the input. It gets the memory of long byte arrays, because a new
+ * ArrayBuffer costs far more than a comparison with the original.
  * @throws AeronError INVALID_ARGUMENT if the schema reads too much, or finds an issue.
  */
-export function requireBoundedValidation(schema: Schema, input: unknown, maxInputValues: number): void {
+export function requireBoundedValidation(schema: Schema, input: unknown, maxInputValues: number): boolean {
   if (typeof input !== 'object' || isSmall(input)) {
-    return;
+    return false;
   }
   const valueCount = valueCountOf(input, maxInputValues, MAX_DEPTH);
   const maxReads = Math.min(READS_PER_VALUE * valueCount, READS_PER_ALLOWED_VALUE * Math.max(maxInputValues, 1000));
@@ -95,6 +100,7 @@ export function requireBoundedValidation(schema: Schema, input: unknown, maxInpu
     }
   }
   onReads(0); // the schema may have caught the error
+  return usedByteCounters > 0;
 }
 
 /** @param fieldReadCount how often the field that is being read has been read in all. */
@@ -128,7 +134,7 @@ class ReadCounter implements ProxyHandler<object> {
   }
 }
 
-/** Bytes and dates are copied too, because the schema may change them. */
+/** Dates are copied too, because the schema may change them. */
 function proxyOf(value: unknown, onReads: OnReads): unknown {
   if (Array.isArray(value)) {
     return new Proxy(
@@ -137,7 +143,7 @@ function proxyOf(value: unknown, onReads: OnReads): unknown {
     );
   }
   if (value instanceof Uint8Array) {
-    return nextByteCounter().copyOf(value, onReads);
+    return nextByteCounter().standInFor(value, onReads);
   }
   if (!isRecord(value)) {
     return value instanceof Date ? new Date(value) : value;
@@ -151,7 +157,7 @@ function proxyOf(value: unknown, onReads: OnReads): unknown {
 
 /**
  * Counts the reads of one byte array, because a schema for records takes each byte for a field. A proxy would be no
- * byte array to Node's functions, so only a prototype of the copy is one. A `for … in` loop asks that for its names
+ * byte array to Node's functions, so only a prototype of the stand-in is one. A `for … in` loop asks that for its names
  * before the first iteration.
  */
 class ByteCounter implements ProxyHandler<object> {
@@ -165,10 +171,13 @@ class ByteCounter implements ProxyHandler<object> {
     Object.setPrototypeOf(prototype, new Proxy(Object.create(Uint8Array.prototype), this));
   }
 
-  copyOf(bytes: Uint8Array, onReads: OnReads): Uint8Array {
+  standInFor(bytes: Uint8Array, onReads: OnReads): Uint8Array {
     this.#length = bytes.length;
     this.#onReads = onReads;
-    return new this.#Bytes(bytes);
+    const { length } = bytes;
+    return length <= MAX_INLINE_LENGTH
+      ? new this.#Bytes(bytes)
+      : new this.#Bytes(bytes.buffer as ArrayBuffer, bytes.byteOffset, length);
   }
 
   ownKeys(): string[] {

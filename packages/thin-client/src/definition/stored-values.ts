@@ -71,7 +71,7 @@ function isStable(schema: Schema, plain: unknown): boolean {
  *
  * @param plain a result of the copier, so it has no cycle and no property that is undefined.
  */
-function isSame(plain: unknown, other: unknown): boolean {
+export function isSame(plain: unknown, other: unknown): boolean {
   if (plain === other || typeof plain !== 'object' || plain === null) {
     return plain === other || Object.is(plain, other);
   }

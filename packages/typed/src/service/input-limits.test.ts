@@ -198,6 +198,18 @@ it('the bytes of a call get no new prototype, which only a full collection would
   expect(prototypes.size).toBe(size);
 });
 
+it.each([
+  ['changes', (bytes: Uint8Array) => Number(bytes.fill((bytes[0] ?? 0) + 1).at(-1))],
+  [
+    'detaches',
+    ({ buffer }: Uint8Array) => structuredClone(buffer, { transfer: [buffer as ArrayBuffer] }).byteLength / 5000,
+  ],
+])('a schema that %s its bytes during the trial gets intact bytes afterwards', (_, transform) => {
+  const schema = v.object({ bytes: v.pipe(v.instance(Uint8Array), v.transform(transform)) });
+  const definition = defineService({ version: 1 }).command('put', schema, (_context, { bytes }) => bytes);
+  expect(new TestService(definition).connect('ann').call('put', { bytes: new Uint8Array(5000) })).toBe(1);
+});
+
 it('a schema that fails on proxies still gets its input', () => {
   const cloning = v.pipe(
     v.any(),

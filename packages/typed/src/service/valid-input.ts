@@ -4,6 +4,7 @@ import {
   FrozenCopier,
   type Handler,
   type Interrupter,
+  isSame,
   MAX_VALUE_LENGTH,
   messageOf,
   requireBoundedValidation,
@@ -54,8 +55,7 @@ export function requireTimelyEnd(host: Interrupter, schema: Schema, input: unkno
 function outputOf(schema: Schema, input: unknown, maxInputValues: number | undefined): unknown {
   // The copy also ensures that byte arrays in the input no longer point into the log buffer.
   const copy = inputCopier.copy(input, 'input', MAX_VALUE_LENGTH);
-  if (maxInputValues !== undefined) {
-    requireBoundedValidation(schema, copy, maxInputValues);
-  }
-  return validate(schema, copy, 'input');
+  const mayHaveChanged = maxInputValues !== undefined && requireBoundedValidation(schema, copy, maxInputValues);
+  const hasChanged = mayHaveChanged && !isSame(copy, input);
+  return validate(schema, hasChanged ? inputCopier.copy(input, 'input', MAX_VALUE_LENGTH) : copy, 'input');
 }

@@ -24,3 +24,19 @@ it('the schema for a long input over HTTP has a time limit', async () => {
     end();
   }
 });
+
+it('the trial of a schema leaves the bytes of an input over HTTP as they are', async () => {
+  const increment = v.transform((bytes: Uint8Array) => bytes.fill((bytes[0] ?? 0) + 1));
+  const { rules } = defineService({ version: 1 }).command('put', v.pipe(v.instance(Uint8Array), increment), () => 1);
+  const checkChannel = 'input checks of bytes';
+  const end = serveInputChecks({ checkChannel }, rules);
+  const channel = new BroadcastChannel(checkChannel);
+  try {
+    channel.postMessage(['id', { version: 1, name: 'put', input: new Uint8Array(5000), hasKey: false }]);
+    const [event] = await once(channel as unknown as EventTarget, 'message');
+    expect(event.data[1].stored[0]).toBe(1);
+  } finally {
+    channel.close();
+    end();
+  }
+});

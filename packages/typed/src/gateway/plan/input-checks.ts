@@ -58,7 +58,7 @@ function answerOf(rules: Rules, { version, name, input, hasKey }: InputQuestion)
     return { failure: { code: 'INVALID_INPUT', text: problem } };
   }
   const check = (): unknown => {
-    requireBoundedValidation(schema, input, maxInputValues);
+    requireBoundedValidation(schema, structuredClone(input), maxInputValues);
     return storedInputOf(schema, input, 'input', hasKey);
   };
   try {
