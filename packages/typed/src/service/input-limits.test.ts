@@ -199,10 +199,10 @@ it('the bytes of a call get no new prototype, which only a full collection would
 });
 
 it.each([
-  ['changes', (bytes: Uint8Array) => Number(bytes.fill((bytes[0] ?? 0) + 1).at(-1))],
+  ['changes', (bytes: Uint8Array<ArrayBuffer>) => Number(bytes.fill((bytes[0] ?? 0) + 1).at(-1))],
   [
     'detaches',
-    ({ buffer }: Uint8Array) => structuredClone(buffer, { transfer: [buffer as ArrayBuffer] }).byteLength / 5000,
+    ({ buffer }: Uint8Array<ArrayBuffer>) => structuredClone(buffer, { transfer: [buffer] }).byteLength / 5000,
   ],
 ])('a schema that %s its bytes during the trial gets intact bytes afterwards', (_, transform) => {
   const schema = v.object({ bytes: v.pipe(v.instance(Uint8Array), v.transform(transform)) });

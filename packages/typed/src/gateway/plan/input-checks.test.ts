@@ -26,7 +26,7 @@ it('the schema for a long input over HTTP has a time limit', async () => {
 });
 
 it('the trial of a schema leaves the bytes of an input over HTTP as they are', async () => {
-  const increment = v.transform((bytes: Uint8Array) => bytes.fill((bytes[0] ?? 0) + 1));
+  const increment = v.transform((bytes: Uint8Array<ArrayBuffer>) => bytes.fill((bytes[0] ?? 0) + 1));
   const { rules } = defineService({ version: 1 }).command('put', v.pipe(v.instance(Uint8Array), increment), () => 1);
   const checkChannel = 'input checks of bytes';
   const end = serveInputChecks({ checkChannel }, rules);
