@@ -40,8 +40,8 @@ const NO_CLAIM = AtomicBuffer.allocate(0);
  * @source aeron-client/BufferClaim
  */
 export class BufferClaim {
-  /** @internal Wakes the consumers of the publication. */
-  waitQueue: WaitQueue = NO_WAIT_QUEUE;
+  /** @internal Is signalled after the commit or the abort, to wake the consumers of the publication. */
+  waitQueue: Pick<WaitQueue, 'signal'> = NO_WAIT_QUEUE;
   // A buffer that ends with the claim would check the bounds by itself, but each claim would have to allocate one.
   #buffer: AtomicBuffer = NO_CLAIM;
   #frameOffset = 0;

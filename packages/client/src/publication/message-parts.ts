@@ -54,6 +54,14 @@ export function refuseMessage(name: 'message' | 'part' | 'second', value: unknow
   return refuseArgument(name, value, { expected: 'bytes, or a string if no range is given' });
 }
 
+/** Checks the arguments of `offerBatch`, but not the messages. @throws AeronError INVALID_ARGUMENT. */
+export function checkBatch(messages: MessageParts, from: number): void {
+  if (!Array.isArray(messages)) {
+    refuseArgument('messages', messages, { expected: 'an array' });
+  }
+  checkArgument('from', from, Expect.natural);
+}
+
 /** @throws AeronError INVALID_ARGUMENT unless `buffer` holds `count` messages from `offset` on. */
 export function checkPacked(buffer: AtomicBuffer, offset: number, messageLength: number, count: number): void {
   checkAtomicBuffer(buffer);

@@ -26,7 +26,6 @@ import {
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, counterOffset } from '@aeron/core';
 import {
-  checkArgument,
   checkOptions,
   Expect,
   NO_WAIT_QUEUE,
@@ -45,7 +44,7 @@ import { waitFor } from '../waiting/waiter.ts';
 import type { BufferClaim } from './buffer-claim.ts';
 import { DirectBufferVector } from './direct-buffer-vector.ts';
 import type { MessageBytes, MessageParts, MessageRange } from './message-parts.ts';
-import { checkPacked, isValidMessage, refuseMessage, vectorOf, vectorsOf } from './message-parts.ts';
+import { checkBatch, checkPacked, isValidMessage, refuseMessage, vectorOf, vectorsOf } from './message-parts.ts';
 import { MessageText } from './message-text.ts';
 import { OFFER_OPTIONS, type OfferOptions, OfferQueue } from './offer-queue.ts';
 import {
@@ -390,10 +389,7 @@ export abstract class Publication {
    * @throws AeronError INVALID_ARGUMENT as `offer`, when the first message is invalid.
    */
   offerBatch(messages: MessageParts, from = 0): number {
-    if (!Array.isArray(messages)) {
-      refuseArgument('messages', messages, { expected: 'an array' });
-    }
-    checkArgument('from', from, Expect.natural);
+    checkBatch(messages, from);
     let next = from;
     while (next < messages.length) {
       if (next > from && !isValidMessage(messages[next], this.maxMessageLength)) {

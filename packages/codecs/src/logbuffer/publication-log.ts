@@ -164,7 +164,7 @@ export function checkMessageLength(log: PublicationLog, length: number): void {
 }
 
 /** @throws AeronError INVALID_ARGUMENT unless `length` is a valid payload length for one frame. */
-export function checkPayloadLength(log: PublicationLog, length: number): void {
+export function checkPayloadLength(log: Pick<PublicationLog, 'maxPayloadLength'>, length: number): void {
   if (!(length >= 0 && length <= log.maxPayloadLength && (length | 0) === length)) {
     throwLength('claim is negative or exceeds maxPayloadLength', length, log.maxPayloadLength);
   }

@@ -7,7 +7,7 @@ import {
   type RecordingMessagesOptions,
 } from '@aeron/archive';
 import { ARCHIVE_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
-import { BACK_PRESSURED, CLOSED, Publication } from '@aeron/client';
+import { AtomicBuffer, BACK_PRESSURED, BufferClaim, CLOSED, ExclusivePublication, Publication } from '@aeron/client';
 import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { SEED } from '../../../support/seed.ts';
 import { runSeeds } from '../../run-seeds.ts';
@@ -306,6 +306,107 @@ describe('a publication with resume', () => {
     }
     await vault.start();
     await expect(settle(client.awaitDurable(0, position))).rejects.toEqual(notRecorded('another publication'));
+  });
+});
+
+describe('the claims and batches of a publication with resume', () => {
+  const claimOf = (publication: Pick<Publication, 'tryClaim'>, text: string) => {
+    const claim = new BufferClaim();
+    const position = publication.tryClaim(text.length, claim);
+    claim.putAscii(0, text);
+    return { claim, position };
+  };
+
+  it('are sent again with the same frames, across the end of a term', async () => {
+    const { vault, client, resuming, settle } = await open();
+    const { publication } = await resuming();
+    while (publication.position < 57_000) {
+      await settle(client.awaitDurable(0, await settle(publication.offerAsync('.'.repeat(8000)))));
+    }
+    const from = publication.position;
+    await vault.end('driver', 'kill');
+    const { claim, position } = claimOf(publication, 'claimed');
+    claim.reservedValue = 7n;
+    claim.commit();
+    claimOf(publication, 'aborted').claim.abort();
+    expect(publication.offerPacked(new AtomicBuffer(Buffer.from('p1p2')), 0, 2, 2)).toBe(2);
+    const batch = ['a', Buffer.from('b'.repeat(3000)), '', 'c'.repeat(8000), Buffer.from('d')];
+    expect(publication.offerBatch(batch)).toBe(3);
+    expect(publication.position).toBe(65_536);
+    expect(publication.offerBatch(batch, 3)).toBe(2);
+    await vault.start();
+    await settle(client.awaitDurable(0, publication.position));
+    const readAll = async () => {
+      const messages = [];
+      for await (const message of client.replay(0, { from })) {
+        messages.push({ text: message.text(), position: message.position, reservedValue: message.reservedValue });
+      }
+      return messages;
+    };
+    const messages = await settle(readAll());
+    expect(messages.map(({ text }) => text)).toEqual(['claimed', 'p1', 'p2', ...batch.map(String)]);
+    expect(messages[0]).toEqual({ text: 'claimed', position, reservedValue: 7n });
+    expect(messages.at(-1)?.position).toBe(publication.position);
+  });
+
+  it.each([
+    ['commit', 'kill', ['old', 'held', 'behind']],
+    ['abort', 'kill', ['old', 'behind']],
+    ['commit', 'stall', ['old', 'held', 'behind']],
+  ] as const)('outlast an outage, and %s after a %s of the archive', async (end, fault, texts) => {
+    const { stage, vault, client, resuming, settle, until, readToEnd } = await open({ messageTimeoutNs: '300ms' }, 'local');
+    const { publication } = await resuming();
+    const { claim } = claimOf(publication, 'held');
+    const position = publication.offer('behind');
+    // After a stall, the archive goes on recording the old stream. So the media driver must not pad the claim in it.
+    vault.stalled = fault === 'stall' ? 'archive' : undefined;
+    await (fault === 'kill' ? vault.end('driver', 'kill') : undefined);
+    await until(() => !publication.isConnected);
+    await (fault === 'kill' ? vault.start() : stage.advance(500, STEP_MS));
+    vault.stalled = undefined;
+    await stage.advance(5000, STEP_MS);
+    expect(publication.confirmedPosition).toBe(64);
+    claim[end]();
+    await settle(client.awaitDurable(0, position));
+    expect(await readToEnd()).toEqual(texts);
+  });
+
+  it('fail, and confirm nothing, if the archive has recorded padding in place of a committed claim', async () => {
+    const { stage, client, resuming, settle } = await open({}, 'local');
+    const { publication } = await resuming();
+    const tryClaim = jest.spyOn(ExclusivePublication.prototype, 'tryClaim');
+    const { claim, position } = claimOf(publication, 'held');
+    tryClaim.mock.calls[0]?.[1].abort(); // as a media driver that takes the publisher for dead
+    const wait = client.awaitDurable(0, position);
+    wait.catch(() => undefined);
+    await stage.advance(1000, STEP_MS);
+    claim.commit();
+    await expect(settle(wait)).rejects.toEqual(notRecorded('replaced a claim by padding'));
+    expect(publication.confirmedPosition).toBe(64);
+  });
+
+  it('give up if a claim never ends', async () => {
+    const { vault, client, resuming, settle } = await open({ reconnectTimeoutNs: '3s' }, 'local');
+    const { publication } = await resuming();
+    const { position } = claimOf(publication, 'held');
+    await vault.end('archive', 'stop');
+    await vault.start();
+    await expect(settle(client.awaitDurable(0, position))).rejects.toEqual(notRecorded('neither committed'));
+  });
+
+  it('begin with zeros, also in memory that has kept other messages', async () => {
+    const { client, resuming, settle } = await open({}, 'local');
+    const { publication } = await resuming();
+    while (publication.position < 600_000) {
+      await settle(client.awaitDurable(0, await settle(publication.offerAsync(Buffer.alloc(8000, 1)))));
+    }
+    for (const length of [5, 1000]) {
+      const claim = new BufferClaim();
+      publication.tryClaim(length, claim);
+      expect(claim.uncheckedBuffer.subarray(claim.uncheckedOffset, length)).toEqual(new Uint8Array(length));
+      expect(claim.reservedValue).toBe(0n);
+      claim.abort();
+    }
   });
 });
 

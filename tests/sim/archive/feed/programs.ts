@@ -7,6 +7,7 @@ import type { SeededRandom, SimulatedPlatform } from '@aeron/core/internal-testi
 import { Violation } from '../archive-application.ts';
 import type { Accepted, FeedHistory, Promised } from './feed-history.ts';
 import type { Ending, Machine } from './machine.ts';
+import { ResumingCalls } from './resuming-calls.ts';
 
 export const RECORDING_ID = 0;
 export const STREAM_ID = 1001;
@@ -141,12 +142,14 @@ export class Publisher extends Program {
       }
       return position;
     };
+    const calls = 'confirmedPosition' in publication ? new ResumingCalls(publication, this.feed, promised) : undefined;
     for (; !signal.aborted && !publication.isClosed; await pause(random.nextInt(300))) {
       for (let count = random.nextInt(8); count > 0; count--) {
         const text = `${history.all.length} `.padEnd(random.nextInt(random.pick([100, 100, 6000])), '.');
         // After a refusal the next message has another length, which matters at the end of a term.
         await (resumes && random.chance(0.5) ? publication.offerAsync(text, { signal }) : publication.offer(text));
       }
+      await calls?.makeOne(signal, pause);
       if (resumes && random.chance(0.05)) {
         const onDurable = (position: number): void => {
           promised.durablePosition = Math.max(promised.durablePosition, position);

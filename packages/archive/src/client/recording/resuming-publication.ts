@@ -11,8 +11,12 @@
 import {
   ADMIN_ACTION,
   BACK_PRESSURED,
+  type BufferClaim,
   CLOSED,
+  checkBatch,
+  checkClaim,
   checkMessageAndRange,
+  checkPacked,
   delay,
   type ExclusivePublication,
   type MessageBytes,
@@ -24,7 +28,7 @@ import {
   vectorOf,
   type WaitOptions,
 } from '@aeron/client/internal';
-import { checkMessageRange } from '@aeron/codecs/internal';
+import { checkMessageRange, checkPayloadLength } from '@aeron/codecs/internal';
 import {
   AeronError,
   AtomicBuffer,
@@ -40,14 +44,16 @@ import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { notInTime, type Stage, safestStage } from './await-recorded.ts';
+import { OpenClaims } from './open-claims.ts';
 import { type AddedPublication, addExtendingPublication, awaitStopped, notRecorded } from './recorded-publication.ts';
-import { UnconfirmedMessages } from './unconfirmed-messages.ts';
+import { framedLengthOf, UnconfirmedMessages } from './unconfirmed-messages.ts';
 
 /** Each confirmation costs the archive a sync, so it is asked for after this time, or after this part of the bound. */
 const CONFIRM_INTERVAL_MS = 500;
 const CONFIRM_FRACTION = 1 / 4;
 const RETRY_DELAY_MS = 200;
 const NEVER = Number.POSITIVE_INFINITY;
+const PADDED_CLAIM = 'the media driver has replaced a claim by padding, because the publisher had stood still';
 
 /** Waits for a position of the recording, and fails if another publication than the given one has continued it. */
 export type PositionWait = (
@@ -67,6 +73,8 @@ export class ResumingPublication {
   readonly streamId: number;
   /** Longest message in bytes. */
   readonly maxMessageLength: number;
+  /** Longest message that fits one frame, in bytes. Upper limit for `tryClaim`. */
+  readonly maxPayloadLength: number;
   /** @internal */
   readonly recordingId: number;
 
@@ -74,6 +82,7 @@ export class ResumingPublication {
   readonly #wait: PositionWait;
   readonly #maxUnconfirmedBytes: number;
   readonly #messages: UnconfirmedMessages;
+  readonly #claims: OpenClaims;
   readonly #offers: OfferQueue;
   readonly #text = new MessageText();
   /** The sessions of this publication. After a power failure, the catalog can name an earlier one. */
@@ -106,11 +115,13 @@ export class ResumingPublication {
     this.channel = publication.channel;
     this.streamId = publication.streamId;
     this.maxMessageLength = publication.maxMessageLength;
+    this.maxPayloadLength = publication.maxPayloadLength;
     this.#client = client;
     this.recordingId = recording.recordingId;
     this.#wait = wait;
     this.#maxUnconfirmedBytes = maxUnconfirmedBytes;
     this.#messages = new UnconfirmedMessages(recording.position);
+    this.#claims = new OpenClaims(this.#messages);
     this.#offers = new OfferQueue(this, client.config.platform, client.aeron.waits.anything);
     this.#sessionIds = new Set([publication.sessionId]);
     this.#previous = { sessionId: first.previousSessionId, stopPosition: recording.position };
@@ -158,22 +169,68 @@ export class ResumingPublication {
   offer(message: MessageBytes | MessageParts): number;
   offer(message: MessageRange, offset: number, length: number): number;
   offer(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
-    checkMessageAndRange(message, offset, length);
-    if (this.#isClosed || !this.#isRecorded) {
-      return this.#isClosed ? CLOSED : NOT_CONNECTED;
+    // The usual forms skip the general check of the arguments, which costs as much as a short message. The
+    // publication checks their ranges.
+    if (this.#refusal() === 0) {
+      if (typeof length === 'number' && message instanceof AtomicBuffer) {
+        return this.#offerRange(message, offset as number, length);
+      }
+      if (length === undefined && offset === undefined && message instanceof Uint8Array) {
+        return this.#keep(this.#publication.offer(message), message, 0, message.length);
+      }
     }
-    if (this.#position - this.#confirmedPosition >= this.#maxUnconfirmedBytes) {
-      return BACK_PRESSURED;
+    return this.#offerAnyForm(message, offset, length);
+  }
+
+  /**
+   * As `Publication.offerBatch`. `maxUnconfirmedBytes` is checked before the call, so one batch can exceed it.
+   *
+   * @returns the number of messages that were published, or a negative result as from `offer`.
+   */
+  offerBatch(messages: MessageParts, from = 0): number {
+    checkBatch(messages, from);
+    return this.#refusal() || this.#keepBatch(this.#publication.offerBatch(messages, from), messages, from);
+  }
+
+  /** As `offerBatch`, for messages of the same length that follow each other in one buffer. */
+  offerPacked(buffer: AtomicBuffer, offset: number, messageLength: number, count: number): number {
+    checkPacked(buffer, offset, messageLength, count);
+    const refusal = this.#refusal();
+    if (refusal < 0) {
+      return refusal;
     }
-    if (message instanceof AtomicBuffer) {
-      return this.#offerRange(message, offset ?? 0, length ?? message.capacity);
+    const result = this.#publication.offerPacked(buffer, offset, messageLength, count);
+    for (let i = 0; i < result; i++) {
+      this.#keepNext(buffer, offset + i * messageLength, messageLength);
     }
-    if (typeof message === 'string' && offset === undefined) {
-      const textLength = this.#text.encode(message);
-      return this.#offerRange(this.#text.buffer, 0, textLength);
+    return this.#catchUp(result);
+  }
+
+  /** @internal Lets the pending calls of `offerAsync` be published in batches. */
+  offerNext(messages: MessageParts, from: number): number {
+    return this.#refusal() || this.#keepBatch(this.#publication.offerNext(messages, from), messages, from);
+  }
+
+  /** @internal See `offerNext`. */
+  get endPosition(): number {
+    return this.#position;
+  }
+
+  /**
+   * As `Publication.tryClaim`. A claim stays valid while the recording is interrupted, and after `close`. Commit or
+   * abort it soon, because nothing behind it is recorded or sent again until then.
+   *
+   * @param length in bytes, at most `maxPayloadLength`.
+   * @returns the stream position after the message, or a negative result as from `offer`.
+   */
+  tryClaim(length: number, claim: BufferClaim): number {
+    const refusal = this.#refusal();
+    checkClaim(claim);
+    if (refusal < 0) {
+      checkPayloadLength(this, length);
+      return refusal;
     }
-    const bytes = message instanceof Uint8Array ? message : Buffer.concat([message].flat().map(bytesOf));
-    return this.#offerRange(bytes, offset ?? 0, length ?? bytes.length);
+    return this.#advance(this.#claims.tryClaim(this.#publication, this.#position, length, claim));
   }
 
   /**
@@ -259,16 +316,79 @@ export class ResumingPublication {
     return this.#client.config.platform.clock.nanoTime();
   }
 
+  /** @returns 0 if a message may be published, and else the negative result of the offer. */
+  #refusal(): number {
+    if (this.#isClosed || !this.#isRecorded) {
+      return this.#isClosed ? CLOSED : NOT_CONNECTED;
+    }
+    return this.#position - this.#confirmedPosition < this.#maxUnconfirmedBytes ? 0 : BACK_PRESSURED;
+  }
+
+  #offerAnyForm(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
+    checkMessageAndRange(message, offset, length);
+    const refusal = this.#refusal();
+    if (refusal < 0) {
+      return refusal;
+    }
+    if (message instanceof AtomicBuffer) {
+      return this.#offerRange(message, offset ?? 0, length ?? message.capacity);
+    }
+    if (typeof message === 'string' && offset === undefined) {
+      const textLength = this.#text.encode(message);
+      return this.#offerRange(this.#text.buffer, 0, textLength);
+    }
+    const bytes = message instanceof Uint8Array ? message : Buffer.concat([message].flat().map(bytesOf));
+    return this.#offerRange(bytes, offset ?? 0, length ?? bytes.length);
+  }
+
   #offerRange(source: AtomicBuffer | Uint8Array, offset: number, length: number): number {
-    const publication = this.#publication;
-    // A whole array has a faster path than a range of it.
-    const isWhole = source instanceof Uint8Array && offset === 0 && length === source.length;
-    const result = isWhole ? publication.offer(source) : publication.offer(source, offset, length);
+    return this.#keep(this.#publication.offer(source, offset, length), source, offset, length);
+  }
+
+  /** Keeps a message if its offer has succeeded. @returns the result for the application. */
+  #keep(result: number, source: AtomicBuffer | Uint8Array, offset: number, length: number): number {
     if (result > 0) {
       this.#messages.add(source, offset, length, result);
-      this.#position = result;
-    } else if (result === ADMIN_ACTION) {
-      this.#position = publication.position;
+    }
+    return this.#advance(result);
+  }
+
+  /** Keeps the first `count` messages from `from` on. @returns the result for the application. */
+  #keepBatch(count: number, messages: MessageParts, from: number): number {
+    for (let i = from; i < from + count; i++) {
+      const message = messages[i] as MessageParts[number];
+      if (message instanceof Uint8Array) {
+        this.#keepNext(message, 0, message.length);
+      } else {
+        const { buffer, offset, length } = vectorOf(message);
+        this.#keepNext(buffer, offset, length);
+      }
+    }
+    return this.#catchUp(count);
+  }
+
+  /** The messages of a batch follow each other without padding, because the end of a term ends the batch. */
+  #keepNext(source: AtomicBuffer | Uint8Array, offset: number, length: number): void {
+    this.#position += framedLengthOf(length, this.maxPayloadLength);
+    this.#messages.add(source, offset, length, this.#position);
+  }
+
+  /** Ends an offer or a claim, whose result is a position. @returns the result for the application. */
+  #advance(result: number): number {
+    if (result < 0) {
+      return this.#catchUp(result);
+    }
+    this.#position = result;
+    if (result > this.#planPosition) {
+      this.#planConfirmation();
+    }
+    return result;
+  }
+
+  /** Ends a call that may have padded the rest of a term. @returns the result for the application. */
+  #catchUp(result: number): number {
+    if (result > 0 || result === ADMIN_ACTION) {
+      this.#position = this.#publication.position;
     }
     if (this.#position > this.#planPosition) {
       this.#planConfirmation();
@@ -324,6 +444,11 @@ export class ResumingPublication {
     options: ArchiveWaitOptions,
   ): Promise<number> {
     const reached = await this.#wait(stage, position, { ...options, publication });
+    if (reached > this.#claims.unsentPosition) {
+      const error = new AeronError('ARCHIVE', withFields`${PADDED_CLAIM}: position=${this.#claims.unsentPosition}`);
+      this.#interrupt(publication, error);
+      throw error;
+    }
     const isCurrent = !publication.isClosed && stage === safestStage(this.#client.session);
     if (isCurrent || stage === 'durable') {
       this.#confirmedPosition = Math.max(this.#confirmedPosition, reached);
@@ -352,7 +477,7 @@ export class ResumingPublication {
   }
 
   #interrupt(publication: ExclusivePublication, cause: Error): void {
-    publication.fail(cause);
+    this.#giveUp(publication, cause);
     if (publication === this.#publication && this.#isRecorded) {
       this.#isRecorded = false;
       this.#cancelTimer();
@@ -360,6 +485,14 @@ export class ResumingPublication {
       const text = withFields`offers wait until the recording is extended: recordingId=${this.recordingId}: ${cause.message}`;
       this.#client.config.errorHandler(new AeronError('RECORDING_INTERRUPTED', text, { cause }));
     }
+  }
+
+  #giveUp(publication: ExclusivePublication, cause: Error): void {
+    // After an ordinary close, the media driver would replace an open claim by padding, and go on sending.
+    if (this.#claims.hasOpen) {
+      publication.revokeOnClose();
+    }
+    publication.fail(cause);
   }
 
   /**
@@ -395,6 +528,9 @@ export class ResumingPublication {
     const client = this.#client;
     const { signal } = this.#end;
     await client.awaitSession({ signal, timeoutMs: this.#timeLeftMs() });
+    if (this.#claims.hasOpen) {
+      throw new AeronError('ARCHIVE', 'a claim was neither committed nor aborted, so nothing behind it can be sent');
+    }
     await this.#stopOwnRecording();
     const descriptor = await awaitStopped(client, this.recordingId, { signal, timeoutMs: this.#timeLeftMs() });
     const conflict = this.#conflictWith(descriptor);
@@ -405,6 +541,7 @@ export class ResumingPublication {
       this.#settled = { recorded: Math.min(recorded, keptPosition), durable: Math.min(durable, keptPosition) };
       return this.#fail(new AeronError('ARCHIVE', withFields`${conflict}: stopPosition=${descriptor.stopPosition}`));
     }
+    this.#claims.forgetLate();
     const onAdded = (publication: ExclusivePublication): void => {
       this.#publication = publication;
       this.#sessionIds.add(publication.sessionId);
@@ -450,6 +587,9 @@ export class ResumingPublication {
     if (stopPosition < this.#messages.startPosition) {
       return 'the archive has lost messages that the publication does not keep';
     }
+    if (stopPosition > this.#claims.latePosition && this.#sessionIds.has(sessionId)) {
+      return PADDED_CLAIM;
+    }
     const isOwn = this.#sessionIds.has(sessionId) && stopPosition <= this.#position;
     const isAsBefore = sessionId === this.#previous.sessionId && stopPosition === this.#previous.stopPosition;
     return isOwn || isAsBefore ? undefined : 'another publication has continued the recording';
@@ -459,7 +599,7 @@ export class ResumingPublication {
     if (!this.hasEnded) {
       const failure = notRecorded(this.recordingId, this.#confirmedPosition, this.#position, cause);
       this.#offers.failure = failure;
-      this.#publication.fail(failure);
+      this.#giveUp(this.#publication, failure);
       this.close();
       this.#client.config.errorHandler(failure);
     }

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The claims of a resuming publication. A claim reserves its frame in the log, but the application writes into the kept
+ * copy, and the commit copies that to the log. So a claim outlives its log, which an interruption closes and unmaps.
+ *
+ * A media driver replaces an open claim by padding if it takes the publisher for dead. The archive may record that
+ * padding, so a position behind a claim that has not reached its log proves nothing. See `unsentPosition`.
+ */
+import { BufferClaim, type ExclusivePublication } from '@aeron/client/internal';
+import { DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_TYPE_OFFSET, PADDING_FRAME_TYPE } from '@aeron/codecs/internal';
+import type { AtomicBuffer } from '@aeron/core/internal';
+import { commitFrame, type UnconfirmedMessages } from './unconfirmed-messages.ts';
+
+const NONE = Number.POSITIVE_INFINITY;
+
+export class OpenClaims {
+  /** The start of the first message that was committed when its log was gone. */
+  latePosition = NONE;
+  readonly #messages: UnconfirmedMessages;
+  /** As many as were ever open at once. They are used again, so that a claim allocates nothing. */
+  readonly #slots: ClaimSlot[] = [];
+
+  constructor(messages: UnconfirmedMessages) {
+    this.#messages = messages;
+  }
+
+  get hasOpen(): boolean {
+    return this.#slots.some(({ isOpen }) => isOpen);
+  }
+
+  /** The start of the first claim that is open or late. A recording that goes beyond it has padding in its place. */
+  get unsentPosition(): number {
+    const open = this.#slots.filter(({ isOpen }) => isOpen);
+    return open.reduce((lowest, { startPosition }) => Math.min(lowest, startPosition), this.latePosition);
+  }
+
+  /** As `publication.tryClaim`, at its present position. */
+  tryClaim(publication: ExclusivePublication, startPosition: number, length: number, claim: BufferClaim): number {
+    const slot = this.#freeSlot(publication);
+    const result = publication.tryClaim(length, slot.inLog);
+    if (result > 0) {
+      slot.frameOffset = this.#messages.addFrame(slot.inLog, result);
+      slot.copy = this.#messages.newestBuffer;
+      slot.publication = publication;
+      slot.startPosition = startPosition;
+      slot.isOpen = true;
+      claim.waitQueue = slot;
+      claim.wrap(slot.copy, slot.frameOffset, DATA_HEADER_BLOCK_LENGTH + length);
+    }
+    return result;
+  }
+
+  /** Call it when the recording is known to end before `latePosition`, so that the late messages are sent again. */
+  forgetLate(): void {
+    this.latePosition = NONE;
+  }
+
+  #freeSlot(publication: ExclusivePublication): ClaimSlot {
+    const slots = this.#slots;
+    for (let i = 0; i < slots.length; i++) {
+      const slot = slots[i] as ClaimSlot;
+      if (!slot.isOpen) {
+        return slot;
+      }
+    }
+    const slot = new ClaimSlot(this, publication);
+    slots.push(slot);
+    return slot;
+  }
+}
+
+/** Links the application's claim to its frame in the log. */
+class ClaimSlot {
+  readonly inLog = new BufferClaim();
+  publication: ExclusivePublication;
+  copy: AtomicBuffer = this.inLog.uncheckedBuffer;
+  /** Of the frame in `copy`. */
+  frameOffset = 0;
+  startPosition = 0;
+  isOpen = false;
+  readonly #claims: OpenClaims;
+
+  constructor(claims: OpenClaims, publication: ExclusivePublication) {
+    this.#claims = claims;
+    this.publication = publication;
+  }
+
+  /** The application's claim calls this after its commit or abort. */
+  signal(): void {
+    const { copy, frameOffset, inLog } = this;
+    this.isOpen = false;
+    // The length of a claimed frame is negative, until the media driver pads it.
+    const lengthOffset = inLog.uncheckedOffset - DATA_HEADER_BLOCK_LENGTH;
+    if (!this.publication.isClosed && inLog.uncheckedBuffer.getInt32(lengthOffset) < 0) {
+      commitFrame(inLog, copy, frameOffset);
+    } else if (copy.getUint16(frameOffset + DATA_HEADER_TYPE_OFFSET) !== PADDING_FRAME_TYPE) {
+      this.#claims.latePosition = Math.min(this.#claims.latePosition, this.startPosition);
+    }
+  }
+}
