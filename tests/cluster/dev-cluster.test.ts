@@ -129,6 +129,50 @@ it.each([
   expect(project.output).not.toContain('--help');
 });
 
+it('a save keeps the process and the data, but no code or variable, and does not wait for a rival', async () => {
+  await using project = new Project();
+  const tsconfigFor = (folder: string) => JSON.stringify({ compilerOptions: { paths: { '@/*': [`./${folder}/*`] } } });
+  const rulesText = (step: number) => `globalThis.loads = (globalThis.loads ?? 0) + 1;
+export const step = ${step} * globalThis.loads;`;
+  project.save('tsconfig.json', tsconfigFor('old'));
+  project.save('service.ts', serviceText('@/rules.ts'));
+  project.save('old/rules.ts', rulesText(1));
+  project.save('new/rules.ts', rulesText(10));
+  await project.start(['--watch', '-Daeron.cluster.bootstrap.delay=5s', './service.ts']);
+  const listenedMsOf = (output: string): number => {
+    const timeOf = (text: string): number => Date.parse(RegExp(`(\\S+Z) .*${text}`).exec(output)?.[1] ?? '');
+    return timeOf('member 0 leads') - timeOf('member 0 has started');
+  };
+  expect(listenedMsOf(await project.outputUntil(/member 0 leads/))).toBeGreaterThan(4900);
+  await using client = await project.connect();
+  expect(await client.add('a')).toBe(1);
+
+  project.save('tsconfig.json', tsconfigFor('new'));
+  const reload = await project.outputUntil(/member 0 leads/);
+  expect(reload).not.toMatch(/node 0 has|driver has|archive has|ERROR/);
+  expect(listenedMsOf(reload)).toBeLessThan(4900);
+  expect(await client.add('a')).toBe(20);
+
+  // A service that never returns can't be closed, so its process is replaced.
+  project.save('new/rules.ts', "export const step = { valueOf() { console.log('stuck'); for (;;); } };");
+  await project.outputUntil(/stuck/);
+  project.save('new/rules.ts', rulesText(100));
+  await project.outputUntil(/node 0 has ended: SIGKILL.*node 0 has started/s);
+});
+
+it('a save restarts the process if the consensus module has loaded code of the application', async () => {
+  await using project = new Project();
+  const accessText = (version: number) => `console.log('access has version ${version}');
+export const createAuthorisationService = () => ({ isAuthorised: () => true });`;
+  project.save('service.mjs', serviceText('./rules.mjs'));
+  project.save('rules.mjs', 'export const step = 1;');
+  project.save('access.mjs', accessText(1));
+  await project.start(['--watch', '-Daeron.cluster.authorisation.service.supplier=./access.mjs', './service.mjs']);
+  await project.outputUntil(/member 0 leads/);
+  project.save('access.mjs', accessText(2));
+  expect(await project.outputUntil(/member 0 has started/)).toContain('access has version 2');
+});
+
 itUnless(NOT_POSIX)(
   "deletes the driver's directory of its own killed node, and never that of a running one",
   async () => {

@@ -30,6 +30,7 @@ import { trimWhenIdle } from '../launcher/idle-trimmer.ts';
 import { answerNodeProbes } from '../launcher/node-health.ts';
 import { nodeSettings } from '../launcher/node-settings.ts';
 import { DEFAULT_BASE_PORT, planMembers } from '../launcher/port-plan.ts';
+import { followReloads } from '../launcher/reloading.ts';
 import { forwardImports, isWatched } from '../launcher/service-imports.ts';
 import {
   DEFAULT_INSPECT_ADDRESS,
@@ -59,7 +60,7 @@ const settings = settingsTable({
   }),
   watch: boolean({
     default: false,
-    doc: 'Restart the nodes when a service or one of its imports changes. The new code replays the log.',
+    doc: 'Restart the services when one of their files changes. The new code replays the log.',
   }),
   inspect: boolean({ default: false, doc: 'Let a debugger attach to the services. A breakpoint may last an hour.' }),
   inspectAddress: text({
@@ -165,15 +166,15 @@ async function runNode({
   optimiseEarly();
   programLogger.log('STARTED', withFields`node is running: parts=${parts.join()}`);
   const stopped = signal.aborted ? undefined : once(signal, 'abort').then(() => undefined);
-  const status = await Promise.race([
-    stopped,
-    node.closed.then(
-      () => undefined,
-      () => EXIT_FAILURE,
-    ),
-  ]);
-  await node.close();
-  return status;
+  const ended = node.closed.then(
+    () => undefined,
+    () => EXIT_FAILURE,
+  );
+  try {
+    return await Promise.race([stopped, ended, ...(isWatched() ? [followReloads(node)] : [])]);
+  } finally {
+    await node.close();
+  }
 }
 
 async function runDevCluster({

@@ -14,6 +14,7 @@ import {
   type AgentInvoker,
   type ComponentLogger,
   createIdleStrategy,
+  hasImportedConfigured,
   type Job,
   NS_PER_MS,
   nodePlatform,
@@ -35,6 +36,7 @@ import { resolveConsensusModuleConfig } from '../config/consensus-module-config.
 import { directorySettings } from '../config/directory-settings.ts';
 import { socketDefaults } from '../config/socket-defaults.ts';
 import { storedMembers } from '../files/member-record.ts';
+import { planConsensusModule } from '../module/base/consensus-module-options.ts';
 import { ConsensusModule } from '../module/consensus-module.ts';
 import {
   type NodeSources,
@@ -43,7 +45,8 @@ import {
   withDefaults,
   withNodeDefaults,
 } from './node-defaults.ts';
-import { startServiceThread } from './service-thread.ts';
+import { type Reloadable, ReloadablePart } from './reloading.ts';
+import { ServiceThread } from './service-thread.ts';
 import { sharedLogMapper } from './shared-log-mapper.ts';
 import {
   closeInReverse,
@@ -107,7 +110,7 @@ export interface RunningNode extends Part {
  *
  * @throws what the parts throw.
  */
-export async function launchNode(options: ClusterNodeOptions): Promise<RunningNode> {
+export async function launchNode(options: ClusterNodeOptions): Promise<RunningNode & Reloadable> {
   preferArenas();
   const node = new NodeLauncher(options);
   const parts = await startParts(node.starts());
@@ -125,7 +128,15 @@ export async function launchNode(options: ClusterNodeOptions): Promise<RunningNo
     transfer ??= closing ?? node.transferLeadership();
     await transfer;
   };
-  return { closed, prepareClose, close: () => closing ?? prepareClose().then(close) };
+  return {
+    closed,
+    prepareClose,
+    close: () => closing ?? prepareClose().then(close),
+    canReload: node.canReload,
+    prepareLoad: () => node.prepareLoad(),
+    unload: () => node.unload(),
+    load: () => node.load(),
+  };
 }
 
 /**
@@ -148,7 +159,7 @@ function expectedMemberId(sources: NodeSources, platform: Platform): number | un
   }
 }
 
-class NodeLauncher {
+class NodeLauncher implements Reloadable {
   readonly #options: ClusterNodeOptions;
   readonly #sources: NodeSources;
   readonly #platform: ThreadPlatform;
@@ -158,7 +169,16 @@ class NodeLauncher {
   readonly #agent: NodeAgent;
   /** For the errors that no part has logged. */
   readonly #onError: ErrorHandler;
+  /**
+   * Consensus module and services. Only services in this process are restarted with the module. Services in another
+   * process end with their consensus module, and need a supervisor to restart them.
+   */
+  readonly #member = new ReloadablePart(() => startRestartable(() => this.#memberStarts()));
   #module: ConsensusModule | undefined;
+  /** Whether the module led when it was unloaded, and has not started again since. */
+  #hasJustLed = false;
+  /** The threads for the next start of the services, by the index of the service. */
+  readonly #spareThreads = new Map<number, ServiceThread>();
   /** The services of this process that take snapshots. They start before the module. */
   readonly #snapshotServices = new Set<number>();
 
@@ -198,10 +218,32 @@ class NodeLauncher {
       ...(this.#has('module') ? [() => this.#startThread()] : []),
       ...(this.#has('driver') ? [() => this.#startDriver()] : []),
       ...(this.#has('archive') ? [() => this.#startArchive()] : []),
-      // Only services in this process are restarted here. Services in another process end with their consensus module,
-      // and need a supervisor to restart them.
-      () => startRestartable(() => this.#memberStarts()),
+      () => this.load().then(() => this.#member),
     ];
+  }
+
+  /**
+   * A module of the application in this thread, such as an authenticator, would keep its old code. And a cluster
+   * directory that is deleted at each start would not match the archive that keeps running.
+   */
+  get canReload(): boolean {
+    return this.#module?.config.deleteClusterOnStart === false && !hasImportedConfigured();
+  }
+
+  prepareLoad(): void {
+    for (let index = 0; index < this.#serviceCount; index++) {
+      this.#spareThreads.set(index, this.#spareThreads.get(index) ?? this.#newServiceThread(index, true));
+    }
+  }
+
+  unload(): Promise<void> {
+    this.#hasJustLed = this.#module?.isLeader === true;
+    this.#agent.needsEventLoop = true;
+    return this.#member.unload();
+  }
+
+  load(): Promise<void> {
+    return this.#member.load();
   }
 
   /**
@@ -210,9 +252,9 @@ class NodeLauncher {
    */
   #memberStarts(): readonly (() => Promise<Part>)[] {
     this.#agent.needsEventLoop = true;
-    const serviceCount = this.#has('service') ? Math.max(1, this.#options.serviceModules.length) : 0;
+    this.#snapshotServices.clear();
     return [
-      ...Array.from({ length: serviceCount }, (_, index) => () => this.#startService(index)),
+      ...Array.from({ length: this.#serviceCount }, (_, index) => () => this.#startService(index)),
       ...(this.#has('module') ? [() => this.#startModule()] : []),
     ];
   }
@@ -236,6 +278,11 @@ class NodeLauncher {
 
   #has(part: NodePart): boolean {
     return this.#options.parts.includes(part);
+  }
+
+  /** The number of services in this process. */
+  get #serviceCount(): number {
+    return this.#has('service') ? Math.max(1, this.#options.serviceModules.length) : 0;
   }
 
   get #common() {
@@ -289,19 +336,24 @@ class NodeLauncher {
     // process may be a Java program, whose snapshots can be empty without any sign of that.
     const { join, serviceCount } = resolveConsensusModuleConfig(this.#sources, this.#platform);
     const takesSnapshots = serviceCount > 0 && this.#snapshotServices.size === serviceCount;
-    const module = await ConsensusModule.launch({
+    const plan = await planConsensusModule({
       ...this.#common,
       ...withDefaults(this.#sources, takesSnapshots ? SNAPSHOT_DEFAULTS : {}),
       ...(join.length > 0 && this.#options.signal && { signal: this.#options.signal }),
       platform: this.#platform,
       callingThread: 'invoked',
     });
+    // A member listens at its start, because its disk may be older than a cluster that lists its address. That can't be
+    // so if this process has led with the same disk until a moment ago.
+    const bootstrapDelayNs = this.#hasJustLed ? 0 : plan.config.bootstrapDelayNs;
+    this.#hasJustLed = false;
+    const module = await ConsensusModule.launchPlanned({ ...plan, config: { ...plan.config, bootstrapDelayNs } });
     this.#agent.add('module', module.invoker);
     this.#module = module;
     return module;
   }
 
-  async #startService(index: number): Promise<Part> {
+  #newServiceThread(index: number, isSpare: boolean): ServiceThread {
     const { serviceModules, serviceThreadModule, logger } = this.#options;
     const serviceModule = serviceModules[index];
     const options = {
@@ -309,7 +361,13 @@ class NodeLauncher {
       ...(serviceModule !== undefined && { serviceModule }),
       ...(serviceModules.length > 1 && { serviceId: index }),
     };
-    const thread = await startServiceThread(this.#platform, serviceThreadModule, { options }, logger);
+    return new ServiceThread(this.#platform, serviceThreadModule, { options, isSpare }, logger);
+  }
+
+  async #startService(index: number): Promise<Part> {
+    const spare = this.#spareThreads.get(index);
+    this.#spareThreads.delete(index);
+    const thread = await (spare ?? this.#newServiceThread(index, false)).start();
     if (thread.info === true) {
       this.#snapshotServices.add(index);
     }

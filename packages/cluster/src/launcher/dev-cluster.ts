@@ -4,6 +4,7 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
@@ -18,6 +19,7 @@ import {
 import { type HostAndPort, removeIfAbandoned } from '@aeron/driver/internal';
 import { formatClusterMembers, formatIngressEndpoints } from '../config/cluster-members.ts';
 import { planMembers } from './port-plan.ts';
+import { RELOAD_MESSAGES } from './reloading.ts';
 import { importsIn, WATCH_VARIABLE } from './service-imports.ts';
 import { addressAbove, INSPECT_VARIABLE } from './service-inspector.ts';
 
@@ -61,6 +63,8 @@ const SHARED_LENGTH_PER_NODE = 512 * 1024 ** 2;
 const KILL_AFTER_MS = 15_000;
 /** A service that rests at a breakpoint or in an endless loop never ends by itself, and the developer is waiting. */
 const DEVELOPER_KILL_AFTER_MS = 2000;
+/** Preparing the next save takes a processor for a moment, so it waits until the first calls are answered. */
+const PREPARE_AFTER_MS = 700;
 
 export class DevCluster {
   /** The endpoints to which clients connect. */
@@ -70,10 +74,14 @@ export class DevCluster {
   readonly #nodes: ChildProcess[];
   readonly #start: (id: number) => ChildProcess;
   readonly #killAfterMs: number;
+  readonly #directory: string;
+  /** The only node, while its services run and can be replaced within its process. */
+  #loadedNode: ChildProcess | undefined;
 
   constructor(options: DevClusterOptions) {
     const { nodeCount, basePort, inspectAddress, onImport } = options;
     this.#killAfterMs = inspectAddress || onImport ? DEVELOPER_KILL_AFTER_MS : KILL_AFTER_MS;
+    this.#directory = options.directory;
     const members = planMembers(Array<string>(nodeCount).fill('localhost'), basePort);
     this.ingressEndpoints = formatIngressEndpoints(members);
     const logger = new ComponentLogger('aeron-cluster', options.logger);
@@ -90,13 +98,16 @@ export class DevCluster {
     this.ended = new Promise((resolve) => {
       onEnded = resolve;
     });
-    this.#start = (id) =>
-      startNode(id, formatClusterMembers(members), options, logger).once('exit', (code, signal) => {
+    this.#start = (id) => {
+      const node = startNode(id, formatClusterMembers(members), options, logger);
+      node.on('message', (message) => message === RELOAD_MESSAGES.loaded && nodeCount === 1 && this.#onLoaded(node));
+      return node.once('exit', (code, signal) => {
         logger.log(code === 0 ? 'STOPPED' : 'DEV_NODE_FAILED', `node ${id} has ended: ${signal ?? `status ${code}`}`);
         if (this.#nodes.every(hasEnded)) {
           onEnded(this.#nodes.every(({ exitCode }) => exitCode === 0));
         }
       });
+    };
     this.#nodes = members.map(({ id }) => this.#start(id));
     logger.log('STARTED', `ingress endpoints: ${this.ingressEndpoints}`);
   }
@@ -106,6 +117,25 @@ export class DevCluster {
     for (const [id, node] of this.#nodes.entries()) {
       this.#nodes[id] = hasEnded(node) ? this.#start(id) : node;
     }
+  }
+
+  /**
+   * Closes the consensus module and the services of a single node, while its process goes on. Several nodes don't do
+   * that, because the driver of a follower can hold on to the port of the old log.
+   *
+   * @returns false if there are several nodes, or if the node has ended, is still starting, or has lost its directory.
+   * Then `close` the cluster.
+   */
+  async unload(): Promise<boolean> {
+    const node = this.#loadedNode;
+    this.#loadedNode = undefined;
+    const isUsable = node !== undefined && !hasEnded(node) && existsSync(`${this.#directory}/node0`);
+    return isUsable && (await unloadNode(node, this.#killAfterMs));
+  }
+
+  /** Starts the consensus module and the services again after `unload`, with the code as it is now. */
+  load(): void {
+    this.#nodes[0]?.send(RELOAD_MESSAGES.load, () => undefined); // fails only if the node is ending
   }
 
   /** Ends all nodes cleanly, or by force if that takes too long. */
@@ -119,6 +149,12 @@ export class DevCluster {
     );
     await this.ended;
     realTime.clearTimeout(timer);
+  }
+
+  #onLoaded(node: ChildProcess): void {
+    this.#loadedNode = node;
+    // The message fails only if the node is ending.
+    realTime.setTimeout(() => node.send(RELOAD_MESSAGES.prepare, () => undefined), PREPARE_AFTER_MS).unref();
   }
 }
 
@@ -137,6 +173,22 @@ function driverDirectory(id: number, { directory, nodeCount }: DevClusterOptions
 
 function hasEnded({ exitCode, signalCode }: ChildProcess): boolean {
   return exitCode !== null || signalCode !== null;
+}
+
+/** Resolves with false if the node has ended instead. A node that takes too long is ended by force. */
+function unloadNode(node: ChildProcess, killAfterMs: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const timer = realTime.setTimeout(() => node.kill('SIGKILL'), killAfterMs);
+    const settle = (isUnloaded: boolean): void => {
+      realTime.clearTimeout(timer);
+      node.off('message', onMessage).off('exit', onExit);
+      resolve(isUnloaded);
+    };
+    const onMessage = (message: unknown): void => (message === RELOAD_MESSAGES.unloaded ? settle(true) : undefined);
+    const onExit = (): void => settle(false);
+    node.on('message', onMessage).on('exit', onExit);
+    node.send(RELOAD_MESSAGES.unload, () => undefined); // fails only if the node is ending already
+  });
 }
 
 /**

@@ -6,12 +6,15 @@
  *
  *     module hooks, loader ─▶ main thread of the node ─▶ `aeron-cluster dev --watch`, or `node --watch`
  */
+import { readFile } from 'node:fs/promises';
 import { createRequire, register } from 'node:module';
 import { isAbsolute } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 /** A watching parent sets this environment variable. */
 export const WATCH_VARIABLE = 'WATCH_REPORT_DEPENDENCIES';
+
+const OWN_PACKAGE = /(?<=\bfrom\s*['"])@aeron\/[a-z-]+(?=['"])/g;
 
 /** Whether the parent of this process reads reports of imports. `node --watch-path` sets the variable, but does not. */
 export function isWatched(): boolean {
@@ -50,6 +53,17 @@ export async function reportImports<Result>(hooks: URL, start: () => Promise<Res
     // The hooks do not see `require`.
     report(Object.keys(createRequire(hooks).cache));
   }
+}
+
+/**
+ * Loads those of our packages that the module of a service imports, which is most of the work of loading the service.
+ * Other packages are left alone, because they may do anything when they are loaded. It never rejects: the import of the
+ * service itself reports what is wrong.
+ */
+export async function importOwnPackages(servicePath: string): Promise<void> {
+  const text = await readFile(servicePath, 'utf8').catch(() => '');
+  const load = async (name: string) => import(pathToFileURL(createRequire(servicePath).resolve(name)).href);
+  await Promise.allSettled(text.match(OWN_PACKAGE)?.map(load) ?? []);
 }
 
 /** Returns the URLs of the files that a message from a node reports. */

@@ -10,7 +10,7 @@ import {
   runServer,
   type ServerThread,
   type StartedServer,
-  startServerThread,
+  ThreadedServer,
   threadPlatform,
 } from '@aeron/core/internal';
 import { assembleContainer } from '../service/assemble-container.ts';
@@ -21,26 +21,42 @@ import type { NodeSources } from './node-defaults.ts';
 
 export interface ServiceThreadData {
   readonly options: ContainerSettingsOptions & NodeSources;
+  /** Whether the thread starts ahead of the next save, and so has time to load packages. */
+  readonly isSpare: boolean;
 }
 
-/**
- * @param module URL of bin/service-thread.
- * @returns the thread. Its `info` says whether the service takes snapshots.
- * @throws what `ClusteredServiceContainer.launch` throws.
- */
-export function startServiceThread(
-  platform: Platform,
-  module: string,
-  data: ServiceThreadData,
-  logger: ComponentLogger,
-): Promise<RunningServer & { readonly info: unknown }> {
-  const onError = logger.logError;
-  const onFailure = (failure: Error, hasClosed: boolean): void => {
-    if (!hasClosed) {
-      onError(failure); // a service that has closed has already reported its failure
-    }
-  };
-  return startServerThread(platform, { name: 'clustered-service', module, data }, { onError, logger, onFailure });
+/** The thread of a service. Until `start`, it loads only code of our own packages. */
+export class ServiceThread {
+  readonly #server: ThreadedServer;
+  #onWanted: () => void = () => undefined;
+
+  /** @param module URL of bin/service-thread. */
+  constructor(platform: Platform, module: string, data: ServiceThreadData, logger: ComponentLogger) {
+    const onError = logger.logError;
+    const onFailure = (failure: Error, hasClosed: boolean): void => {
+      if (!hasClosed) {
+        onError(failure); // a service that has closed has already reported its failure
+      }
+    };
+    const wanted = new Promise<void>((resolve) => {
+      this.#onWanted = resolve;
+    });
+    const handlers = { onError, logger, onFailure, onCall: () => wanted };
+    this.#server = new ThreadedServer(platform, 'server', { name: 'clustered-service', module, data }, handlers);
+    this.#server.holdProcess(false);
+  }
+
+  /**
+   * Loads the service, and runs it.
+   *
+   * @returns the running thread. Its `info` says whether the service takes snapshots.
+   * @throws what `ClusteredServiceContainer.launch` throws.
+   */
+  start(): Promise<RunningServer & { readonly info: unknown }> {
+    this.#server.holdProcess(true);
+    this.#onWanted();
+    return this.#server.started;
+  }
 }
 
 /** The main function of the thread. */

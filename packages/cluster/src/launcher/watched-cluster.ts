@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A development cluster that restarts when the code of its services changes. */
+/**
+ * A development cluster that restarts when the code of its services changes. A single node that runs keeps its
+ * process (see reloading.ts). Otherwise all processes restart.
+ */
 import { execFile } from 'node:child_process';
 import { statSync } from 'node:fs';
 import { relative } from 'node:path';
@@ -25,6 +28,9 @@ export class WatchedCluster {
   readonly #logger: ComponentLogger;
   /** The time of the last change of each file that the running code uses. */
   readonly #files = new Map<string, number>();
+  /** When the nodes were told to load their code, and the times that the known files had then. */
+  #loadedMs = 0;
+  #timesAtLoad: ReadonlyMap<string, number> = new Map();
   #cluster: DevCluster | undefined;
   #hasEnded = false;
   #isClosing = false;
@@ -52,7 +58,7 @@ export class WatchedCluster {
   }
 
   async #run(): Promise<boolean> {
-    this.#logger.log('SETTINGS', 'the nodes restart when a service or one of its imports changes');
+    this.#logger.log('SETTINGS', 'the services restart when one of their files changes');
     this.#start();
     while (!this.#isClosing) {
       await realTime.sleep(POLL_INTERVAL_MS);
@@ -60,35 +66,59 @@ export class WatchedCluster {
       if (changed !== undefined) {
         this.#logger.log(
           'CODE_CHANGED',
-          `${relative('.', changed)} has changed, so the nodes restart. The state is kept: the new code replays the log`,
+          `${relative('.', changed)} has changed, so the services restart. The state is kept: the new code replays the log`,
         );
-        await this.#stop();
-        this.#start();
+        await this.#restart();
       }
     }
     await this.#stop();
     return true;
   }
 
+  async #restart(): Promise<void> {
+    const cluster = this.#cluster;
+    // Nothing may revive a node now, and the end of a node is no reason to wait for the next save.
+    this.#cluster = undefined;
+    this.#hasEnded = false;
+    if (await cluster?.unload()) {
+      // A process reports each file only once, so the files of the old code stay watched.
+      this.#beginWatch([...this.#files.keys()]);
+      this.#cluster = cluster;
+      cluster?.load();
+    } else {
+      await cluster?.close();
+      this.#start();
+    }
+  }
+
+  /** Call it before the nodes read their code. */
+  #beginWatch(paths: readonly string[]): void {
+    const known = [...this.#services, ...this.#files.keys()];
+    this.#loadedMs = realTime.epochMs();
+    this.#timesAtLoad = new Map(known.map((path) => [path, changeTimeMsOf(path)]));
+    this.#files.clear();
+    for (const path of paths) {
+      this.#watch(path);
+    }
+  }
+
+  #watch(path: string): void {
+    if (!this.#files.has(path)) {
+      // A node reports a file some time after it has read it. So a file that has changed since the start counts as
+      // changed, although the node may have its new text.
+      const timeMs = changeTimeMsOf(path);
+      this.#files.set(path, this.#timesAtLoad.get(path) ?? (timeMs > this.#loadedMs ? MISSING : timeMs));
+    }
+  }
+
   #start(): void {
     if (this.#isClosing) {
       return;
     }
-    const startMs = realTime.epochMs();
-    const before = new Map([...this.#services, ...this.#files.keys()].map((path) => [path, changeTimeMsOf(path)]));
-    const watch = (path: string): void => {
-      if (!this.#files.has(path)) {
-        // A node reports a file some time after it has read it. So a file that has changed since the start counts as
-        // changed, although the node may have its new text.
-        const timeMs = changeTimeMsOf(path);
-        this.#files.set(path, before.get(path) ?? (timeMs > startMs ? MISSING : timeMs));
-      }
-    };
-    this.#files.clear();
-    this.#services.forEach(watch);
+    this.#beginWatch(this.#services);
     const cluster = new DevCluster({
       ...this.#options,
-      onImport: (url) => IN_A_PACKAGE.test(url) || watch(fileURLToPath(url)),
+      onImport: (url) => IN_A_PACKAGE.test(url) || this.#watch(fileURLToPath(url)),
     });
     this.#cluster = cluster;
     this.#hasEnded = false;

@@ -20,7 +20,11 @@ import {
 import { formatClusterMembers } from '../config/cluster-members.ts';
 import { type ConsensusModuleConfig, consensusModuleSettings } from '../config/consensus-module-config.ts';
 import { assembleModule } from './assemble-module.ts';
-import { type ConsensusModuleOptions, planConsensusModule } from './base/consensus-module-options.ts';
+import {
+  type ConsensusModuleOptions,
+  type ConsensusModulePlan,
+  planConsensusModule,
+} from './base/consensus-module-options.ts';
 import type { ConsensusModuleAgent } from './consensus-module-agent.ts';
 import type { PurgeOptions, PurgeResult } from './operating/purge.ts';
 
@@ -58,7 +62,11 @@ export class ConsensusModule implements AsyncDisposable {
    * channel; CLUSTER when the cluster refuses a new member; or what the file system reports.
    */
   static async launch(options: ConsensusModuleOptions = {}): Promise<ConsensusModule> {
-    const plan = await planConsensusModule(options);
+    return await ConsensusModule.launchPlanned(await planConsensusModule(options));
+  }
+
+  /** @internal As `launch`, with options that are resolved already. */
+  static async launchPlanned(plan: ConsensusModulePlan): Promise<ConsensusModule> {
     const { config, logger, callingThread } = plan;
     plan.signal?.throwIfAborted();
     const platform = threadPlatform(plan.platform);

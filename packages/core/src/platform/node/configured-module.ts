@@ -8,6 +8,13 @@ const FILE_PATH = /^(\.{0,2}[\\/]|[a-z]:[\\/])/i;
 
 type Importer = (specifier: string) => Promise<Readonly<Record<string, unknown>>>;
 
+let hasImported = false;
+
+/** Whether this thread has loaded a module that a setting names. Node can't unload it again. */
+export function hasImportedConfigured(): boolean {
+  return hasImported;
+}
+
 /**
  * Loads the module that a setting names, and returns one of its exports.
  *
@@ -25,6 +32,7 @@ export async function importConfigured(
 ): Promise<unknown> {
   const specifier = FILE_PATH.test(module) ? pathToFileURL(resolve(module)).href : module;
   let loaded: Readonly<Record<string, unknown>>;
+  hasImported = true;
   try {
     loaded = await load(specifier);
   } catch (cause) {

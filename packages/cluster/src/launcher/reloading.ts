@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Replaces the code of a node's services, for `aeron-cluster dev --watch`. Consensus module and services restart, and
+ * each service gets a new thread. The process, its media driver and its archive keep running.
+ *
+ * There are two steps, so that `dev` can kill a node whose old code does not end, and lets new code take its time:
+ *
+ *     node ── loaded ─▶ dev ── unload ─▶ node ── unloaded ─▶ dev ── load ─▶ node
+ *
+ * Between two saves, `dev` sends `prepare`, so that the next threads have loaded our packages when they are needed.
+ */
+import type { Part } from './start-parts.ts';
+
+export const RELOAD_MESSAGES = {
+  loaded: 'loaded',
+  prepare: 'prepare',
+  unload: 'unload',
+  unloaded: 'unloaded',
+  load: 'load',
+} as const;
+
+export interface Reloadable {
+  /** Whether `unload` and `load` have the same effect on code and state as a restart of the process. */
+  readonly canReload: boolean;
+  /** Starts the threads for the next `load`. They load no code of the application until then. */
+  prepareLoad(): void;
+  /** Closes consensus module and services. */
+  unload(): Promise<void>;
+  /** Starts them again. @throws what their start throws. */
+  load(): Promise<void>;
+}
+
+/** In a node, obeys the parent process. A node that can't reload says nothing, so its process is restarted. */
+export async function followReloads(node: Reloadable): Promise<never> {
+  process.on('message', (message) => message === RELOAD_MESSAGES.prepare && node.prepareLoad());
+  while (node.canReload) {
+    await tellAndAwait(RELOAD_MESSAGES.loaded, RELOAD_MESSAGES.unload);
+    await node.unload();
+    await tellAndAwait(RELOAD_MESSAGES.unloaded, RELOAD_MESSAGES.load);
+    await node.load();
+  }
+  return new Promise(() => undefined);
+}
+
+function tellAndAwait(report: string, request: string): Promise<void> {
+  return new Promise((resolve) => {
+    const onMessage = (message: unknown): void => {
+      if (message === request) {
+        process.off('message', onMessage);
+        resolve();
+      }
+    };
+    process.on('message', onMessage);
+    process.send?.(report, () => undefined); // fails only if the parent has ended, which also ends this process
+  });
+}
+
+/** A part that can be closed and started again, without counting as ended in between. */
+export class ReloadablePart implements Part {
+  readonly closed: Promise<void>;
+  readonly #start: () => Promise<Part>;
+  #end: (end?: Promise<void>) => void = () => undefined;
+  #part: Part | undefined;
+  /** The latest call of `load` or `unload`. */
+  #change: Promise<unknown> = Promise.resolve();
+  #isClosing = false;
+
+  constructor(start: () => Promise<Part>) {
+    this.#start = start;
+    this.closed = new Promise((resolve) => {
+      this.#end = resolve;
+    });
+    this.closed.catch(() => undefined); // a failure may come before the owner awaits `closed`, which still rejects
+  }
+
+  /** Does nothing after `close`. @throws what the start of the part throws. */
+  load(): Promise<void> {
+    return this.#inTurn(async () => {
+      if (!this.#isClosing) {
+        const part = await this.#start();
+        const onEnd = (): void => (this.#part === part ? this.#end(part.closed) : undefined);
+        this.#part = part;
+        part.closed.then(onEnd, onEnd);
+      }
+    });
+  }
+
+  unload(): Promise<void> {
+    return this.#inTurn(async () => {
+      const part = this.#part;
+      this.#part = undefined;
+      await part?.close();
+    });
+  }
+
+  close(): Promise<void> {
+    this.#isClosing = true;
+    const closing = this.unload();
+    this.#end(closing);
+    return closing;
+  }
+
+  #inTurn(change: () => Promise<void>): Promise<void> {
+    const result = this.#change.then(change, change);
+    this.#change = result;
+    return result;
+  }
+}
