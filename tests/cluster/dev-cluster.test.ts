@@ -160,7 +160,7 @@ export const step = ${step} * globalThis.loads;`;
   await project.outputUntil(/node 0 has ended: SIGKILL.*node 0 has started/s);
 });
 
-it('a save restarts the process if the consensus module has loaded code of the application', async () => {
+it('a save restarts the process if the consensus module has loaded code of the application @weekly', async () => {
   await using project = new Project();
   const accessText = (version: number) => `console.log('access has version ${version}');
 export const createAuthorisationService = () => ({ isAuthorised: () => true });`;
