@@ -354,7 +354,10 @@ describe('the claims and batches of a publication with resume', () => {
     ['abort', 'kill', ['old', 'behind']],
     ['commit', 'stall', ['old', 'held', 'behind']],
   ] as const)('outlast an outage, and %s after a %s of the archive', async (end, fault, texts) => {
-    const { stage, vault, client, resuming, settle, until, readToEnd } = await open({ messageTimeoutNs: '300ms' }, 'local');
+    const { stage, vault, client, resuming, settle, until, readToEnd } = await open(
+      { messageTimeoutNs: '300ms' },
+      'local',
+    );
     const { publication } = await resuming();
     const { claim } = claimOf(publication, 'held');
     const position = publication.offer('behind');
