@@ -307,7 +307,7 @@ export class ClientPoller {
     }
     if (this.#queues.size > 0 || this.requests.size > 0 || this.#events.listenerCount('message') > 0) {
       const data = Buffer.allocUnsafe(length);
-      buffer.getBytes(offset, data, 0, length);
+      data.set(buffer.subarray(offset, length));
       // The timestamp is the last field before the payload.
       const exact = Number.isSafeInteger(timestamp)
         ? timestamp

@@ -32,12 +32,12 @@ const HAS_FAST_COPY = Number.parseInt(globalThis.process?.versions?.node, 10) >=
  * Up to this length, a loop over aligned words is faster than a native copy call. On Node 20, it takes 91 ns instead of
  * 114 ns for 1344 bytes.
  */
-const SHORT_ALIGNED_LENGTH = HAS_FAST_COPY ? 384 : 2048;
+const SHORT_ALIGNED_LENGTH = HAS_FAST_COPY ? 512 : 2048;
 const SHORT_UNALIGNED_LENGTH = 128;
 /** From this length on, a whole array is copied with `set`. */
 const WHOLE_LENGTH = 256;
 /** Up to this length, an array is copied byte by byte. */
-const SHORT_ARRAY_LENGTH = HAS_FAST_COPY ? 16 : 32;
+const SHORT_ARRAY_LENGTH = 32;
 /**
  * Messages of at least this length are copied with `copyFragment`. Shorter messages avoid that function, because it
  * creates garbage on Node 20.
