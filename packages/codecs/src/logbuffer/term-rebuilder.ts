@@ -7,7 +7,6 @@
  * @source aeron-client/TermRebuilder
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { DATA_HEADER_BLOCK_LENGTH as DATA_HEADER_LENGTH } from '../protocol/generated/data-header.ts';
 import { copyPayload, type PayloadSource } from './payload-copy.ts';
 
 /**
@@ -37,9 +36,9 @@ export function insertFrames(
   length: number,
 ): void {
   termBuffer.boundsCheck(termOffset, length);
-  const bodyLength = length - DATA_HEADER_LENGTH;
-  copyPayload(termBuffer, termOffset + DATA_HEADER_LENGTH, source, offset + DATA_HEADER_LENGTH, bodyLength);
-  copyPayload(termBuffer, termOffset + 4, source, offset + 4, DATA_HEADER_LENGTH - 4);
+  // The copy begins at a multiple of 8, so that it can take whole words.
+  copyPayload(termBuffer, termOffset + 8, source, offset + 8, length - 8);
+  termBuffer.putInt32(termOffset + 4, readInt32(source, offset + 4));
   termBuffer.putInt32Release(termOffset, readInt32(source, offset));
 }
 
