@@ -37,8 +37,7 @@ export const COMMIT_RECORDS_OFFSET = 4096;
  * A reused buffer for the checksums of short lines. Each commit needs the checksum of a confirmation, and creating an
  * AtomicBuffer would cost more than computing that checksum.
  */
-const shortText = Buffer.alloc(128);
-const shortBuffer = new AtomicBuffer(shortText);
+const shortBuffer = AtomicBuffer.allocate(128);
 const encoder = new TextEncoder();
 
 /** The position up to which the recorder has synced an active recording. It is written before any client learns it. */
@@ -185,10 +184,10 @@ function lineOf(json: string): string {
 }
 
 function checkOf(json: string): number {
-  const length = Buffer.byteLength(json);
-  if (length > shortText.length) {
-    return crc32c(new AtomicBuffer(Buffer.from(json)), 0, length) >>> 0;
+  const { read, written } = encoder.encodeInto(json, shortBuffer.bytes);
+  if (read === json.length) {
+    return crc32c(shortBuffer, 0, written) >>> 0;
   }
-  shortText.write(json);
-  return crc32c(shortBuffer, 0, length) >>> 0;
+  const buffer = new AtomicBuffer(Buffer.from(json));
+  return crc32c(buffer, 0, buffer.capacity) >>> 0;
 }
