@@ -397,8 +397,13 @@ export class ResumingPublication {
     return result === CLOSED ? NOT_CONNECTED : result;
   }
 
+  /** A stream that passes this position asks for a confirmation without waiting for the interval. */
+  get #duePosition(): number {
+    return this.#confirmedPosition + Math.ceil(this.#maxUnconfirmedBytes * CONFIRM_FRACTION);
+  }
+
   #planConfirmation(): void {
-    const duePosition = this.#confirmedPosition + this.#maxUnconfirmedBytes * CONFIRM_FRACTION;
+    const duePosition = this.#duePosition;
     if (this.#position === this.#confirmedPosition) {
       this.#planPosition = this.#position;
     } else if (this.#position > duePosition || this.#confirmTimer !== undefined) {
@@ -424,7 +429,10 @@ export class ResumingPublication {
     this.#cancelTimer();
     this.#planPosition = NEVER;
     try {
-      await this.#waitOn(publication, stage, this.#position, { signal: this.#end.signal });
+      // The archive syncs once it has written the position that is asked for, and confirms all that it has written by
+      // then. If a fast stream asked for its end, the disk would rest until the archive had caught up.
+      const position = Math.min(this.#position, this.#duePosition);
+      await this.#waitOn(publication, stage, position, { signal: this.#end.signal });
       if (!publication.isClosed) {
         this.#onConfirmed();
       }
