@@ -46,7 +46,9 @@ export async function count(root: string, { only, isProfiled, isRecorded }: Opti
     return 0;
   }
   const { hasFailed, lines } = compare(counts, JSON.parse(readFileSync(path, 'utf8')));
-  console.log(lines.join('\n'));
+  for (const line of lines) {
+    console.log(line);
+  }
   return hasFailed ? 1 : 0;
 }
 
