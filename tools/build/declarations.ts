@@ -14,10 +14,6 @@ import { withoutInternals } from './hide-internals.ts';
 import { tableNamesIn, withSettingComments } from './setting-comments.ts';
 import { withoutPrograms } from './tsup-preset.ts';
 
-/** Only our own packages import these entries, so their docstrings are not shipped. */
-const INTERNAL_ENTRY_POINT = /^internal(-[a-z]+)?\.d\.cts$/;
-const DOCSTRING = /^ *\/\*\*(?:(?!\*\/)[\s\S])*\*\/\n/gm;
-
 const root = resolve('..', '..');
 const work = join(root, '.build', 'declarations', basename(process.cwd()));
 const config = (await import(pathToFileURL('tsup.config.ts').href)).default as Options;
@@ -29,9 +25,6 @@ for (const path of filesIn(work, /\.d\.ts$/)) {
 }
 await bundle();
 await documentSettings();
-for (const path of filesIn('dist', INTERNAL_ENTRY_POINT)) {
-  writeFileSync(path, readFileSync(path, 'utf8').replace(DOCSTRING, ''));
-}
 // The .d.cts files are the copy that stays. A .d.ts file can always import them, but the reverse needs TypeScript 5.8.
 for (const [name] of entries) {
   writeFileSync(join('dist', `${name}.d.ts`), `export * from './${name}.cjs';\n`);

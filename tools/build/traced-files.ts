@@ -52,14 +52,12 @@ export function leadBack() {
   __non_webpack_require__(__non_webpack_require__('node:url').fileURLToPath(import.meta.url + '/../${NAME}.js'));
 }
 `;
-/** Only code that asks for its own URL loads files. In CommonJS, the first use of the name declares it. */
-const ASKS_FOR_URL = /\bimport\.meta\.url\b|\bownModuleUrl\b[\s\S]*\bownModuleUrl\b/;
 /** No bundler knows that this is never true, so none removes the call. */
 const CALL = 'if (globalThis.AERON_NEVER_SET) nameTracedFiles(globalThis.AERON_NEVER_SET);';
 
-/** @returns whether a built file can load other files at run time. Ask before the names in it are shortened. */
+/** @returns whether a built ES module can load other files at run time. For that, it must ask for its own URL. */
 export function loadsFiles(path: string, code: string): boolean {
-  return basename(dirname(path)) === 'dist' && ASKS_FOR_URL.test(code);
+  return basename(dirname(path)) === 'dist' && code.includes('import.meta.url');
 }
 
 /**

@@ -5,10 +5,10 @@
 
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
-import { transform } from 'esbuild';
+import { resolve } from 'node:path';
 import type { Options } from 'tsup';
 import { writeBundledLicences } from './bundled-licences.ts';
-import { compactCommonJs } from './compact-commonjs.ts';
+import { writeCommonJs } from './commonjs.ts';
 import { withConstants } from './constants.ts';
 import { loadsFiles, nameModuleOfEntries, writeTracedFiles } from './traced-files.ts';
 
@@ -38,29 +38,15 @@ export function programBuild(entry: Record<string, string>): Options {
  * @param entry output name → source file.
  */
 export function packageBuild(entry: Record<string, string>): Options {
-  const programs = programBuild(entry);
   return {
-    ...programs,
-    format: ['esm', 'cjs'],
+    ...programBuild(entry),
     // Without shared chunks, each entry would have its own copy of every class, and `instanceof` would fail between
     // them.
     splitting: true,
     // Source maps were half of the installed size. The code keeps its names, and a comment names the source of each
     // part.
     sourcemap: false,
-    esbuildOptions(options, context) {
-      programs.esbuildOptions?.(options, context);
-      if (context.format === 'cjs') {
-        options.entryPoints = withoutPrograms(entry);
-        // The step that turns shared chunks into CommonJS would rewrite these to calls with closures, which is slow in
-        // hot code; esbuild lowers them to plain conditions before it.
-        options.supported = { ...options.supported, 'optional-chain': false, 'nullish-coalescing': false };
-        // The shims of tsup would give programs the URL of a shared chunk, and make code for browsers import Node.
-        options.define = { ...options.define, 'import.meta.url': 'ownModuleUrl' };
-        options.banner = { js: 'const ownModuleUrl = require("node:url").pathToFileURL(__filename).href;' };
-      }
-    },
-    plugins: [constants, docstrings, finishing(entry)],
+    plugins: [constants, finishing(entry)],
     esbuildPlugins: [licences],
     define: { AERON_BUILD_COMMIT: JSON.stringify(commit()) },
   };
@@ -69,55 +55,36 @@ export function packageBuild(entry: Record<string, string>): Options {
 const constants: NonNullable<Options['plugins']>[number] = {
   name: 'constants',
   renderChunk(code, { path }) {
-    return /\.c?js$/.test(path) ? { code: withConstants(code) } : undefined;
+    return path.endsWith('.js') ? { code: withConstants(code) } : undefined;
   },
 };
 
-/**
- * esbuild leaves the docstrings of class members in the code. They are removed, because editors read them from the
- * declarations.
- */
-const DOCSTRING_OF_MEMBER = /^ +\/\*\*(?:(?!\*\/)[\s\S])*\*\/\n/gm;
-
-const docstrings: NonNullable<Options['plugins']>[number] = {
-  name: 'docstrings',
-  async renderChunk(code, { path }) {
-    if (!path.endsWith('.js')) {
-      return undefined;
-    }
-    const shorter = code.replace(DOCSTRING_OF_MEMBER, '');
-    // The pattern could also match inside a template literal. So the shorter code is used only if both minify to the
-    // same.
-    const [before, after] = await Promise.all(
-      [code, shorter].map((each) => transform(each, { minifyWhitespace: true })),
-    );
-    return before?.code === after?.code ? { code: shorter } : undefined;
-  },
-};
-
-/** The list for file tracers comes last, because tracers can't read it after the steps that make CommonJS. */
+/** The list for file tracers comes last, because tracers can't read it after the conversion to CommonJS. */
 function finishing(entry: Record<string, string>): NonNullable<Options['plugins']>[number] {
   return {
     name: 'finishing',
     async buildEnd({ writtenFiles }) {
-      const paths = writtenFiles.map(({ name }) => name);
-      const loaders = paths.filter((path) => loadsFiles(path, readFileSync(path, 'utf8')));
-      await Promise.all(paths.filter((path) => path.endsWith('.cjs')).map(compactCommonJs));
-      if (this.format === 'cjs') {
-        nameModuleOfEntries(Object.keys(withoutPrograms(entry)));
-      }
+      const libraries = Object.keys(withoutPrograms(entry));
       const threads = Object.keys(entry).filter((name) => /^[^/]+-thread$/.test(name));
-      writeTracedFiles(this.format === 'cjs' ? 'cjs' : 'esm', threads, loaders);
+      const paths = writtenFiles.map(({ name }) => resolve(name));
+      const loaders = paths.filter((path) => loadsFiles(path, readFileSync(path, 'utf8')));
+      const commonJsPaths = await writeCommonJs(libraries);
+      nameModuleOfEntries(libraries);
+      writeTracedFiles('esm', threads, loaders);
+      writeTracedFiles(
+        'cjs',
+        threads,
+        loaders.flatMap((path) => commonJsPaths.get(path) ?? []),
+      );
     },
   };
 }
 
-/** Only the build of the ES modules writes the list, because CommonJS leaves out programs and threads. */
 const licences: NonNullable<Options['esbuildPlugins']>[number] = {
   name: 'licences',
   setup(build) {
     build.onEnd(({ metafile }) => {
-      if (metafile !== undefined && build.initialOptions.outExtension?.['.js'] !== '.cjs') {
+      if (metafile !== undefined) {
         mkdirSync('dist', { recursive: true });
         writeBundledLicences(metafile, 'dist');
       }

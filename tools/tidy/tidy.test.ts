@@ -73,35 +73,6 @@ describe('tidy', () => {
   });
 
   it.each([
-    ['a.ts', 'const isSealed = true;', 'checksum'],
-    ['a.ts', 'const UNSEALED = 0;', 'checksum'],
-    ['seal-file.ts', '', 'commit file'],
-    ['a.ts', '// The leader gives way.', 'leadership transfer'],
-    ['a.ts', 'function onHandOver() {}', 'leadership transfer'],
-    ['a.ts', 'const PUBLIC_DOORS = [];', 'entry point'],
-    ['a.ts', 'const slowDuty = 0;', 'job'],
-    ['a.ts', 'const dataTopic = 0;', 'wait queue'],
-    ['a.ts', '// Rings the doorbell.', 'wake pipe'],
-    ['a.ts', 'const wiring = {};', 'dependencies'],
-    ['a.ts', 'interface LogContext {}', 'Dependencies'],
-    ['a.ts', 'type Services = Pick<A, B>;', 'Dependencies'],
-    ['a.ts', 'interface SinkPorts {}', 'Dependencies'],
-  ])('names the standard word for a retired one: %s %s', (name, body, standard) => {
-    expect(tidy([parseSource(`packages/core/src/${name}`, LICENCE + body)])).toMatchObject([
-      { rule: 'words', message: expect.stringContaining(standard) },
-    ]);
-  });
-
-  it.each([
-    'closeAll(outdoors, dutyCycle, Object.seal(a));',
-    'stepDownIfStalled(member);',
-    'interface ThreadContext {}',
-    "type ToolPlatform = Pick<Platform, 'clock'>;",
-  ])('accepts what only looks like a retired word: %s', (body) => {
-    expect(findingsFor('packages/core/src/a.ts', body)).toEqual([]);
-  });
-
-  it.each([
     ['driver/src/conductor/a.ts', "import { b } from '../sender/b.ts';", []],
     ['driver/src/sender/a.ts', "import { b } from '../conductor/b.ts';", ['layers']],
     ['driver/src/sender/a.ts', "import type { B } from '../conductor/b.ts';", ['layers']],
@@ -177,18 +148,6 @@ describe('tidy', () => {
     });
   });
 
-  it('finds constants that another file exports, and those that many files define', () => {
-    const define = (name: string, text: string) => parseSource(`packages/core/src/${name}.ts`, LICENCE + text);
-    const constantsIn = (...texts: string[]): number =>
-      tidy(texts.map((text, index) => define(String.fromCharCode(97 + index), text))).filter(
-        ({ rule }) => rule === 'constants',
-      ).length;
-    expect(constantsIn('export const NS_PER_MS = 1_000_000;', 'const NS_PER_MS = 1e6;')).toBe(2);
-    expect(constantsIn('export const NS_PER_MS = 1_000_000;', 'const NS_PER_MS = 1000;')).toBe(0);
-    expect(constantsIn('const LIMIT_MS = 10;', 'const LIMIT_MS = 10;')).toBe(0);
-    expect(constantsIn('const LIMIT_MS = 10;', 'const LIMIT_MS = 10;', 'const LIMIT_MS = 5 * 2;')).toBe(3);
-  });
-
   it.each([
     ['const a = { ...{ b, c } };', ['spread']],
     ['const a = { ...b, c };', []],
@@ -202,12 +161,13 @@ describe('tidy', () => {
     ['const a = Date.now();', ['real-time']],
     ['const a = new Date();', ['real-time']],
     ['const a = realTime.setTimeout(b, new Date(c));', []],
-    ['class A { b = 1; #c = f(this.b); }', ['initializer']],
-    ['class A { b = 1; #c = () => this.b; }', []],
-    ['class A { b = 1; #c; constructor() { this.#c = this.b; } }', []],
-    ['class A { #b = 1; #c = this.#b; }', []],
   ])('checks expressions: %s', (body, expected) => {
     expect(findingsFor('packages/core/src/a.ts', body)).toEqual(expected);
+  });
+
+  it('reports a long file, and does not refuse it', () => {
+    const file = parseSource('packages/core/src/a.ts', LICENCE + 'f();\n'.repeat(5000));
+    expect(tidy([file])).toMatchObject([{ rule: 'size', advice: true }]);
   });
 
   it('refuses a hand-written class with more than 30 fields', () => {

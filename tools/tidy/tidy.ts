@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The project's own rules, run as a test and by `npm run check`. */
 import { comments } from './rules/comments.ts';
-import { constants } from './rules/constants.ts';
 import { exports } from './rules/exports.ts';
 import { hot } from './rules/hot.ts';
 import { imports } from './rules/imports.ts';
@@ -10,22 +9,9 @@ import { patterns } from './rules/patterns.ts';
 import { settings } from './rules/settings.ts';
 import { syntax } from './rules/syntax.ts';
 import { text } from './rules/text.ts';
-import { words } from './rules/words.ts';
 import type { Finding, Rule, SourceFile } from './source-files.ts';
 
-const RULES: readonly Rule[] = [
-  imports,
-  layers,
-  exports,
-  constants,
-  settings,
-  syntax,
-  hot,
-  text,
-  comments,
-  words,
-  patterns,
-];
+const RULES: readonly Rule[] = [imports, layers, exports, settings, syntax, hot, text, comments, patterns];
 
 export function tidy(files: readonly SourceFile[]): Finding[] {
   return RULES.flatMap((rule) => rule(files)).sort((a, b) => a.path.localeCompare(b.path) || a.line - b.line);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Rules on single expressions and classes: needless spreads, lists of packages, field initializers that break in the
- * build, calls of `stat`, timers that a test can fake, and classes with too many fields.
+ * Rules on single expressions and classes: needless spreads, lists of packages, calls of `stat`, timers that a test can
+ * fake, and classes with too many fields.
  */
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
@@ -39,12 +39,6 @@ const CHECKS: readonly Check[] = [
     message: 'a list of packages goes out of date; use readPackages of tools/bootstrap/packages.cjs',
     alsoInTests: true,
     isViolated: listsPackages,
-  },
-  {
-    rule: 'initializer',
-    message: 'the CommonJS build initializes private fields before public ones; set this field in the constructor',
-    alsoInTests: false,
-    isViolated: readsPublicField,
   },
   {
     rule: 'stat',
@@ -121,27 +115,4 @@ function listsPackages(node: ts.Node): boolean {
     ts.isStringLiteral(element) ? [element.text.replace(/^(@aeron|packages)\//, '')] : [],
   );
   return names.filter((name) => PACKAGES.has(name)).length >= LISTED_PACKAGES_MIN;
-}
-
-/** `#x = f(this.y)`, where `y` is a public field of the same class. What a nested function reads is read later. */
-function readsPublicField(node: ts.Node): boolean {
-  if (!ts.isPropertyDeclaration(node) || !ts.isPrivateIdentifier(node.name) || node.initializer === undefined) {
-    return false;
-  }
-  const publicFields = new Set(
-    (node.parent as ts.ClassLikeDeclaration).members.flatMap((member) =>
-      ts.isPropertyDeclaration(member) && ts.isIdentifier(member.name) ? [member.name.text] : [],
-    ),
-  );
-  const reads = (part: ts.Node): boolean => {
-    if (ts.isFunctionLike(part)) {
-      return false;
-    }
-    const isRead =
-      ts.isPropertyAccessExpression(part) &&
-      part.expression.kind === ts.SyntaxKind.ThisKeyword &&
-      publicFields.has(part.name.text);
-    return isRead || (ts.forEachChild(part, reads) ?? false);
-  };
-  return reads(node.initializer);
 }

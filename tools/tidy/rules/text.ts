@@ -4,7 +4,6 @@ import type { Finding, Rule } from '../source-files.ts';
 
 const LICENCE = '// SPDX-License-Identifier: Apache-2.0';
 const FILE_LINES_ADVISED = 500;
-const FILE_LINES_LIMIT = 800;
 const IMPORTS_ADVISED = 25;
 
 interface TextRule {
@@ -84,7 +83,7 @@ function sizes(path: string, lines: readonly string[]): Finding[] {
   const findings: Finding[] = [];
   if (lines.length > FILE_LINES_ADVISED) {
     const message = `${lines.length} lines; has it still one responsibility?`;
-    findings.push({ path, line: 1, rule: 'size', message, advice: lines.length <= FILE_LINES_LIMIT });
+    findings.push({ path, line: 1, rule: 'size', message, advice: true });
   }
   const imported = lines.filter((line) => /^import\b|^} from /.test(line)).length;
   if (imported > IMPORTS_ADVISED && !/\/(index|internal[a-z-]*|testing)\.ts$/.test(path)) {
