@@ -5,24 +5,24 @@ import { messagesOf } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { AeronError, ignoring, type Task, toError, withFields, within } from '@aeron/core/internal';
 import { askMember, type BackupSource } from '../backup/find-source.ts';
-import { type ClusterMember, parseClusterMembers } from '../config/cluster-members.ts';
+import { parseClusterMembers } from '../config/cluster-members.ts';
+import type { TermIdentity } from '../files/log-summary.ts';
 import { type OnMessage, readRecording } from '../recordings/read-recording.ts';
-import type { PointRecording, PointTerm, RestorePoint } from './manifest.ts';
+import type { PointRecording, RestorePoint } from './manifest.ts';
 import { type CopyDependencies, placeOf } from './member-copies.ts';
 import { framesOf } from './recording-parts.ts';
 
 export type Continuity = 'continues' | 'differs' | 'unknown';
 
 /** The member's last term. A Java member does not identify it, but a leader records the publication of its own term. */
-export function lastTermOf(source: BackupSource, stream: RecordingDescriptor): PointTerm | undefined {
+export function lastTermOf(source: BackupSource, stream: RecordingDescriptor): TermIdentity | undefined {
   const { summary, response } = source;
   const leadershipTermId = response.lastLeadershipTermId;
   if (summary === undefined) {
     return isLeader(source) ? { leadershipTermId, logSessionId: stream.sessionId } : undefined;
   }
   const term = summary.terms.find((each) => each.leadershipTermId === leadershipTermId);
-  const query = isLeader(source) ? { memberId: response.memberId, position: summary.commitPosition } : undefined;
-  return term && { leadershipTermId, logSessionId: term.logSessionId, query };
+  return term && { leadershipTermId, logSessionId: term.logSessionId };
 }
 
 function isLeader({ response }: BackupSource): boolean {
@@ -32,20 +32,11 @@ function isLeader({ response }: BackupSource): boolean {
 /** One leader has written all of a term. So a log has a point's entries if it has the point's term up to their end. */
 function compareSummary({ log, term }: RestorePoint, { summary }: BackupSource): Continuity {
   const found = summary?.terms.find(({ leadershipTermId }) => leadershipTermId === term?.leadershipTermId);
-  if (summary === undefined || term === undefined || found === undefined) {
+  if (term === undefined || found === undefined) {
     return 'unknown';
   }
-  const { leadershipTermId, logSessionId, query } = term;
-  const queryPosition = query?.position ?? -1;
   const endsEarly = found.endPosition >= 0 && found.endPosition < log.stopPosition;
-  // A machine that is put back with its memory goes on in the same term, but has never answered the point's query.
-  const lacksQuery = summary.unqueriedRanges.some(
-    (range) =>
-      range.leadershipTermId === leadershipTermId &&
-      range.startPosition < queryPosition &&
-      queryPosition < range.endPosition,
-  );
-  return found.logSessionId !== logSessionId || endsEarly || lacksQuery ? 'differs' : 'continues';
+  return found.logSessionId !== term.logSessionId || endsEarly ? 'differs' : 'continues';
 }
 
 export class LogComparison {
@@ -81,13 +72,7 @@ export class LogComparison {
     if (byEntries !== 'unknown' || this.#dependencies.backup.isContradicted(point.id)) {
       return byEntries;
     }
-    // Only the leader that has answered the point's query can miss that query, so it is asked even if the terms agree.
-    const others = parseClusterMembers(this.#source.response.clusterMembers).filter(
-      ({ id }) => id !== this.#source.member.id,
-    );
-    const queried = others.filter(({ id }) => id === point.term?.query?.memberId);
-    const byOthers = yield* this.#ask(byTerms === 'unknown' ? new Set([...queried, ...others]) : queried, point);
-    return byOthers === 'unknown' ? byTerms : byOthers;
+    return byTerms === 'unknown' ? yield* this.#askOthers(point) : byTerms;
   }
 
   #compareTerms(point: RestorePoint): Continuity {
@@ -128,9 +113,11 @@ export class LogComparison {
   }
 
   /** A member that has copied a snapshot lacks the earlier terms. Others in its present term may have them. */
-  *#ask(members: Iterable<ClusterMember>, point: RestorePoint): Task<Continuity> {
+  *#askOthers(point: RestorePoint): Task<Continuity> {
+    const { member, response } = this.#source;
+    const others = parseClusterMembers(response.clusterMembers).filter(({ id }) => id !== member.id);
     const last = lastTermOf(this.#source, this.#stream);
-    for (const { consensusEndpoint } of members) {
+    for (const { consensusEndpoint } of others) {
       try {
         const other = yield* askMember(this.#dependencies, consensusEndpoint);
         const hasSameLog = other.summary?.terms.some(

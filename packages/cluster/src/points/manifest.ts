@@ -98,11 +98,6 @@ export interface SnapshotsAndLog {
   readonly stepsBack?: readonly StepBack[] | undefined;
 }
 
-export interface PointTerm extends TermIdentity {
-  /** The leader that has answered the backup, and its commit position at that moment. */
-  readonly query?: { readonly memberId: number; readonly position: number } | undefined;
-}
-
 export interface RestorePoint extends CopiedFiles, SnapshotsAndLog {
   readonly id: number;
   /** The cluster's time of the last entry. The point contains every command that was answered before this time. */
@@ -116,7 +111,7 @@ export interface RestorePoint extends CopiedFiles, SnapshotsAndLog {
   /** The earlier points for which that proof is missing, until the operator accepts this incarnation. */
   readonly uncomparedIds?: readonly number[] | undefined;
   /** The member's last leadership term, if the member can identify it. */
-  readonly term?: PointTerm | undefined;
+  readonly term?: TermIdentity | undefined;
   /** Where the member's last leadership term began. Undefined for a point from a mirror. */
   readonly termBaseLogPosition?: number | undefined;
   /** The members of the cluster. Undefined for a point from a mirror of Java Aeron, which does not know the members. */
@@ -197,14 +192,7 @@ const MANIFEST = storedForm<CopiedFiles & Partial<RestorePoint>>({
   timeAhead: ['timeAhead', { aheadMs: 'aheadMs', endPosition: 'endPosition' }],
   continuedId: 'continuedId',
   uncomparedIds: 'uncomparedIds',
-  term: [
-    'term',
-    {
-      leadershipTermId: 'leadershipTermId',
-      logSessionId: 'logSessionId',
-      query: ['query', { memberId: 'memberId', position: 'position' }],
-    },
-  ],
+  term: ['term', { leadershipTermId: 'leadershipTermId', logSessionId: 'logSessionId' }],
   configuration: ['configuration', CONFIGURATION_NAMES],
   termBaseLogPosition: 'termBaseLogPosition',
   ...SNAPSHOTS_AND_LOG_NAMES,

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A backup prunes only on proof, and a wrong clock loses nothing. See docs/internals/recovery.md#backups. */
-import { LogSummary } from '@aeron/cluster/files/log-summary';
 import { ResponseStream } from '@aeron/cluster/module/sessions/response-stream';
 import { hasReported } from '../counter-service.ts';
 import { type FileSite, PURGING, writeAndPurge } from '../file-site.ts';
@@ -31,14 +30,6 @@ function hideSummary(): void {
   });
 }
 
-/** Afterwards the leader does not remember the backup, as after a rollback with its memory. */
-async function backUpAndForget(vault: Vault): Promise<void> {
-  await vault.site.append('z', 100);
-  const spy = jest.spyOn(LogSummary.prototype, 'onBackupQuery').mockReturnValue();
-  await vault.backUp();
-  spy.mockRestore();
-}
-
 afterEach(() => jest.restoreAllMocks());
 
 it.each(['stopped', 'running'])('a rollback to the disk of a %s member is noticed after a purge', (state) =>
@@ -61,33 +52,6 @@ it.each(['stopped', 'running'])('a rollback to the disk of a %s member is notice
     expect(idsOf(vault)).toEqual([1, 3]);
   }),
 );
-
-it('a leader that does not remember the last backup, as after a rollback with its memory, proves nothing', () =>
-  inVault(PURGING, async (vault, site) => {
-    await backUpAndForget(vault);
-    await writeAndPurge(site);
-    await restart(site);
-    expect(await vault.run('backup', KEEP_ONE)).toMatch(/^1 .*lacks log/);
-    // The member forgets that sign after enough further queries.
-    for (let count = 0; count < 16; count++) {
-      await site.append('z', 100);
-      expect(await vault.run('backup', KEEP_ONE)).toMatch(/^1 /);
-    }
-    expect(await vault.run('backup', KEEP_ONE)).toMatch(UNPROVEN);
-    expect(idsOf(vault)).toContain(1);
-  }));
-
-it('a rollback with memory is noticed after another member has become the leader', () =>
-  inVault({ ...PURGING, nodes: 3 }, async (vault, site) => {
-    const { cluster, leader } = site;
-    await backUpAndForget(vault);
-    await writeAndPurge(site);
-    await leader.stop();
-    await cluster.awaitLeader();
-    await cluster.recover();
-    expect(await vault.run('backup', KEEP_ONE)).toMatch(/^1 .*lacks log/);
-    expect(idsOf(vault)).toEqual([1]);
-  }));
 
 it('a healthy cluster is pruned after a purge and a power cut, even if its leader has a new disk', () =>
   inVault({ ...PURGING, nodes: 3 }, async (vault, site) => {

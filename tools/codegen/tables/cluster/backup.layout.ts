@@ -111,22 +111,16 @@ export const backupOrigin = message(
 
 export const backupSummary = message(
   cluster,
-  1258,
+  1259,
   'BackupSummary',
   {
     correlationId: CORRELATION_ID.at(0),
-    commitPosition: i64.at(8),
-    aheadMs: i64.at(16).about('How far cluster time was last found ahead of the wall clocks. 0: it never was.'),
-    aheadEndPosition: i64.at(24).about('From here on, cluster time was right again. -1: it is still ahead.'),
+    aheadMs: i64.at(8).about('How far cluster time was last found ahead of the wall clocks. 0: it never was.'),
+    aheadEndPosition: i64.at(16).about('From here on, cluster time was right again. -1: it is still ahead.'),
     terms: group({
       leadershipTermId: LEADERSHIP_TERM_ID.at(0),
       endPosition: i64.at(8).about('Where the next term starts. -1: this is the last term.'),
       logSessionId: i32.at(16).about('From the first entry of the term.'),
-    }),
-    unqueriedRanges: group({
-      leadershipTermId: LEADERSHIP_TERM_ID.at(0),
-      startPosition: i64.at(8),
-      endPosition: i64.at(16).about('Between the two commit positions, this leader has answered no BackupQuery.'),
     }),
   },
   { doc: 'Precedes a BackupResponse, with what outlives a purge of the log. Java Aeron skips this message.' },

@@ -92,11 +92,7 @@ export class BackupRequests {
 
   /** Call it every few milliseconds. */
   poll(nowNs: number): void {
-    const { memberFiles, view } = this.#dependencies;
-    if (view.role === 'LEADER' && view.electionState === 'CLOSED') {
-      memberFiles.summary.onLeading(view.leadershipTermId, view.commitPosition);
-    }
-    this.#standby.poll(view.commitPosition, nowNs);
+    this.#standby.poll(this.#dependencies.view.commitPosition, nowNs);
     if (this.#pending.length === 0) {
       return;
     }
@@ -185,7 +181,6 @@ export class BackupRequests {
   #answerQuery({ stream, correlationId }: ConnectingClient, logPosition: number): boolean {
     const { config, counters, memberFiles, recordingLog, membership, view } = this.#dependencies;
     const term = recordingLog.terms.at(-1);
-    memberFiles.summary.onBackupQuery();
     return (
       term !== undefined &&
       // After a change of the members, the answer waits for the next term. Until then the change may be undone.
@@ -218,21 +213,19 @@ export class BackupRequests {
   }
 
   #summary(): Omit<BackupSummaryFields, 'correlationId'> {
-    const { memberFiles, recordingLog, view } = this.#dependencies;
-    const { terms, unqueriedRanges } = memberFiles.summary.copy();
+    const { memberFiles, recordingLog } = this.#dependencies;
+    const { terms } = memberFiles.summary.copy();
     const { aheadMs = 0, endPosition: aheadEndPosition = -1 } = memberFiles.record.timeAhead ?? {};
     const endPositions = new Map(
       recordingLog.terms.map((term, index, all) => [term.leadershipTermId, all[index + 1]?.termBaseLogPosition ?? -1]),
     );
     return {
-      commitPosition: view.commitPosition,
       aheadMs,
       aheadEndPosition,
       terms: terms.flatMap((term) => {
         const endPosition = endPositions.get(term.leadershipTermId);
         return endPosition === undefined ? [] : { ...term, endPosition };
       }),
-      unqueriedRanges,
     };
   }
 

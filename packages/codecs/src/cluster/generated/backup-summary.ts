@@ -11,16 +11,13 @@ import {
   tooShortFor,
 } from '../../sbe/flyweight.ts';
 
-const TEMPLATE_ID = 1258;
-const BLOCK_LENGTH = 32;
+const TEMPLATE_ID = 1259;
+const BLOCK_LENGTH = 24;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
 /** The empty groups and data behind the fixed fields of a BackupSummary. */
-const EMPTY_TAIL = Uint8Array.of(20, 0, 0, 0, 24, 0, 0, 0);
-
-/** The empty groups and data behind the fixed fields of an element of BackupSummaryTerms. */
-const BACKUP_SUMMARY_TERMS_EMPTY_TAIL = Uint8Array.of(24, 0, 0, 0);
+const EMPTY_TAIL = Uint8Array.of(20, 0, 0, 0);
 
 /** The fields of BackupSummaryTerms as a plain object. */
 export interface BackupSummaryTermsFields {
@@ -77,7 +74,6 @@ export class BackupSummaryTerms {
     this.count++;
     this.buffer.putUint16(this.#start + 2, this.count);
     this.#advance();
-    this.buffer.putUint8Array(this.offset + this.actingBlockLength, BACKUP_SUMMARY_TERMS_EMPTY_TAIL);
     return this;
   }
 
@@ -175,171 +171,18 @@ export class BackupSummaryTerms {
   }
 }
 
-/** The fields of BackupSummaryUnqueriedRanges as a plain object. */
-export interface BackupSummaryUnqueriedRangesFields {
-  readonly leadershipTermId: number;
-  readonly startPosition: number;
-  readonly endPosition: number;
-}
-
-/** The elements of `unqueriedRanges` of a BackupSummary, one at a time. */
-export class BackupSummaryUnqueriedRanges {
-  buffer: AtomicBuffer = NO_BUFFER;
-  /** Where the current element starts. */
-  offset = 0;
-  actingBlockLength = 24;
-  actingVersion = 17;
-  /** Number of elements. */
-  count = 0;
-  #start = 0;
-  #passed = 0;
-
-  /** Moves to the group whose header is at `start`, before its first element. */
-  wrap(buffer: AtomicBuffer, start: number, actingVersion: number): this {
-    this.buffer = buffer;
-    this.offset = start + 4;
-    this.actingBlockLength = buffer.view.getUint16(start, true);
-    this.actingVersion = actingVersion;
-    this.count = buffer.view.getUint16(start + 2, true);
-    this.#start = start;
-    this.#passed = 0;
-    return this;
-  }
-
-  get hasNext(): boolean {
-    return this.#passed < this.count;
-  }
-
-  /** Moves to the next element. */
-  next(): this {
-    if (this.#passed >= this.count) {
-      throw new RangeError(`no more elements: count=${this.count}`);
-    }
-    return this.#advance();
-  }
-
-  /** Adds an element behind the last one and moves to it. Set all its fields before the next one is added. */
-  add(): this {
-    this.count = this.buffer.getUint16(this.#start + 2);
-    while (this.hasNext) {
-      this.#advance();
-    }
-    if (this.count >= 65534) {
-      throw new RangeError(`too many elements in BackupSummaryUnqueriedRanges: count=${this.count}`);
-    }
-    this.count++;
-    this.buffer.putUint16(this.#start + 2, this.count);
-    this.#advance();
-    return this;
-  }
-
-  /** Adds an element for each plain object. */
-  addAll(elements: readonly BackupSummaryUnqueriedRangesFields[]): this {
-    for (const element of elements) {
-      this.add().set(element);
-    }
-    return this;
-  }
-
-  #advance(): this {
-    if (this.#passed > 0) {
-      this.offset = this.#end;
-    }
-    this.#passed++;
-    return this;
-  }
-
-  /** Where the current element ends. */
-  get #end(): number {
-    return this.offset + this.actingBlockLength;
-  }
-
-  /** Gives a view of each element, from the first. No cursor moves. */
-  *[Symbol.iterator](): Generator<BackupSummaryUnqueriedRanges> {
-    const { buffer, count, actingVersion } = this;
-    const start = this.#start;
-    let offset = start + 4;
-    for (let passed = 1; passed <= count; passed++) {
-      const element = new BackupSummaryUnqueriedRanges().wrap(buffer, start, actingVersion);
-      element.offset = offset;
-      element.#passed = passed;
-      yield element;
-      offset = element.#end;
-    }
-  }
-
-  /** Leadership term. Each election starts a new one. */
-  get leadershipTermId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
-  }
-
-  set leadershipTermId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset, value);
-  }
-
-  get startPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
-  }
-
-  set startPosition(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 8, value);
-  }
-
-  /** Between the two commit positions, this leader has answered no BackupQuery. */
-  get endPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
-  }
-
-  set endPosition(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 16, value);
-  }
-
-  /** A copy, which stays valid when the buffer is used again. */
-  toObject(): BackupSummaryUnqueriedRangesFields {
-    return {
-      leadershipTermId: this.leadershipTermId,
-      startPosition: this.startPosition,
-      endPosition: this.endPosition,
-    };
-  }
-
-  /** Sets all fields in the order of the schema. */
-  set(values: BackupSummaryUnqueriedRangesFields): this {
-    this.leadershipTermId = values.leadershipTermId;
-    this.startPosition = values.startPosition;
-    this.endPosition = values.endPosition;
-    return this;
-  }
-
-  /** Where the group with its header at `start` ends, or -1 if it does not end before `limit`. */
-  static end(buffer: AtomicBuffer, start: number, _actingVersion: number, limit = buffer.capacity): number {
-    if (start + 4 > limit) {
-      return -1;
-    }
-    const blockLength = buffer.view.getUint16(start, true);
-    const count = buffer.view.getUint16(start + 2, true);
-    if (count > 0 && blockLength < 24) {
-      return -1;
-    }
-    const end = start + 4 + count * blockLength;
-    return end > limit ? -1 : end;
-  }
-}
-
 /** The fields of BackupSummary as a plain object. */
 export interface BackupSummaryFields {
   readonly correlationId: number | bigint;
-  readonly commitPosition: number;
   readonly aheadMs: number;
   readonly aheadEndPosition: number;
   readonly terms: readonly BackupSummaryTermsFields[];
-  readonly unqueriedRanges: readonly BackupSummaryUnqueriedRangesFields[];
 }
 
 /**
  * Precedes a BackupResponse, with what outlives a purge of the log. Java Aeron skips this message.
  *
- * @source aeron-cluster-codecs.xml template 1258
+ * @source aeron-cluster-codecs.xml template 1259
  */
 export class BackupSummaryFlyweight implements SbeFlyweight {
   buffer: AtomicBuffer = NO_BUFFER;
@@ -386,30 +229,22 @@ export class BackupSummaryFlyweight implements SbeFlyweight {
     putInt64Data(this.buffer, this.offset, value);
   }
 
-  get commitPosition(): number {
+  /** How far cluster time was last found ahead of the wall clocks. 0: it never was. */
+  get aheadMs(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }
 
-  set commitPosition(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 8, value);
-  }
-
-  /** How far cluster time was last found ahead of the wall clocks. 0: it never was. */
-  get aheadMs(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
-  }
-
   set aheadMs(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 16, value);
+    this.buffer.putInt64Unaligned(this.offset + 8, value);
   }
 
   /** From here on, cluster time was right again. -1: it is still ahead. */
   get aheadEndPosition(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+    return this.buffer.getInt64Unaligned(this.offset + 16);
   }
 
   set aheadEndPosition(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 24, value);
+    this.buffer.putInt64Unaligned(this.offset + 16, value);
   }
 
   get #termsStart(): number {
@@ -426,28 +261,14 @@ export class BackupSummaryFlyweight implements SbeFlyweight {
     return cursor.wrap(this.buffer, this.#termsStart, this.actingVersion);
   }
 
-  get #unqueriedRangesStart(): number {
-    return BackupSummaryTerms.end(this.buffer, this.#termsStart, this.actingVersion);
-  }
-
-  /** Each access gives a new cursor, before the first element. */
-  get unqueriedRanges(): BackupSummaryUnqueriedRanges {
-    return this.unqueriedRangesWith(new BackupSummaryUnqueriedRanges());
-  }
-
-  /** Moves a cursor that you keep to the start of `unqueriedRanges`, which allocates nothing. */
-  unqueriedRangesWith(cursor: BackupSummaryUnqueriedRanges): BackupSummaryUnqueriedRanges {
-    return cursor.wrap(this.buffer, this.#unqueriedRangesStart, this.actingVersion);
-  }
-
   get encodedLength(): number {
-    const end = BackupSummaryUnqueriedRanges.end(this.buffer, this.#unqueriedRangesStart, this.actingVersion);
+    const end = BackupSummaryTerms.end(this.buffer, this.#termsStart, this.actingVersion);
     return end - this.messageStart;
   }
 
   validate(length: number): string | undefined {
     const limit = this.messageStart + length;
-    const required = 32;
+    const required = 24;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
       return tooShort(length);
@@ -456,10 +277,6 @@ export class BackupSummaryFlyweight implements SbeFlyweight {
     if (end < 0) {
       return tooShortFor('terms', length);
     }
-    end = BackupSummaryUnqueriedRanges.end(this.buffer, end, this.actingVersion, limit);
-    if (end < 0) {
-      return tooShortFor('unqueriedRanges', length);
-    }
     return undefined;
   }
 
@@ -467,11 +284,9 @@ export class BackupSummaryFlyweight implements SbeFlyweight {
   toObject(): BackupSummaryFields {
     return {
       correlationId: this.correlationId,
-      commitPosition: this.commitPosition,
       aheadMs: this.aheadMs,
       aheadEndPosition: this.aheadEndPosition,
       terms: Array.from(this.terms, (element) => element.toObject()),
-      unqueriedRanges: Array.from(this.unqueriedRanges, (element) => element.toObject()),
     };
   }
 
@@ -479,11 +294,9 @@ export class BackupSummaryFlyweight implements SbeFlyweight {
   set(values: BackupSummaryFields): this {
     this.buffer.putUint8Array(this.offset + this.actingBlockLength, EMPTY_TAIL);
     this.correlationId = values.correlationId;
-    this.commitPosition = values.commitPosition;
     this.aheadMs = values.aheadMs;
     this.aheadEndPosition = values.aheadEndPosition;
     this.terms.addAll(values.terms);
-    this.unqueriedRanges.addAll(values.unqueriedRanges);
     return this;
   }
 

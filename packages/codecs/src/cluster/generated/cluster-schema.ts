@@ -208,6 +208,6 @@ export const CLUSTER_SCHEMA = {
     RewriteRequest: { templateId: 1178, sinceVersion: 0, Flyweight: RewriteRequestFlyweight },
     RewriteRefusal: { templateId: 1179, sinceVersion: 0, Flyweight: RewriteRefusalFlyweight },
     BackupOrigin: { templateId: 1257, sinceVersion: 0, Flyweight: BackupOriginFlyweight },
-    BackupSummary: { templateId: 1258, sinceVersion: 0, Flyweight: BackupSummaryFlyweight },
+    BackupSummary: { templateId: 1259, sinceVersion: 0, Flyweight: BackupSummaryFlyweight },
   },
 } as const satisfies SbeSchema;
