@@ -27,6 +27,7 @@ const programs = programBuild({
   'file-transfer-receiver': 'src/file-transfer/receiver.ts',
   fleet: 'src/fleet.ts',
   'indexed-recording': 'src/indexed-recording.ts',
+  'late-joiner': 'src/late-joiner.ts',
   'ledger-journal': 'src/ledger-journal.ts',
   'ledger-member': 'src/ledger-member.ts',
   outbox: 'src/outbox.ts',

@@ -82,6 +82,14 @@ describe('ping and pong', () => {
 });
 
 describe('embedded samples', () => {
+  it('late-joiner gets a snapshot, and then each later update', async () => {
+    const sample = new Sample('late-joiner', ['-m', '3']);
+    expect(await sample.status).toBe(0);
+    const first = Number(/^snapshot: 2 prices, after update (\d+)$/m.exec(sample.output)?.[1]);
+    expect(first).toBeGreaterThan(0);
+    expect(sample.output.match(/^update \d+/gm)).toEqual([1, 2, 3].map((count) => `update ${first + count}`));
+  });
+
   it.each([
     ['embedded-ipc-throughput', []],
     ['embedded-ipc-throughput', ['-e']],

@@ -23,8 +23,6 @@ export {
 export type { AeronProgram } from './api/aeron.ts';
 export { Aeron, type CounterDetails } from './api/aeron.ts';
 export { DriverDirectory } from './api/driver-directory.ts';
-export type { FeedMessage } from './api/feed.ts';
-export { FeedPublisher, type FeedStreams } from './api/feed.ts';
 export {
   type ReadableOptions,
   readable,

@@ -104,7 +104,6 @@ async function openScene(simulated: SimulatedCluster<ProbedService>) {
   await simulated.until(() => claimed.tryClaim(32, claim) > 0);
   const counter = await aeron.addCounter(1001, 'label');
   const channels = { requestChannel: IPC, requestStreamId: 3, responseStreamId: 4 };
-  const feedStreams = { channel: IPC, updateStreamId: 5, snapshotStreamId: 6 };
   const manual = await aeron.addSubscription('aeron:udp?control-mode=manual', 7);
   const merge = {
     session: aeronArchive.session,
@@ -145,7 +144,6 @@ async function openScene(simulated: SimulatedCluster<ProbedService>) {
     ...each('messages parts vectors', [new DirectBufferVector(buffer)]),
     ...each('principals rules', []),
     ...channels,
-    ...feedStreams,
     ...destinations,
     aeron,
     platform,
@@ -206,7 +204,6 @@ async function openScene(simulated: SimulatedCluster<ProbedService>) {
     Counter: { instance: counter, values: { 'setBigInt value': 1n } },
     CountersReader: { instance: aeron.countersReader },
     Requester: { instance: await aeron.addRequester(channels) },
-    FeedPublisher: { instance: await aeron.addFeedPublisher(feedStreams) },
     DriverDirectory: { instance: new DriverDirectory(aeronDirectoryName, { platform }) },
     ChannelUri: { instance: ChannelUri.parse(UDP), values: { value: 'text' } },
     ChannelUriStringBuilder: { instance: new ChannelUriStringBuilder() },

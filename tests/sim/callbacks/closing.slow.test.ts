@@ -48,7 +48,6 @@ const OPENERS: [name: string, open: Open][] = [
   ['Counter', (aeron) => aeron.addCounter(1001, { label: 'test' })],
   ['ReadableCounter', (aeron) => new ReadableCounter(aeron.countersReader, 0)],
   ['LogBuffers', async (aeron) => (await aeron.addPublication(IPC, 1)).logBuffers],
-  ['FeedPublisher', (aeron) => aeron.addFeedPublisher({ channel: IPC, updateStreamId: 1, snapshotStreamId: 2 })],
   ['Requester', (aeron) => aeron.addRequester(REQUESTS)],
   ['Responder', (aeron) => aeron.addResponder(REQUESTS, () => 'x')],
   [

@@ -81,11 +81,6 @@ const requestChannels = (scene: CallScene) => ({
   requestStreamId: scene.newStreamId(),
   responseStreamId: scene.newStreamId(),
 });
-const feedStreams = (scene: CallScene) => ({
-  channel: IPC,
-  updateStreamId: scene.newStreamId(),
-  snapshotStreamId: scene.newStreamId(),
-});
 const DESTINATION = 'aeron:udp?endpoint=localhost:7777';
 const UNKNOWN_ID = 999;
 
@@ -149,10 +144,6 @@ export const CALLS: Readonly<Record<string, Row>> = {
   'Aeron.nextSessionId': call((scene) => () => scene.aeron.nextSessionId(5)),
   'Aeron.addRequester': call((scene) => () => scene.aeron.addRequester(requestChannels(scene))),
   'Aeron.addResponder': call((scene) => () => scene.aeron.addResponder(requestChannels(scene), () => 'answer')),
-  'Aeron.addFeedPublisher': call((scene) => () => scene.aeron.addFeedPublisher(feedStreams(scene))),
-  'Aeron.readFeed': call((scene) => () => scene.aeron.readFeed(feedStreams(scene)), {
-    resumes: 'it stores no position, and begins with a snapshot',
-  }),
   'Aeron.flush': call((scene) => () => scene.aeron.flush(), { delivers: DELIVERY }),
   ...closing('Aeron', DELIVERY),
 

@@ -15,7 +15,6 @@ import { AtomicBuffer } from '@aeron/core';
 import { ControlRequest } from '../../../packages/archive/src/server/control/control-request.ts';
 import { PositionWaits } from '../../../packages/archive/src/server/recording/position-waits.ts';
 import { AERON_DIRECTORY, ArchiveStage } from '../../../packages/archive/src/testing/archive-stage.ts';
-import { FeedSessions, MAX_HELD_LENGTH } from '../../../packages/client/src/api/feed.ts';
 import { memoryOfResponse } from '../../../packages/client/src/api/waiting-responses.ts';
 import { copyMessage } from '../../../packages/client/src/subscription/message.ts';
 import { SubscriptionFixture } from '../../../packages/client/src/testing/subscription-fixture.ts';
@@ -28,6 +27,7 @@ import { answerBuiltIn } from '../../../packages/typed/src/topics/service/built-
 import { WaitingReaders } from '../../../packages/typed/src/topics/service/waiting-readers.ts';
 import { memoryFiles } from '../../../packages/typed/src/topics/store/fixtures/memory-files.ts';
 import { DEFAULT_SETTINGS } from '../../../packages/typed/src/topics/store/topic.ts';
+import { MAX_HELD_BYTES, Sessions } from '../../../samples/src/late-joiner/sessions.ts';
 
 const MIB = 1024 ** 2;
 /** For what the test runner allocates meanwhile. */
@@ -58,9 +58,9 @@ function connect(stage: ArchiveStage): Promise<Aeron> {
 it.each([
   ['empty updates', 0, 1, 400_000],
   ['short updates of many sessions', 500, 100, 100_000],
-])('a feed holds %s within its limit', async (_, length, sessionCount, count) => {
+])('a late joiner holds %s within its limit', async (_, length, sessionCount, count) => {
   const { image, log } = new SubscriptionFixture().addImage();
-  const sessions = new FeedSessions(() => undefined);
+  const sessions = new Sessions(() => undefined);
   log.append({ payload: new Uint8Array(length) });
   const { all } = await growthOf(() =>
     image.poll((buffer, offset, length, header) => {
@@ -72,7 +72,7 @@ it.each([
       }
     }, 1),
   );
-  expect(all).toBeLessThan(MAX_HELD_LENGTH + NOISE_LENGTH);
+  expect(all).toBeLessThan(MAX_HELD_BYTES + NOISE_LENGTH);
   sessions.remove(image);
 });
 

@@ -49,8 +49,6 @@ import { Subscription } from '../subscription/subscription.ts';
 import { idOf } from '../waiting/arguments.ts';
 import type { WaitOptions } from '../waiting/resource-conductor.ts';
 import type { WaitSchedule } from '../waiting/wait-schedule.ts';
-import type { FeedMessage } from './feed.ts';
-import { checkFeedArguments, FeedPublisher, type FeedStreams, readFeed } from './feed.ts';
 import type { RequestChannels } from './request-channels.ts';
 import { Requester, type RequesterOptions } from './requester.ts';
 import { type RequestHandler, Responder, type ResponderOptions } from './responder.ts';
@@ -417,37 +415,6 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return this.#call(async () => {
       return await Responder.open(this, this.#conductor, channels, handler, options);
     });
-  }
-
-  /**
-   * Adds the publisher of a feed: a stream of updates, and snapshots for subscribers that join late.
-   *
-   * @example
-   * const feed = await aeron.addFeedPublisher({ channel: 'aeron:ipc', updateStreamId: 20, snapshotStreamId: 21 });
-   * feed.updates.offer('EURUSD=1.08');
-   * feed.offerSnapshot(JSON.stringify(allPrices));
-   * @throws as `addPublication`.
-   */
-  addFeedPublisher(streams: FeedStreams, options: WaitOptions = {}): Promise<FeedPublisher> {
-    return this.#call(async () => {
-      return await FeedPublisher.open(this, streams, options);
-    });
-  }
-
-  /**
-   * Reads a feed: a snapshot first, then every update that follows it. After a loss, another snapshot comes first.
-   *
-   * @example
-   * const streams = { channel: 'aeron:ipc', updateStreamId: 20, snapshotStreamId: 21 };
-   * for await (const { kind, message } of aeron.readFeed(streams)) {
-   *   console.log(kind, message.text());
-   * }
-   * @param options `signal` ends the iteration, which then rejects with its reason.
-   * @throws as `addSubscription`.
-   */
-  readFeed(streams: FeedStreams, options: WaitOptions = {}): AsyncGenerator<FeedMessage, undefined> {
-    checkFeedArguments(streams, options);
-    return readFeed(this, this.#conductor, streams, options);
   }
 
   /** @returns an id that is unique among all clients of the driver. @throws AeronError CLOSED. */

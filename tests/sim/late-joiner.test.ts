@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Message } from '../subscription/message.ts';
-import { FeedSessions } from './feed.ts';
+import type { Message } from '@aeron/client';
+import { Sessions } from '../../samples/src/late-joiner/sessions.ts';
 
 const messageAt = (position: number, length = 1) => ({ position, data: Buffer.alloc(length) }) as unknown as Message;
 
 function fixture() {
   const got: string[] = [];
-  const sessions = new FeedSessions(({ kind, message }) => got.push(`${kind} ${message.position}`));
+  const sessions = new Sessions(({ kind, message }) => got.push(`${kind} ${message.position}`));
   return { got, sessions, image: { sessionId: 5, joinPosition: 100 } };
 }
 
-describe('a subscriber of a feed', () => {
+describe('the late joiner of the samples', () => {
   it('gets a snapshot, and then exactly the updates that follow it', () => {
     const { got, sessions, image } = fixture();
     sessions.onSnapshot(image, messageAt(1), 99); // it lacks an update before the join position
