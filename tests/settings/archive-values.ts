@@ -86,7 +86,6 @@ export const ARCHIVE_VALUES: Rows = {
   ...idleRows('aeron.archive.idle.strategy', ['SleepingMillis']),
   ...idleRows('aeron.archive.recorder.idle.strategy', ['SleepingMillis'], DEDICATED),
   ...idleRows('aeron.archive.replayer.idle.strategy', ['SleepingMillis'], DEDICATED),
-  'aeron.archive.dormant.park.period': scripted([0, '500ms']),
   'aeron.archive.conductor.cycle.threshold': anywhere(['1us']),
   'aeron.archive.recorder.cycle.threshold': anywhere(['1us']),
   'aeron.archive.replayer.cycle.threshold': anywhere(['1us']),

@@ -118,7 +118,6 @@ export const CLUSTER_VALUES: Rows = {
   'aeron.cluster.wheel.tick.resolution': anywhere(['16ms']),
   'aeron.cluster.ticks.per.wheel': anywhere([256]),
   ...idleRows('aeron.cluster.idle.strategy', ['SleepingMillis', 'Yielding']),
-  'aeron.cluster.dormant.park.period': anywhere([0, '10ms']),
   'aeron.cluster.cycle.threshold': anywhere(['1us']),
   'aeron.cluster.total.snapshot.threshold': anywhere(['1us']),
   'aeron.cluster.leadership.transfer.timeout': scripted(['1s']),

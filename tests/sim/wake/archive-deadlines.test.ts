@@ -78,7 +78,6 @@ describe('an archive client', () => {
 describe('a dormant recorder', () => {
   it('ends its park when a sync is due', async () => {
     const { world, client, publication, recordingId } = await recordedStream({
-      'aeron.archive.dormant.park.period': '5s',
       'aeron.archive.file.sync.interval': '130ms',
     });
     await world.pass(130 + SYNCED_MS);

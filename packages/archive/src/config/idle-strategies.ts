@@ -36,12 +36,13 @@ export function threadIdleStrategy(thread: ArchiveThread, config: ThreadConfig, 
   return isDefaultBackoff && use === 'owner' ? new BackoffIdleStrategy(OWN_THREAD_BACKOFF, strategy.alias) : strategy;
 }
 
-/** The longest time for which the conductor parks if it gets no wake-up signals. Java and C drivers send none. */
+const WOKEN_PARK_NS = 100_000_000;
+/** Java and C drivers send no wake-up signals. */
 const UNWOKEN_PARK_NS = 20_000_000;
 
-/** The longest time for which an idle conductor parks. Its timers may be late by that much. */
-export function longestParkNs({ dormantParkPeriodNs }: ThreadConfig, isWoken: boolean): number {
-  return isWoken ? dormantParkPeriodNs : Math.min(dormantParkPeriodNs, UNWOKEN_PARK_NS);
+/** The longest time for which an idle conductor parks. Its timers may be late by that much, but no sync is. */
+export function longestParkNs(isWoken: boolean): number {
+  return isWoken ? WOKEN_PARK_NS : UNWOKEN_PARK_NS;
 }
 
 /** Rules that check that each idle strategy accepts the arguments given for it. */

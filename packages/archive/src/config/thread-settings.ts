@@ -42,13 +42,6 @@ export const threadSettings = settingsTable(
     recorderIdleStrategyInitArgs: idleStrategyArgsSetting(RECORDER_IDLE),
     replayerIdleStrategy: idleStrategySetting(REPLAYER_IDLE, undefined, 'the thread of the replayer'),
     replayerIdleStrategyInitArgs: idleStrategyArgsSetting(REPLAYER_IDLE),
-    dormantParkPeriodNs: duration({
-      property: 'aeron.archive.dormant.park.period',
-      default: '100ms',
-      doc:
-        'How late the timers of a conductor with the idle strategy `wake` may be. It delays no sync. ' +
-        'On a Java or C driver, it is at most 20 ms.',
-    }),
     conductorCycleThresholdNs: cycleThreshold('conductor'),
     recorderCycleThresholdNs: cycleThreshold('recorder'),
     replayerCycleThresholdNs: cycleThreshold('replayer'),

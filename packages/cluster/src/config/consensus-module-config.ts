@@ -240,7 +240,10 @@ function ipcProblem(name: string, channel: string): string | undefined {
     : `expected a channel that begins with aeron:ipc: ${name}=${channel}`;
 }
 
+/** Timeouts that may be this late share their wake-ups. */
+const LONGEST_PARK_NS = 100_000_000;
+
 /** The longest time for which an idle member may sleep, and so the most by which its timers may be late. */
-export function longestParkNs({ dormantParkPeriodNs, leaderHeartbeatIntervalNs }: ConsensusModuleConfig): number {
-  return Math.min(dormantParkPeriodNs, leaderHeartbeatIntervalNs / 2);
+export function longestParkNs({ leaderHeartbeatIntervalNs }: ConsensusModuleConfig): number {
+  return Math.min(LONGEST_PARK_NS, leaderHeartbeatIntervalNs / 2);
 }

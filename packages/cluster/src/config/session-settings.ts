@@ -126,14 +126,6 @@ export const sessionSettings = settingsTable(
     ),
     idleStrategy: idleStrategySetting('aeron.cluster.idle.strategy', 'wake', 'the consensus module'),
     idleStrategyInitArgs: idleStrategyArgsSetting('aeron.cluster.idle.strategy'),
-    dormantParkPeriodNs: duration({
-      property: 'aeron.cluster.dormant.park.period',
-      default: '100ms',
-      max: '100ms',
-      doc:
-        'How late the timeouts of a consensus module with the idle strategy `wake` may be, so that they share their ' +
-        'wake-ups. At most half of the heartbeat interval is used.',
-    }),
     cycleThresholdNs: duration({
       property: 'aeron.cluster.cycle.threshold',
       default: '100ms',

@@ -55,7 +55,7 @@ export class ArchiveConductor implements Agent {
     const { config, counters, aeron, platform, sessions, recorder, replayer } = archive.dependencies;
     this.roleName = conductorThreadName(config);
     this.#ownsThread = threadUse === 'owner' && config.threadingMode === 'SHARED';
-    this.#tickSlackNs = longestParkNs(config, aeron.waits.file !== undefined);
+    this.#tickSlackNs = longestParkNs(aeron.waits.file !== undefined);
     this.#archive = archive;
     this.#controlSessions = controlSessions;
     this.#recorderReplies = queues.inbox('from-recorder');
