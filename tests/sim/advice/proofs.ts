@@ -108,7 +108,7 @@ export const OTHER_ADVICE: Readonly<Record<string, OtherTest>> = {
   'To accept the new results, delete': by(UPGRADES, 'as soon as it would change past results'),
   'Deploy the newer code': by(UPGRADES, 'begins when all members run it'),
   'Deploy code that still has this version': by(UPGRADES, 'has dropped the rules of entries in its log'),
-  'Restore them, and make the change in a new version': by(UPGRADES, 'but no new command'),
+  'Restore the earlier definitions, and make the change in a new version': by(UPGRADES, 'but no new command'),
   'Restore these tables in the definition': by(UPGRADES, 'stops a member whose code has renamed it'),
   'Undo the last deployment': by('tests/sim/cluster-nodes/divergence.test.ts', 'when the deployment is undone'),
   'give it readsSnapshotsUpTo': by('tests/sim/cluster-nodes/upgrades.test.ts', 'unless its service reads it'),

@@ -220,7 +220,7 @@ export class Observer {
     if (this.#timer !== undefined) {
       return; // the state has changed, so the list may name deleted consumers
     }
-    const nowMs = this.#cluster.aeron.platform.clock.epochMs();
+    const { nowMs } = this.#requests.time;
     try {
       for (const { topic, consumer, timed } of this.#lagging) {
         const info = timedInfoOf(this.#state.topics, topic, consumer, nowMs);
@@ -316,7 +316,7 @@ export class Observer {
       yield [labelOf('topic_messages_total', { topic: name }), log.nextOffset];
       yield [labelOf('topic_bytes', { topic: name }), log.length];
     }
-    const nowMs = this.#cluster.aeron.platform.clock.epochMs();
+    const { nowMs } = this.#requests.time;
     this.#lagging = [];
     for (const { topic, consumer } of shownConsumers(topics)) {
       const info = timedInfoOf(topics, topic, consumer, nowMs);

@@ -128,7 +128,11 @@ export function requireRules(newest: Rules, version: number, schemaHash: string,
   }
   if (schemaHash !== schemaHashOf(rules)) {
     const change = withFields`this code has other ${schemaHashDifferences(rules, schemaHash).join(' and ')} than the version had when it began: ${details}`;
-    refuseChange(cluster, change, 'Restore them, and make the change in a new version with upgrade()');
+    refuseChange(
+      cluster,
+      change,
+      'Restore the earlier definitions, and make the change in a new version with upgrade()',
+    );
   }
   return rules;
 }

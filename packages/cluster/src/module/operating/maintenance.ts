@@ -144,7 +144,7 @@ export class Maintenance {
     submit({ type: 'transferLeadership', transfereeId, logPosition: streams.publication?.position ?? 0 });
     const hasNewLeader = (): boolean => view.leadershipTermId > leadershipTermId && view.electionState === 'CLOSED';
     yield* this.#awaitTransfer(startNs, 'AWAIT_LEADER', () => {
-      if (this.#started.inbox.isQuorumStopped(view.voters)) {
+      if (this.#started.inbox.isQuorumStoppedOrUnheard(view.voters)) {
         this.#transferFailure ??= 'the other members have stopped';
       }
       return hasNewLeader() || this.#transferFailure !== undefined;

@@ -130,7 +130,8 @@ export class StatusDisplay {
       this.#dependencies.readiness.clear('consensus');
     } else {
       const needsQuorum = problem.code === 'NO_QUORUM_HEARD' || problem.code === 'LOG_STALLED';
-      const isUsual = needsQuorum && this.#isExplainedByStops() && this.#inbox.isQuorumStopped(this.#view.voters);
+      const isUsual =
+        needsQuorum && this.#isExplainedByStops() && this.#inbox.isQuorumStoppedOrUnheard(this.#view.voters);
       this.#dependencies.readiness.report('consensus', problem.code, problem.text, isUsual);
     }
   }
@@ -193,8 +194,11 @@ export class StatusDisplay {
   /** Whether the members that this one has relied on have stopped in order: its leader, or else a majority. */
   #isExplainedByStops(): boolean {
     const leader = this.#inbox.lastContact(this.#leaderId);
-    // A follower may never have heard the other followers, although they run.
-    return leader?.hasStopped || this.#inbox.isQuorumStopped(this.#view.voters, leader === undefined);
+    if (leader === undefined) {
+      return this.#inbox.isQuorumStoppedOrUnheard(this.#view.voters);
+    }
+    // Followers talk only to their leader. So the silence of another follower does not show that it has stopped.
+    return leader.hasStopped || this.#inbox.isQuorumStopped(this.#view.voters);
   }
 
   #onElectionStarted({ isPlanned, reason }: ElectionStarted): void {

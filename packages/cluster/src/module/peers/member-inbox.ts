@@ -277,13 +277,14 @@ export class MemberInbox {
     return this.#contacts.get(memberId);
   }
 
-  /**
-   * Whether so many voters have stopped in order that the rest is no quorum.
-   *
-   * @param countsUnheard whether a voter that has not been heard yet counts as stopped.
-   */
-  isQuorumStopped({ ids, otherIds, quorum }: Voters, countsUnheard = true): boolean {
-    return ids.length - otherIds.filter((id) => this.lastContact(id)?.hasStopped ?? countsUnheard).length < quorum;
+  /** Whether so many voters have said that they stop in order that the rest is no quorum. */
+  isQuorumStopped(voters: Voters): boolean {
+    return lacksQuorumWithout(voters, (id) => this.lastContact(id)?.hasStopped === true);
+  }
+
+  /** As `isQuorumStopped`, but a voter that has not been heard yet counts as stopped too. */
+  isQuorumStoppedOrUnheard(voters: Voters): boolean {
+    return lacksQuorumWithout(voters, (id) => this.lastContact(id)?.hasStopped ?? true);
   }
 
   /** See `PeerReader.wakes`. */
@@ -332,4 +333,8 @@ export class MemberInbox {
     }
     owners[owner]?.(message, { imageId, identity, memberId, wallMs, hasIncarnation: this.#hasIncarnation });
   };
+}
+
+function lacksQuorumWithout({ ids, otherIds, quorum }: Voters, isAbsent: (memberId: number) => boolean): boolean {
+  return ids.length - otherIds.filter(isAbsent).length < quorum;
 }

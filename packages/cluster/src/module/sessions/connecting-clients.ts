@@ -353,14 +353,14 @@ export class ConnectingClients {
   }
 }
 
+/** @returns the same channel if it is malformed, or has no room for the parameter. */
 function withShortestTerm(responseChannel: string): string {
   try {
     const uri = ChannelUri.parse(responseChannel);
     uri.put('term-length', '64k');
     return uri.toString();
   } catch {
-    // The channel is malformed, or has no room for the parameter. It must not stay valid with the client's term length.
-    return `${responseChannel}|term-length=64k`;
+    return responseChannel;
   }
 }
 

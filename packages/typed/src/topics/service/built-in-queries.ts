@@ -87,7 +87,7 @@ const HANDLERS: QueryHandlers = {
     const topic = topics.get(name);
     const from =
       typeof given === 'object' && 'ageMs' in given
-        ? { timeMs: Math.max(0, Math.floor(dependencies.time.nowMs) - given.ageMs) }
+        ? { timeMs: Math.max(0, dependencies.time.nowMs - given.ageMs) }
         : given;
     const isAhead = (placeOf(from)?.offset ?? 0) > topic.log.nextOffset;
     return isAhead && mayCatchUp(origin) ? WAITS : topics.readerOf(topic).locate(from);

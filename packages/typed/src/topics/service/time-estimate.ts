@@ -22,7 +22,7 @@ export class TimeEstimate {
   get nowMs(): number {
     const { clock } = this.#cluster.aeron.platform;
     const advancedMs = this.#entryTimeMs + (elapsedNs(clock) - this.#appliedAtNs) / NS_PER_MS;
-    return Math.max(nowMsOf(this.#cluster), Math.min(Math.floor(advancedMs), clock.epochMs()));
+    return Math.floor(Math.max(nowMsOf(this.#cluster), Math.min(advancedMs, clock.epochMs())));
   }
 
   get ownClock(): OwnClock {

@@ -8,12 +8,6 @@ import { DELAYED, HELD, IS_SENT_BACK, NONE, POSSIBLE_POISON, READY, RETRY, WAS_D
 import { type Consumer, consumerInfo, type SharedConsumer, type Topic } from './topic.ts';
 import type { Topics } from './topics.ts';
 
-/**
- * Caches the time at which a message was stored. For a stuck consumer, the same time is needed again and again, and
- * each lookup may cost a read from the disk.
- */
-const knownTimes = new WeakMap<object, { readonly offset: number; readonly timeMs: number }>();
-
 /** Returns a complete `ConsumerInfo`, including the fields that need a clock and the files. */
 export function timedInfoOf(topics: Topics, topic: Topic, consumer: Consumer, nowMs: number): ConsumerInfo {
   const lagMs = topics.readerOf(topic).lagMsOf(consumer, nowMs);
@@ -52,7 +46,7 @@ function waitsOf(topics: Topics, { dead, deliveries: { table } }: SharedConsumer
       oldest = waiting !== NONE && (flags[waiting] & (IS_SENT_BACK | WAS_DELAYED)) === 0 ? waiting : NONE;
     }
   }
-  const oldestMs = oldest === NONE ? dueMs : storedMsOf(topics, dead.root, offset[oldest], table);
+  const oldestMs = oldest === NONE ? dueMs : topics.readerOf(dead.root).storedMsFrom(offset[oldest], table);
   return { retryingCount, delayedCount, dueMs: Math.min(dueMs, oldestMs) };
 }
 
@@ -61,23 +55,8 @@ function unseenDueMsOf(topics: Topics, consumer: SharedConsumer, nowMs: number):
   const { dead, deadOffset, messageIndex, deadLetterIndex } = consumer;
   const { offset, dueMs } = messageIndex.firstDue(nowMs, topics.scalars.timeAheadMs);
   const letterMs =
-    deadOffset < dead.sentBackOffset ? storedMsOf(topics, dead, deadOffset, deadLetterIndex) : Number.POSITIVE_INFINITY;
-  return Math.min(letterMs, Math.max(dueMs, storedMsOf(topics, dead.root, offset, messageIndex)));
-}
-
-/**
- * Returns the time at which the first retained message from `wanted` on was stored.
- *
- * @returns Infinity if there is no such message.
- */
-function storedMsOf(topics: Topics, topic: Topic, wanted: number, asker: object): number {
-  const { log } = topic;
-  const offset = log.skipLost(Math.max(wanted, log.firstOffset));
-  if (offset >= log.nextOffset) {
-    return Number.POSITIVE_INFINITY;
-  }
-  const known = knownTimes.get(asker);
-  const timeMs = known?.offset === offset ? known.timeMs : topics.readerOf(topic).timeMsAt(offset);
-  knownTimes.set(asker, { offset, timeMs });
-  return timeMs;
+    deadOffset < dead.sentBackOffset
+      ? topics.readerOf(dead).storedMsFrom(deadOffset, deadLetterIndex)
+      : Number.POSITIVE_INFINITY;
+  return Math.min(letterMs, Math.max(dueMs, topics.readerOf(dead.root).storedMsFrom(offset, messageIndex)));
 }

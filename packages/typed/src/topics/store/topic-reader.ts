@@ -83,10 +83,10 @@ export class SpanCache {
 }
 
 /**
- * Caches the time of each consumer's oldest message. The metrics ask for it several times a second, and a consumer that
- * stands still must not cost a read from the disk each time.
+ * Caches the last time that `storedMsFrom` has found for each asker. The metrics ask several times a second, and a
+ * consumer that stands still must not cost a read from the disk each time.
  */
-const knownTimes = new WeakMap<Consumer, { readonly offset: number; readonly timeMs: number }>();
+const knownTimes = new WeakMap<object, { readonly offset: number; readonly timeMs: number }>();
 
 /**
  * Reads the messages of one topic. Use a reader for only one call: it remembers its last span, and would not notice if
@@ -215,17 +215,26 @@ export class TopicReader {
     return this.#stretchAt(offset).timeMs;
   }
 
+  /**
+   * The time at which the first retained message from `wantedOffset` on was stored, or Infinity if there is none.
+   *
+   * @param asker the object for which the result is cached.
+   */
+  storedMsFrom(wantedOffset: number, asker: object): number {
+    const log = this.#log;
+    const offset = log.skipLost(Math.max(wantedOffset, log.firstOffset));
+    if (offset >= log.nextOffset) {
+      return Number.POSITIVE_INFINITY;
+    }
+    const known = knownTimes.get(asker);
+    const timeMs = known?.offset === offset ? known.timeMs : this.timeMsAt(offset);
+    knownTimes.set(asker, { offset, timeMs });
+    return timeMs;
+  }
+
   /** The age of the oldest message that the consumer has not done. */
   lagMsOf(consumer: Consumer, nowMs: number): number {
-    const log = this.#log;
-    const offset = log.skipLost(Math.max(neededOffsetOf(consumer), log.firstOffset));
-    if (offset >= log.nextOffset) {
-      return 0;
-    }
-    const known = knownTimes.get(consumer);
-    const timeMs = known?.offset === offset ? known.timeMs : this.#stretchAt(offset).timeMs;
-    knownTimes.set(consumer, { offset, timeMs });
-    return Math.max(0, nowMs - timeMs);
+    return Math.max(0, nowMs - this.storedMsFrom(neededOffsetOf(consumer), consumer));
   }
 
   /**

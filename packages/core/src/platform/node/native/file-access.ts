@@ -136,7 +136,7 @@ export interface FoundFile {
  */
 export function findOwnFileAbove(moduleUrl: string, name: string): FoundFile | undefined {
   const url = new URL(moduleUrl);
-  // The import of a missing module reports that itself.
+  // For a missing module the search is skipped, so that its import reports the real problem.
   let directory = fs.existsSync(url) ? fs.realpathSync(url) : path.sep;
   while (directory !== path.dirname(directory)) {
     directory = path.dirname(directory);
@@ -147,7 +147,10 @@ export function findOwnFileAbove(moduleUrl: string, name: string): FoundFile | u
     }
     if (isOfOtherUser(stats) && (Number(visibleStats(directory)?.mode) & ALL_WRITE) !== 0) {
       const text = withFields`refusing to use a ${name} of another user, in a directory in which all users can write: path=${found} uid=${stats.uid}`;
-      throw new AeronError('FILE_ACCESS', withFields`${text}. Remove the file, or move the module`);
+      throw new AeronError(
+        'FILE_ACCESS',
+        withFields`${text}. Remove the file, or move the module into a project that has its own ${name}`,
+      );
     }
     return { path: found, text: fs.readFileSync(found, 'utf8') };
   }
