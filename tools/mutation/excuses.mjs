@@ -382,4 +382,63 @@ const CONSENSUS = {
   ],
 };
 
-export const EXCUSES = { ...TOPICS, ...CONSENSUS };
+const IS_NO_LIMIT = 'The filter drops an element without a time.';
+const IS_CHECKED_AGAIN = 'It is only slower: a valid token is checked again, and stays valid.';
+const HAS_BOTH = 'A gateway has keys exactly if it has a provider. The other check narrows a type for the compiler.';
+const IS_SAME_LIMIT = 'The same limit is set again, or a lower one, which only makes the publisher wait.';
+
+const DATA = {
+  'retention.ts': [
+    { within: 'reachedAgeLimitsOf', from: '[]', to: '["Stryker was here"]', reason: IS_NO_LIMIT },
+    { within: 'reachedAgeLimitsOf', from: '[]', to: '["Stryker was here"]', reason: IS_NO_LIMIT },
+  ],
+  'tokens.ts': [
+    { within: 'check', from: 'hasNewProviderKeys && pass.key === undefined', to: 'true', reason: IS_CHECKED_AGAIN },
+    {
+      within: 'check',
+      from: 'hasNewProviderKeys && pass.key === undefined',
+      to: 'hasNewProviderKeys || pass.key === undefined',
+      reason: IS_CHECKED_AGAIN,
+    },
+    { within: 'check', from: 'pass.key === undefined', to: 'true', reason: IS_CHECKED_AGAIN },
+    {
+      within: '#verifyByProvider',
+      from: 'this.#plan.provider === undefined || this.#providerKeys === undefined',
+      to: 'this.#plan.provider === undefined && this.#providerKeys === undefined',
+      reason: HAS_BOTH,
+    },
+    { within: '#verifyByProvider', from: 'this.#plan.provider === undefined', to: 'false', reason: HAS_BOTH },
+    { within: '#verifyByProvider', from: 'this.#providerKeys === undefined', to: 'false', reason: HAS_BOTH },
+    {
+      within: 'parseRevocations',
+      from: '[]',
+      to: '["Stryker was here"]',
+      reason: 'It revokes a name that nobody has.',
+    },
+  ],
+  'publication-flow.ts': [
+    {
+      within: 'update',
+      from: 'this.hasSubscribers',
+      to: 'true',
+      reason: 'Without spies, the scan finds nothing, and the fastest spy is set to where the sender is already.',
+    },
+    { within: 'update', from: 'newLimit > this.limit.value', to: 'true', reason: IS_SAME_LIMIT },
+    {
+      within: 'update',
+      from: 'newLimit > this.limit.value',
+      to: 'newLimit >= this.limit.value',
+      reason: IS_SAME_LIMIT,
+    },
+  ],
+  'term-cleaner.ts': [
+    {
+      within: 'skip',
+      from: 'this.position < end',
+      to: 'this.position <= end',
+      reason: 'An equal value is stored again, which changes nothing.',
+    },
+  ],
+};
+
+export const EXCUSES = { ...TOPICS, ...CONSENSUS, ...DATA };

@@ -11,12 +11,17 @@
 
 const RULES = 'packages/cluster/src/consensus';
 const TYPED = 'packages/typed/src';
+const CONDUCTOR = 'packages/driver/src/conductor';
 const SERVICES = 'packages/thin-client/src';
 
 /** The safety rules. Code that decides only about time or wording is left out. */
 const consensus = {
   targets: [
     { path: `${RULES}/quorum.ts` },
+    {
+      path: `${RULES}/backoff.ts`,
+      only: ['ballotLimitMs', 'diskWaitMs', 'electionTimeoutMs', 'ballotTimeoutMs', 'onSyncTimed', 'onBallotExpired'],
+    },
     {
       path: `${RULES}/electing.ts`,
       only: [
@@ -90,6 +95,7 @@ const consensus = {
     { path: `${RULES}/plan-start.ts` },
   ],
   testPaths: [
+    'backoff',
     'safety',
     'membership-safety',
     'java-peers',
@@ -151,4 +157,66 @@ const topics = {
   tablePath: `${SERVICES}/wire/built-in-calls.ts`,
 };
 
-export const GROUPS = { consensus, topics };
+/** In the groups below, a changed text is only other wording, or a mutant that the compiler refuses. */
+const WORDING = ['StringLiteral', 'OptionalChaining'];
+
+/** A group of one file, which has its tests beside it. */
+function withOwnTests(target, suffix = 'test.ts') {
+  return { targets: [target], testPaths: [target.path.replace(/ts$/, suffix)], excludedMutations: WORDING };
+}
+
+/** What the archive calls durable. */
+const durability = withOwnTests({ path: 'packages/archive/src/server/base/durability.ts' });
+
+/** Which messages a resuming publication counts as confirmed, which it keeps, and which recording it continues. */
+const resuming = withOwnTests({ path: 'packages/archive/src/client/recording/resume-rules.ts' });
+
+/** The order in which a member writes the two copies of its record. */
+const record = withOwnTests(
+  {
+    path: 'packages/cluster/src/files/member-files.ts',
+    only: [
+      'propose',
+      'change',
+      'changeWithOneSync',
+      'poll',
+      '#promise',
+      '#advance',
+      '#plan',
+      '#interruptBackground',
+      '#supersedeBackground',
+      '#completeBackground',
+      '#onWritten',
+    ],
+  },
+  'slow.test.ts',
+);
+
+/** How far publishers may write, and what is zeroed or given back behind the consumers. */
+const windows = {
+  targets: [
+    { path: `${CONDUCTOR}/ipc-flow.ts`, only: ['update', 'joinPosition', 'neededPosition', 'pullLimitBack'] },
+    { path: `${CONDUCTOR}/publication-flow.ts`, only: ['update', 'neededPosition', 'pullLimitBack', 'isWindowClean'] },
+    {
+      path: `${CONDUCTOR}/publisher-flow.ts`,
+      only: ['reachPosition', 'hold', 'discardAhead', 'setWindow', 'cleanBehind'],
+    },
+    { path: 'packages/codecs/src/logbuffer/term-cleaner.ts' },
+  ],
+  testPaths: [
+    'packages/codecs/src/logbuffer/term-cleaner.test.ts',
+    `${CONDUCTOR}/ipc-flow.test.ts`,
+    `${CONDUCTOR}/publication-flow.test.ts`,
+  ],
+  excludedMutations: WORDING,
+};
+
+const retention = withOwnTests({ path: `${TYPED}/topics/store/retention.ts` });
+
+/** Whether a token is valid. The limits on the cost of that check are left out. */
+const tokens = withOwnTests({
+  path: `${TYPED}/gateway/access/tokens.ts`,
+  only: ['admit', 'check', '#problemOf', '#verifyByKey', '#verifyByProvider', 'parseRevocations', 'passOf', 'isAmong'],
+});
+
+export const GROUPS = { consensus, topics, durability, resuming, record, windows, retention, tokens };

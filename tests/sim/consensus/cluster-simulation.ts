@@ -10,6 +10,8 @@ import type { SimulatedRun } from '../scenarios.ts';
 import type { RunSummary } from '../simulation.ts';
 import { ClusterStage, type StageOptions } from './cluster-stage.ts';
 
+/** From an SSD to a disk that is slower than the heartbeat timeout. */
+const SYNCS_MS = [1, 30, 30, 100, 250, 700];
 const PHASES = 2;
 const STEPS_PER_PHASE = 250;
 const RESTART_MAX_MS = 1500;
@@ -33,11 +35,13 @@ interface Weather {
 export class ClusterSimulation implements SimulatedRun {
   readonly stage: ClusterStage;
   readonly #restartMs = new Map<number, number>();
+  readonly #hasSlowDisks: boolean;
   #operationCount = 0;
 
   constructor(seed: number, options: Partial<StageOptions> = {}) {
     const memberCount = options.memberCount ?? [3, 5, 3, 7, 3][seed % 5] ?? 3;
     const settings = seed % 2 === 0 ? {} : { shortestLeaderTimeoutMs: 300 };
+    this.#hasSlowDisks = seed % 3 === 0;
     this.stage = new ClusterStage(seed, { settings, ...options, memberCount });
   }
 
@@ -79,6 +83,10 @@ export class ClusterSimulation implements SimulatedRun {
     this.stage.strikeRate = random.pick([0, 0.0002, 0.002]);
     for (const memberId of this.stage.memberIds) {
       this.stage.clockRates[memberId] = random.pick([1, 1, 0.9, 1.1]);
+      if (this.#hasSlowDisks) {
+        this.stage.count('slow disk');
+        this.stage.syncsMs[memberId] = random.pick(SYNCS_MS);
+      }
       if (random.chance(0.1)) {
         this.stage.blockedLogSenders.add(memberId);
       }
@@ -219,6 +227,7 @@ export class ClusterSimulation implements SimulatedRun {
     network.lossRate = 0;
     network.duplicateRate = 0;
     network.delayMaxMs = 1;
+    this.stage.syncsMs.fill(0);
     this.stage.strikeRate = 0;
     this.stage.isStormy = false;
     this.stage.blockedLogSenders.clear();

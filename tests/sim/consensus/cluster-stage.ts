@@ -79,6 +79,8 @@ export class ClusterStage {
   fuse: { readonly event: FuseEvent; count: number } | undefined;
   /** Leaders whose log entries reach nobody, while their other messages do. */
   readonly blockedLogSenders = new Set<number>();
+  /** How long a sync takes at each member. */
+  readonly syncsMs: number[];
   /** Stands first when there is a choice. Only scripts set it. */
   preferredLeaderId: number | undefined;
   /** Members whose clocks are wrong: how fast they go. */
@@ -96,6 +98,7 @@ export class ClusterStage {
     this.network = new MessageNetwork(this.random.fork());
     this.memberIds = Array.from({ length: memberCount }, (_, index) => index);
     this.disks = this.memberIds.map(() => new MemberDisk());
+    this.syncsMs = this.memberIds.map(() => 0);
     this.clockRates = this.memberIds.map(() => 1);
     this.#clocksMs = this.memberIds.map((memberId) => 1000 * memberId);
     this.checks = new ClusterChecks(this.disks);

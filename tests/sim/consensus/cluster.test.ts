@@ -22,7 +22,14 @@ it('agrees on one log and goes on serving clients, whatever crashes or is cut of
     }
   }
   // That must have meant something.
-  for (const name of ['LEADER_REPLAY', 'FOLLOWER_LOG_REPLICATION', 'FOLLOWER_CATCHUP', 'log cut', 'SNAPSHOT']) {
+  for (const name of [
+    'LEADER_REPLAY',
+    'FOLLOWER_LOG_REPLICATION',
+    'FOLLOWER_CATCHUP',
+    'log cut',
+    'SNAPSHOT',
+    'slow disk',
+  ]) {
     expect([name, (actions.get(name) ?? 0) > 0]).toEqual([name, true]);
   }
 });

@@ -40,6 +40,9 @@ export class MemberProcess {
   hasEnded = false;
   readonly #stage: ClusterStage;
   readonly #inputs: Input[] = [];
+  /** Until the sync of a vote or a term has ended, the member has no duty cycle, and its messages do not leave. */
+  #blockedUntilMs = 0;
+  #logSyncedMs = 0;
   readonly #electionTimeoutMs: number;
   #nominatedMs = 0;
   #workedAtMs = 0;
@@ -76,7 +79,7 @@ export class MemberProcess {
   }
 
   work(): void {
-    if (this.#stage.nowMs < this.stalledUntilMs) {
+    if (this.#stage.nowMs < Math.max(this.stalledUntilMs, this.#blockedUntilMs)) {
       return;
     }
     this.#record();
@@ -89,7 +92,7 @@ export class MemberProcess {
     }
     this.handle({
       type: 'localStatus',
-      syncMs: 0,
+      syncMs: this.#syncMs,
       intervalMs: this.#stage.nowMs - this.#workedAtMs,
       diskLevel: this.disk.isLow ? 1 : 0,
       hasHeardClient: false,
@@ -144,19 +147,29 @@ export class MemberProcess {
     return true;
   }
 
+  get #syncMs(): number {
+    return this.#stage.syncsMs[this.memberId] ?? 0;
+  }
+
+  #blockForSync(): void {
+    this.#blockedUntilMs = Math.max(this.#stage.nowMs, this.#blockedUntilMs) + this.#syncMs;
+  }
+
   #carryOut(effect: Effect): void {
     const { disk, memberId } = this;
     const stage = this.#stage;
     switch (effect.type) {
       case 'send':
-        stage.network.send(stage.nowMs, memberId, effect.memberId, effect.message);
+        stage.network.send(Math.max(stage.nowMs, this.#blockedUntilMs), memberId, effect.memberId, effect.message);
         break;
       case 'storeCandidateTerm':
         disk.storeCandidateTerm(effect.candidateTermId, stage.syncsVotes);
+        this.#blockForSync();
         stage.burnFuse(this, 'disk write');
         break;
       case 'storeTerm':
         disk.storeTerm(effect);
+        this.#blockForSync();
         stage.burnFuse(this, 'disk write');
         break;
       case 'closeLog':
@@ -388,8 +401,10 @@ export class MemberProcess {
   /** What the archive does: writes what is published or received, and syncs it a little later. */
   #record(): void {
     const { log } = this.disk;
-    if (this.#stage.random.chance(0.8)) {
+    const { nowMs, random } = this.#stage;
+    if (random.chance(0.8) && nowMs >= this.#logSyncedMs + this.#syncMs) {
       this.disk.syncLog();
+      this.#logSyncedMs = nowMs;
     }
     if (this.#isRecording && this.publication !== undefined) {
       this.#recordFrom((position) => this.publication?.log.at(position));

@@ -13,6 +13,7 @@
 import { isOutOfSpace } from '@aeron/archive/internal';
 import {
   AeronError,
+  assert,
   type FileSync,
   type Files,
   type OpenFile,
@@ -67,6 +68,8 @@ interface PlannedChange {
   readonly record: MemberRecord;
   /** The files that are not on the disk yet, in the order in which they are written. */
   readonly names: Name[];
+  /** Whether the first copy is on the disk and the member relies on it. The change can then no longer be given up. */
+  isPromised: boolean;
   /** The background sync of the first of these files, once it has begun. */
   sync?: FileSync | undefined;
   /** The reason why `poll` has given the change up. */
@@ -118,7 +121,7 @@ export class MemberFiles {
   #hasFailed = false;
   /**
    * The change that is being synced in the background. Only the first copy of the record is known to have the
-   * generation of this change. If that copy is on the disk after `changeWithOneSync`, its record is `#record` already.
+   * generation of this change. If the change is promised, its record is `#record` already.
    */
   #background: PlannedChange | undefined;
 
@@ -264,7 +267,7 @@ export class MemberFiles {
       this.#advance(change, names.length - 1);
     }
     this.#write(change.record, firstCopy);
-    this.#record = change.record;
+    this.#promise(change);
     this.#commitPosition = change.record.commitPosition;
     this.#beginBackground(change);
   }
@@ -283,7 +286,7 @@ export class MemberFiles {
     try {
       this.#advance(change);
     } catch (error) {
-      if (change.record === this.#record) {
+      if (change.isPromised) {
         throw error;
       }
       change.error = toError(error);
@@ -318,6 +321,12 @@ export class MemberFiles {
       const text = withFields`the record of the member can't be written: path=${this.#directory}`;
       throw change.error ?? new AeronError('FILE_ACCESS', text);
     }
+  }
+
+  #promise(change: PlannedChange): void {
+    assert(!change.names.includes(this.#copies[0]), 'a change counts only when its first copy is on the disk');
+    change.isPromised = true;
+    this.#record = change.record;
   }
 
   #beginBackground(change: PlannedChange): void {
@@ -357,6 +366,7 @@ export class MemberFiles {
     if (Object.entries(record).every(([key, value]) => value === old[key as keyof MemberRecord])) {
       return undefined;
     }
+    assert(record.vote.candidateTermId >= old.vote.candidateTermId, 'the term of the stored vote never falls');
     record.generation++;
     record.summary = this.summary.copy();
     record.latestTermId = Math.max(old.latestTermId, this.recordingLog.terms.at(-1)?.leadershipTermId ?? -1);
@@ -367,7 +377,7 @@ export class MemberFiles {
       ...(record.vote === old.vote ? [] : ([NODE_STATE_FILE_NAME] as const)),
       this.#copies[1],
     ];
-    return { record, names, changes };
+    return { record, names, changes, isPromised: false };
   }
 
   /**
@@ -378,11 +388,11 @@ export class MemberFiles {
    */
   #interruptBackground(): Changes {
     const change = this.#background;
-    if (change === undefined || change.record === this.#record) {
+    if (change === undefined || change.isPromised) {
       return {};
     }
     if (change.names[0] !== this.#copies[0]) {
-      this.#record = change.record;
+      this.#promise(change);
       return {};
     }
     this.#background = undefined;
@@ -396,6 +406,7 @@ export class MemberFiles {
   #supersedeBackground(): void {
     const change = this.#background;
     if (change !== undefined) {
+      assert(change.isPromised, 'only a change whose first copy is on the disk may leave its second copy outdated');
       this.#write(change.record, change.names.slice(change.sync?.state === 'done' ? 1 : 0, -1));
       this.#background = undefined;
       this.#copies = [this.#copies[1], this.#copies[0]];
@@ -410,7 +421,7 @@ export class MemberFiles {
     const change = this.#background;
     if (change !== undefined) {
       // If this fails after a `changeWithOneSync`, the next change must still know which copy is outdated.
-      this.#background = change.record === this.#record ? change : undefined;
+      this.#background = change.isPromised ? change : undefined;
       const record = { ...change.record, commitPosition: this.#commitPosition };
       this.#write(record, change.names);
       change.names.length = 0;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { ipcFlowFixture, WINDOW } from '../testing/flow-fixtures.ts';
-import { TERM_LENGTH } from '../testing/ipc-log.ts';
+import { ipcFlowFixture, WINDOW, wholeLogBooking } from '../testing/flow-fixtures.ts';
+import { PLAIN_PARAMS, TERM_LENGTH } from '../testing/ipc-log.ts';
 
 const TRIP = WINDOW / 8;
 
@@ -108,6 +108,20 @@ describe('IpcFlow', () => {
     }
   });
 
+  it.each([
+    [TERM_LENGTH, true],
+    [TERM_LENGTH + 1024, false],
+  ])('if the zeroing stays %i bytes behind the subscriber, the window moves: %s', (behindLength, hasWindow) => {
+    const { log, flow, publisherLimit, subscribe } = ipcFlowFixture();
+    const only = subscribe();
+    // One update zeroes at most a term, as it zeroes only a step of a long term.
+    const position = TERM_LENGTH + behindLength;
+    log.publishToPosition(position);
+    only.set(position);
+    flow.update();
+    expect(publisherLimit.get()).toBe(hasWindow ? position + WINDOW : 0);
+  });
+
   it('needs the log from the slowest subscriber on', () => {
     const { log, flow, subscribe } = ipcFlowFixture();
     log.publishToPosition(8192);
@@ -135,6 +149,57 @@ describe('IpcFlow', () => {
     };
     flow.discardAhead({ discard, path: '/log' }, 4096, 8192);
     expect([...limits, publisherLimit.get()]).toEqual([0, WINDOW]);
+  });
+
+  it('expects publishers that have overshot the limit to write up to the end of their own term', () => {
+    const { log, flow } = ipcFlowFixture();
+    log.publishToPosition(TERM_LENGTH + 1024);
+    flow.update();
+    expect(flow.reachPosition()).toBe(2 * TERM_LENGTH);
+  });
+
+  it('gives back no pages ahead of a publisher that has moved meanwhile', () => {
+    const { log, flow } = ipcFlowFixture();
+    let discardCount = 0;
+    const discardAhead = () => flow.discardAhead({ discard: () => ++discardCount > 0, path: '/log' }, 4096, 8192);
+    log.publishToPosition(4096);
+    expect([discardAhead(), discardCount]).toEqual([false, 0]);
+    expect([discardAhead(), discardCount]).toEqual([true, 1]);
+  });
+
+  it('reports a message that was written into pages while they were given back', () => {
+    const { log, flow } = ipcFlowFixture();
+    const discard = (): boolean => {
+      log.publishToPosition(5120);
+      return true;
+    };
+    expect(() => flow.discardAhead({ discard, path: '/log' }, 4096, 8192)).toThrow('while its pages were given back');
+  });
+
+  it('lets the publisher go on behind complete messages while all subscribers rest', () => {
+    const { log, flow, publisherLimit } = ipcFlowFixture();
+    log.publishToPosition(8192);
+    log.claimAndDie(100);
+    flow.update(true);
+    expect([flow.joinPosition(), publisherLimit.get()]).toEqual([8192, 8192 + WINDOW]);
+  });
+
+  it('keeps the limit one frame below the end of the booking, and follows that end at once in both directions', () => {
+    const booking = Object.assign(wholeLogBooking(), { extend: () => undefined });
+    const { log, flow, publisherLimit, subscribe } = ipcFlowFixture(undefined, booking);
+    const only = subscribe();
+    flow.update();
+    log.publishToPosition(1024);
+    only.set(1024);
+    const limits = [WINDOW + 32, 8192, 8192 + 32, WINDOW + 992, WINDOW + 1024].map((limit) => {
+      booking.end = limit + PLAIN_PARAMS.mtuLength;
+      flow.update();
+      return publisherLimit.get() - limit;
+    });
+    expect(limits).toEqual([0, 0, 0, 0, 0]);
+    booking.end = 8192 + PLAIN_PARAMS.mtuLength;
+    flow.update();
+    expect(flow.update()).toBe(0);
   });
 
   it('opens no window for held publishers until they are released', () => {

@@ -65,6 +65,56 @@ describe('PublicationFlow', () => {
     expect(publisherLimit.get()).toBe(sent + WINDOW);
   });
 
+  it('does not move the limit while the zeroing is more than two terms behind it', () => {
+    const { flow, senderPosition, publisherLimit } = publicationFlowFixture();
+    flow.onDiscarded(0, FRAME);
+    senderPosition.set(TERM_LENGTH + 2 * FRAME);
+    flow.update(false);
+    // Zeroing stops at the end of a term, so only a short step can leave it inside one that is this far behind.
+    Object.assign(flow, { cleanBehind: () => undefined });
+    senderPosition.set(3 * TERM_LENGTH);
+    flow.update(true);
+    expect(publisherLimit.get()).toBe(0);
+  });
+
+  it('zeroes a long term in steps, also when nothing else moves, and asks to be polled until a step is left', () => {
+    const [termLength, stepLength] = [16 * 1024 ** 2, 4 * 1024 ** 2];
+    const { log, flow, senderPosition } = publicationFlowFixture(
+      { initialTermId: 0, termId: 3, termOffset: 0 },
+      termLength,
+    );
+    const [term] = log.mapped.terms;
+    const ends = [1, 2, 3, 4].map((count) => count * stepLength - 4);
+    for (const end of ends) {
+      term?.putInt32(end, 1);
+    }
+    senderPosition.set(4 * termLength + 3 * stepLength);
+    const step = () => [flow.update(true), flow.needsPolling, ends.filter((end) => term?.getInt32(end) === 0).length];
+    expect([step(), step(), step(), step()]).toEqual([
+      [1, true, 1],
+      [1, true, 2],
+      [1, false, 3],
+      [0, false, 3],
+    ]);
+  });
+
+  it('counts as moving if the publisher or the sender has moved, or if it has a spy', () => {
+    const { log, flow, senderPosition } = publicationFlowFixture();
+    const changes = [
+      () => undefined,
+      () => log.publishToPosition(FRAME),
+      () => senderPosition.set(FRAME),
+      () => undefined,
+      () => flow.addSubscriber(log.newCounter()),
+    ];
+    const moves = changes.map((change) => {
+      change();
+      flow.update(true);
+      return flow.hasMoved;
+    });
+    expect(moves).toEqual([false, true, true, false, true]);
+  });
+
   it('ignores a spy after its removal', () => {
     const { log, flow, senderPosition, publisherLimit, state } = publicationFlowFixture();
     const [slow, fast] = [log.newCounter(), log.newCounter()];

@@ -393,3 +393,15 @@ describe('datagrams that arrive joined', () => {
     expect(outcomeOf(8, bursts)).toEqual(outcomeOf(1, bursts));
   });
 });
+
+it('a packet that begins before the last status message is not written, even if it ends after it', () => {
+  const harness = ReceiverHarness.connected();
+  harness.image.state.scheduleStatusMessage({ value: 4096 }, WINDOW_LENGTH);
+  harness.run(1 * MS);
+  harness.peer.data(4064, payloadOf(32, 1));
+  harness.run(1 * MS);
+  expect(termAt(harness.image.log, 0).getInt32(4064)).toBe(0);
+  harness.peer.data(4096, payloadOf(32, 1));
+  harness.run(1 * MS);
+  expect(termAt(harness.image.log, 0).getInt32(4096)).toBe(64);
+});

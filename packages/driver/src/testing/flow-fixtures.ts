@@ -31,7 +31,7 @@ export function wholeLogBooking(): LogBooking {
   return new PeerBudgets(resources, platform.clock).admitLocal(wish);
 }
 
-export function ipcFlowFixture(start?: { initialTermId: number; termId: number; termOffset: number }) {
+export function ipcFlowFixture(start?: IpcLog['start'], booking?: LogBooking) {
   const log = new IpcLog(start);
   const publisherPosition = log.newCounter();
   const publisherLimit = log.newCounter();
@@ -41,6 +41,7 @@ export function ipcFlowFixture(start?: { initialTermId: number; termId: number; 
     windowLength: WINDOW,
     publisherPosition,
     publisherLimit,
+    booking,
   });
   const subscribe = () => {
     const position = log.newCounter();
@@ -51,8 +52,8 @@ export function ipcFlowFixture(start?: { initialTermId: number; termId: number; 
   return { log, flow, publisherPosition, publisherLimit, subscribe };
 }
 
-export function publicationFlowFixture(start?: { initialTermId: number; termId: number; termOffset: number }) {
-  const log = new IpcLog(start);
+export function publicationFlowFixture(start?: IpcLog['start'], termLength = TERM_LENGTH) {
+  const log = new IpcLog(start, false, termLength);
   const publisherPosition = log.newCounter();
   const publisherLimit = log.newCounter();
   const senderPosition = log.newCounter();

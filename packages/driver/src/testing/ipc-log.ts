@@ -47,8 +47,8 @@ export class IpcLog {
   readonly #publisher: PublicationLog;
   #nextCounterId = 0;
 
-  constructor(start = { initialTermId: 7, termId: 7, termOffset: 0 }, isExclusive = false) {
-    const length = computeLogLength(TERM_LENGTH, PAGE_SIZE);
+  constructor(start = { initialTermId: 7, termId: 7, termOffset: 0 }, isExclusive = false, termLength = TERM_LENGTH) {
+    const length = computeLogLength(termLength, PAGE_SIZE);
     this.start = start;
     this.mapped = new MappedLog(
       {
@@ -62,9 +62,10 @@ export class IpcLog {
           this.isUnmapped = true;
         },
       },
-      TERM_LENGTH,
+      termLength,
     );
-    const stream = { registrationId: 1, sessionId: 2, streamId: 3, isExclusive, params: PLAIN_PARAMS, start };
+    const params = { ...PLAIN_PARAMS, termLength };
+    const stream = { registrationId: 1, sessionId: 2, streamId: 3, isExclusive, params, start };
     initialiseLog(this.mapped.metadata, ipcLogParameters(stream, PAGE_SIZE));
     this.#publisher = new PublicationLog(this.mapped);
   }
@@ -105,13 +106,15 @@ export class IpcLog {
 
   /** Frame length at a position. */
   frameLengthAt(position: number): number {
-    const term = this.mapped.terms[indexByPosition(position, TERM_LENGTH)] as AtomicBuffer;
-    return term.getInt32Volatile(computeTermOffsetFromPosition(position, TERM_LENGTH));
+    const term = this.mapped.terms[indexByPosition(position, this.mapped.termLength)] as AtomicBuffer;
+    return term.getInt32Volatile(computeTermOffsetFromPosition(position, this.mapped.termLength));
   }
 
   /** Whether all bytes of a term from `start` are zero. */
   isZero(start: number, length: number): boolean {
-    const term = this.mapped.terms[indexByPosition(start, TERM_LENGTH)] as AtomicBuffer;
-    return term.subarray(computeTermOffsetFromPosition(start, TERM_LENGTH), length).every((byte) => byte === 0);
+    const term = this.mapped.terms[indexByPosition(start, this.mapped.termLength)] as AtomicBuffer;
+    return term
+      .subarray(computeTermOffsetFromPosition(start, this.mapped.termLength), length)
+      .every((byte) => byte === 0);
   }
 }

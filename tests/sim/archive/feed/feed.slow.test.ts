@@ -236,6 +236,20 @@ describe('a publication with resume', () => {
     expect(outageMs).toBeLessThan((stage.world.nowNs - startNs) / 1e6 + 1100);
   });
 
+  it('does not take a recorded message for a durable one, and sends it again after a power failure', async () => {
+    const { stage, vault, client, resuming, settle, readToEnd } = await open();
+    const { publication } = await resuming();
+    const { faults } = stage.world.host(VAULT).disk;
+    faults.syncMs = Number.POSITIVE_INFINITY;
+    const position = await settle(client.awaitRecorded(0, publication.offer('only recorded')));
+    expect(publication.confirmedPosition).toBe(64);
+    vault.losePower();
+    faults.syncMs = 1;
+    await vault.start();
+    await settle(client.awaitDurable(0, position));
+    expect(await readToEnd()).toEqual(['old', 'only recorded']);
+  });
+
   it('completes a message of which the archive has only the first fragment', async () => {
     const { client, resuming, settle, readToEnd, until } = await open();
     const { publication } = await resuming();

@@ -51,9 +51,11 @@ export class LocalStates {
   readonly #events = new Map<string, MemberEvent>();
 
   readonly #memberCount: number;
+  readonly #hasSlowSyncs: boolean;
   readonly #heard = new WeakMap<Configuration, (MemberEvent & Heard)[]>();
 
-  constructor(memberCount: number) {
+  constructor(memberCount: number, hasSlowSyncs: boolean) {
+    this.#hasSlowSyncs = hasSlowSyncs;
     this.#memberCount = memberCount;
   }
 
@@ -74,7 +76,9 @@ export class LocalStates {
   }
 
   start(disk: Disk): LocalState {
-    return cached(this.#starts, disk, () => this.#stateOf(new SearchedMember(disk), { disk, events: [] }));
+    return cached(this.#starts, disk, () =>
+      this.#stateOf(new SearchedMember(disk, this.#hasSlowSyncs), { disk, events: [] }),
+    );
   }
 
   /** The member after a wipe, once these members have answered it. Undefined if it waits for more answers. */
@@ -88,7 +92,7 @@ export class LocalStates {
   edge(state: LocalState, event: MemberEvent): Edge {
     return cached(state.edges, event, () => {
       const origin = { disk: state.origin.disk, events: [...state.origin.events, event] };
-      const searched = new SearchedMember(origin.disk);
+      const searched = new SearchedMember(origin.disk, this.#hasSlowSyncs);
       for (const each of origin.events) {
         searched.handle(each);
       }

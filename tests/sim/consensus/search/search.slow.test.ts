@@ -15,6 +15,7 @@ const BOUNDS = [
   'all,1,1,wipe',
   'all,2,0,wipe',
   'pairs,2,1,wipe',
+  'pairs,2,1,wipe,slow',
   'pairs,2,1,vvl',
   'pairs,2,0,vvvv',
 ];

@@ -34,6 +34,8 @@ interface Bounds {
   readonly moves?: boolean | undefined;
   /** Needs fixed members. */
   readonly wipe?: boolean | undefined;
+  /** All syncs take as long as the heartbeat timeout. */
+  readonly slow: boolean;
 }
 
 interface World {
@@ -70,10 +72,10 @@ export function search(bounds: string): number {
 }
 
 function parseBounds(text: string): Bounds {
-  const [, concurrency, terms, entries, roles, moves, wipe] =
-    /^(pairs|all|delays),(\d),(\d)(?:,(v[vl]{2,3})(,moves)?|(,wipe))?$/.exec(text) ?? [];
+  const [, concurrency, terms, entries, roles, moves, wipe, slow] =
+    /^(pairs|all|delays),(\d),(\d)(?:,(v[vl]{2,3})(,moves)?|(,wipe))?(,slow)?$/.exec(text) ?? [];
   if (concurrency === undefined) {
-    throw new Error(`expected pairs|all|delays,TERMS,ENTRIES[,ROLES[,moves]|,wipe]: bounds=${text}`);
+    throw new Error(`expected pairs|all|delays,TERMS,ENTRIES[,ROLES[,moves]|,wipe][,slow]: bounds=${text}`);
   }
   return {
     concurrency: concurrency as Bounds['concurrency'],
@@ -82,6 +84,7 @@ function parseBounds(text: string): Bounds {
     roles,
     moves: moves !== undefined,
     wipe: wipe !== undefined,
+    slow: slow !== undefined,
   };
 }
 
@@ -95,7 +98,7 @@ class Search {
 
   constructor(bounds: Bounds) {
     this.#bounds = bounds;
-    this.#local = new LocalStates(bounds.roles?.length ?? 3);
+    this.#local = new LocalStates(bounds.roles?.length ?? 3, bounds.slow);
   }
 
   run(): number {

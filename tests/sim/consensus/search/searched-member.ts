@@ -98,11 +98,13 @@ export class SearchedMember {
   readonly #rules: ConsensusRules;
   #nowMs = 0;
 
-  constructor(disk: Disk) {
+  /** @param hasSlowSyncs whether each of its timeouts also allows for the slowest disk. */
+  constructor(disk: Disk, hasSlowSyncs: boolean) {
     const appendPosition = disk.entries.length;
     this.disk = { ...disk, terms: disk.terms.filter((term) => term.termBaseLogPosition <= appendPosition) };
     this.member = new Member(SETTINGS, { ...this.disk, appendPosition, commitPosition: 0 });
     this.#rules = new ConsensusRules(this.member);
+    this.member.backoff.onSyncTimed(hasSlowSyncs ? TIMEOUT_MS : 0);
     if (this.member.peers.voters.length > 0) {
       this.#step(TICK); // the only voter would begin a term at each restart
     }
@@ -130,7 +132,7 @@ export class SearchedMember {
         this.#hear(event);
         break;
       case 'timeout':
-        this.#nowMs += TIMEOUT_MS;
+        this.#nowMs += TIMEOUT_MS + this.member.backoff.diskWaitMs;
         break;
       case 'campaign':
         this.#campaign();
@@ -211,7 +213,7 @@ export class SearchedMember {
       this.#step({ type: 'logProgress', recordedPosition: position, polledPosition: this.#rules.pollLimit });
       this.#step({
         type: 'localStatus',
-        syncMs: 0,
+        syncMs: this.member.backoff.syncMs,
         intervalMs: 0,
         diskLevel: 0,
         hasHeardClient: false,

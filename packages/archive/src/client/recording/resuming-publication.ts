@@ -42,10 +42,10 @@ import { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
-import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { notInTime, type Stage, safestStage } from './await-recorded.ts';
 import { OpenClaims } from './open-claims.ts';
 import { type AddedPublication, addExtendingPublication, awaitStopped, notRecorded } from './recorded-publication.ts';
+import { ConfirmedPositions, conflictOf, type OwnStream, PADDED_CLAIM } from './resume-rules.ts';
 import { framedLengthOf, UnconfirmedMessages } from './unconfirmed-messages.ts';
 
 /** Each confirmation costs the archive a sync, so it is asked for after this time, or after this part of the bound. */
@@ -53,7 +53,6 @@ const CONFIRM_INTERVAL_MS = 500;
 const CONFIRM_FRACTION = 1 / 4;
 const RETRY_DELAY_MS = 200;
 const NEVER = Number.POSITIVE_INFINITY;
-const PADDED_CLAIM = 'the media driver has replaced a claim by padding, because the publisher had stood still';
 
 /** Waits for a position of the recording, and fails if another publication than the given one has continued it. */
 export type PositionWait = (
@@ -85,19 +84,15 @@ export class ResumingPublication {
   readonly #claims: OpenClaims;
   readonly #offers: OfferQueue;
   readonly #text = new MessageText();
-  /** The sessions of this publication. After a power failure, the catalog can name an earlier one. */
+  readonly #confirmed: ConfirmedPositions;
   readonly #sessionIds: Set<number>;
-  /** The end of the recording before this publication. Data of that session beyond it comes from a restore. */
-  readonly #previous: { readonly sessionId: number | undefined; readonly stopPosition: number };
+  readonly #previous: OwnStream['previous'];
   /** Fires when the publication has failed, or is closed and has nothing unconfirmed. */
   readonly #end = new AbortController();
   #publication: ExclusivePublication;
   /** Whether `#publication` is being recorded, and has caught up with `#position`. */
   #isRecorded = true;
   #position: number;
-  #confirmedPosition: number;
-  /** The highest positions that the archive has confirmed for good. A wait for them needs no archive. */
-  #settled: Record<Stage, number> = { recorded: -1, durable: -1 };
   /** The archive's subscription for the publication that it has recorded last. */
   #recorded: { readonly sessionId: number; readonly subscriptionId: number } | undefined;
   /** An offer that passes this position calls `#planConfirmation`. It is NEVER while the archive is being asked. */
@@ -126,7 +121,8 @@ export class ResumingPublication {
     this.#sessionIds = new Set([publication.sessionId]);
     this.#previous = { sessionId: first.previousSessionId, stopPosition: recording.position };
     this.#publication = publication;
-    this.#position = this.#confirmedPosition = this.#planPosition = recording.position;
+    this.#confirmed = new ConfirmedPositions(recording.position);
+    this.#position = this.#planPosition = recording.position;
     this.#watch(first);
   }
 
@@ -142,7 +138,7 @@ export class ResumingPublication {
 
   /** The messages up to this position are durable. With a Java archive, they are recorded. */
   get confirmedPosition(): number {
-    return this.#confirmedPosition;
+    return this.#confirmed.position;
   }
 
   /** Whether the stream is being recorded, as far as this client knows. */
@@ -249,7 +245,7 @@ export class ResumingPublication {
   close(): void {
     this.#isClosed = true;
     this.#offers.close();
-    if (this.#offers.failure !== undefined || this.#confirmedPosition === this.#position) {
+    if (this.#offers.failure !== undefined || this.#confirmed.position === this.#position) {
       this.#isRecorded = false;
       this.#cancelTimer();
       this.#publication.close();
@@ -281,7 +277,7 @@ export class ResumingPublication {
   async awaitPosition(stage: Stage, position: number, options: ArchiveWaitOptions): Promise<number> {
     const deadlineNs = this.#nowNs + (millisecondsOf('timeoutMs', options.timeoutMs) ?? NEVER) * NS_PER_MS;
     const limits = () => ({ signal: options.signal, timeoutMs: Math.max(deadlineNs - this.#nowNs, 0) / NS_PER_MS });
-    const isConfirmed = (): boolean => position <= this.#settled[stage];
+    const isConfirmed = (): boolean => position <= this.#confirmed.settled[stage];
     const mayGoOn = (): true | undefined => this.#isRecorded || this.hasEnded || isConfirmed() || undefined;
     options.signal?.throwIfAborted();
     for (;;) {
@@ -289,7 +285,7 @@ export class ResumingPublication {
         await this.#client.until(mayGoOn, limits(), () => notInTime(stage, this.recordingId, position, options));
       }
       if (isConfirmed()) {
-        return this.#settled[stage];
+        return this.#confirmed.settled[stage];
       }
       if (this.#offers.failure !== undefined) {
         throw this.#offers.failure;
@@ -300,7 +296,7 @@ export class ResumingPublication {
         return await this.#waitOn(publication, stage, position, limits());
       } catch (error) {
         if (isConfirmed()) {
-          return this.#settled[stage];
+          return this.#confirmed.settled[stage];
         }
         const isOver = hasEnded || options.signal?.aborted || this.#nowNs >= deadlineNs;
         const isArchiveGone = isAeronError(error, 'ARCHIVE_DISCONNECTED') || isAeronError(error, 'TIMEOUT');
@@ -321,7 +317,7 @@ export class ResumingPublication {
     if (this.#isClosed || !this.#isRecorded) {
       return this.#isClosed ? CLOSED : NOT_CONNECTED;
     }
-    return this.#position - this.#confirmedPosition < this.#maxUnconfirmedBytes ? 0 : BACK_PRESSURED;
+    return this.#position - this.#confirmed.position < this.#maxUnconfirmedBytes ? 0 : BACK_PRESSURED;
   }
 
   #offerAnyForm(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
@@ -399,12 +395,12 @@ export class ResumingPublication {
 
   /** A stream that passes this position asks for a confirmation without waiting for the interval. */
   get #duePosition(): number {
-    return this.#confirmedPosition + Math.ceil(this.#maxUnconfirmedBytes * CONFIRM_FRACTION);
+    return this.#confirmed.position + Math.ceil(this.#maxUnconfirmedBytes * CONFIRM_FRACTION);
   }
 
   #planConfirmation(): void {
     const duePosition = this.#duePosition;
-    if (this.#position === this.#confirmedPosition) {
+    if (this.#position === this.#confirmed.position) {
       this.#planPosition = this.#position;
     } else if (this.#position > duePosition || this.#confirmTimer !== undefined) {
       void this.#confirm();
@@ -457,13 +453,8 @@ export class ResumingPublication {
       this.#interrupt(publication, error);
       throw error;
     }
-    const isCurrent = !publication.isClosed && stage === safestStage(this.#client.session);
-    if (isCurrent || stage === 'durable') {
-      this.#confirmedPosition = Math.max(this.#confirmedPosition, reached);
-      this.#settled[stage] = Math.max(this.#settled[stage], reached);
-      this.#settled.recorded = Math.max(this.#settled.recorded, reached);
-    }
-    if (isCurrent) {
+    const answer = { stage, position: reached, safestStage: safestStage(this.#client.session) };
+    if (this.#confirmed.onAnswer({ ...answer, isInterrupted: publication.isClosed })) {
       this.#deadlineNs = NEVER;
       this.#messages.release(reached);
     }
@@ -541,12 +532,10 @@ export class ResumingPublication {
     }
     await this.#stopOwnRecording();
     const descriptor = await awaitStopped(client, this.recordingId, { signal, timeoutMs: this.#timeLeftMs() });
-    const conflict = this.#conflictWith(descriptor);
+    const conflict = conflictOf(this.#ownStream, descriptor);
     if (conflict !== undefined) {
-      // What the archive has truncated or lost is the one exception to the rule that a confirmation stays.
-      const keptPosition = descriptor.initialTermId === this.#publication.initialTermId ? descriptor.stopPosition : -1;
-      const { recorded, durable } = this.#settled;
-      this.#settled = { recorded: Math.min(recorded, keptPosition), durable: Math.min(durable, keptPosition) };
+      const isSameRecording = descriptor.initialTermId === this.#publication.initialTermId;
+      this.#confirmed.onLostAfter(isSameRecording ? descriptor.stopPosition : -1);
       return this.#fail(new AeronError('ARCHIVE', withFields`${conflict}: stopPosition=${descriptor.stopPosition}`));
     }
     this.#claims.forgetLate();
@@ -587,25 +576,20 @@ export class ResumingPublication {
     }
   }
 
-  /** @returns why the kept messages don't continue the recording, or undefined if they do. */
-  #conflictWith({ initialTermId, sessionId, stopPosition }: RecordingDescriptor): string | undefined {
-    if (initialTermId !== this.#publication.initialTermId) {
-      return 'the archive has given the id to another recording';
-    }
-    if (stopPosition < this.#messages.startPosition) {
-      return 'the archive has lost messages that the publication does not keep';
-    }
-    if (stopPosition > this.#claims.latePosition && this.#sessionIds.has(sessionId)) {
-      return PADDED_CLAIM;
-    }
-    const isOwn = this.#sessionIds.has(sessionId) && stopPosition <= this.#position;
-    const isAsBefore = sessionId === this.#previous.sessionId && stopPosition === this.#previous.stopPosition;
-    return isOwn || isAsBefore ? undefined : 'another publication has continued the recording';
+  get #ownStream(): OwnStream {
+    return {
+      initialTermId: this.#publication.initialTermId,
+      sessionIds: this.#sessionIds,
+      previous: this.#previous,
+      keptPosition: this.#messages.startPosition,
+      latePosition: this.#claims.latePosition,
+      position: this.#position,
+    };
   }
 
   #fail(cause: Error): void {
     if (!this.hasEnded) {
-      const failure = notRecorded(this.recordingId, this.#confirmedPosition, this.#position, cause);
+      const failure = notRecorded(this.recordingId, this.#confirmed.position, this.#position, cause);
       this.#offers.failure = failure;
       this.#giveUp(this.#publication, failure);
       this.close();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The conductor's knowledge of what survives a power failure. The recorder does the syncs. */
 
-import { type AgentOutbox, withFields } from '@aeron/core/internal';
+import { type AgentOutbox, assert, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { segmentBasePosition } from '../../common/segment-files.ts';
 import type { RecorderCommand, RecordingDurableReply, SyncedRecording } from '../../recorder/recorder-commands.ts';
@@ -88,6 +88,7 @@ export class Durability {
       );
     }
     if (catalog.pollDurable(recordingId)) {
+      assert(position >= this.lastAnswer(recording), 'only a truncation takes a confirmed position back');
       this.#confirmed.set(recordingId, position);
     }
     return this.lastAnswer(recording);

@@ -6,7 +6,7 @@
 
 import type { ServiceFiles } from '@aeron/cluster';
 import { FILE_BLOCK_HEADER_BYTES, type Moment } from '@aeron/cluster/internal';
-import { fail, mix } from '@aeron/core/internal';
+import { assert, fail, mix } from '@aeron/core/internal';
 import { joinedLosses, type Loss, type Place } from '@aeron/thin-client/internal';
 import { BATCH_HEADER_LENGTH, batchHeaderOf, countWhile, indexWith, itemAt } from './segment-format.ts';
 
@@ -198,6 +198,8 @@ export class TopicLog {
 
   /** Makes the oldest messages unreadable. Their bytes stay on the disk until their segment is deleted. */
   cut(cut: Cut): void {
+    const isInOldest = cut.firstOffset >= this.firstOffset && cut.firstOffset <= this.oldestSegmentEnd;
+    assert(isInOldest, 'a cut lies in the oldest segment, and brings no deleted message back');
     Object.assign(this.scalars, cut);
   }
 

@@ -119,12 +119,13 @@ it('blocks for one sync to store a vote, and for one more to store the term that
   const { world } = start();
   const platform = world.platform('member');
   const member = new MemberFiles(platform, DIRECTORY, { canRepair: true, onError: () => undefined });
-  platform.process.onBlockingSync = jest.fn();
+  let syncCount = 0;
+  platform.process.onBlockingSync = () => void syncCount++;
   member.propose(2, 1024, 2000);
-  expect(platform.process.onBlockingSync).toHaveBeenCalledTimes(1);
+  expect(syncCount).toBe(1);
   world.step(2e6);
   member.changeWithOneSync({}, () => member.recordingLog.storeTerm(term(2)));
-  expect(platform.process.onBlockingSync).toHaveBeenCalledTimes(2);
+  expect(syncCount).toBe(2);
 });
 
 it.each(NAMES)('keeps a vote without %s, if the power fails after the time of one sync', (name) => {
@@ -134,6 +135,146 @@ it.each(NAMES)('keeps a vote without %s, if the power fails after the time of on
   world.losePower('member', 'lost');
   world.host('member').disk.loseFile(`${DIRECTORY}/${name}`);
   expect(promisesOf(open())).toBe(promisesOf(member));
+});
+
+it('writes nothing for a change that changes nothing, or for a second vote in the same term', () => {
+  const { member } = start();
+  const { record } = member;
+  member.change({});
+  member.changeWithOneSync({});
+  member.propose(1, 9999, 5000);
+  expect(member.record).toBe(record);
+});
+
+it('never lowers the term of its vote', () => {
+  const { member } = start();
+  expect(() => member.change({ vote: { candidateTermId: 0, logPosition: 0, timestamp: 1 } })).toThrow('never falls');
+});
+
+it('gives each vote another timestamp than the one before', () => {
+  const { member } = start();
+  const timestamps = [1000.5, 2000].map((nowMs, index) => {
+    member.propose(2 + index, 0, nowMs);
+    return member.record.vote.timestamp;
+  });
+  expect(timestamps).toEqual([1001, 2000]);
+});
+
+it('stores a vote in the same change as the edit of the log that proposes it', () => {
+  const { member } = start();
+  const { generation } = member.record;
+  member.change({}, () => {
+    member.propose(2, 1024, 2000);
+    member.recordingLog.storeTerm(term(2));
+  });
+  expect(member.record).toMatchObject({ generation: generation + 1, latestTermId: 2, vote: { candidateTermId: 2 } });
+});
+
+it('has no latest term before its log has one', () => {
+  const { files, world } = start();
+  files.createDirectories('/new');
+  const member = new MemberFiles(world.platform('member'), '/new', { canRepair: false, onError: () => undefined });
+  member.propose(0, 0, 0);
+  expect(member.record.latestTermId).toBe(-1);
+});
+
+it.each(['change', 'changeWithOneSync'] as const)('writes nothing at its close after a %s has failed', (method) => {
+  const { world, member } = start();
+  const { faults } = world.host('member').disk;
+  member.recordCommit(640);
+  faults.failNext({ operation: 'write' }, 'EIO');
+  expect(() => member[method]({ lostSnapshotPosition: 64 })).toThrow('EIO');
+  const { blockingCount } = member;
+  member.close();
+  expect(member.blockingCount).toBe(blockingCount);
+});
+
+it('throws if the rest of a change fails on which the member already relies', () => {
+  const { world, member } = start();
+  member.changeWithOneSync({ lostSnapshotPosition: 64 });
+  world.host('member').disk.faults.failNext({ operation: 'sync' }, 'EIO');
+  world.step(2e6);
+  expect(() => member.poll()).toThrow('EIO');
+});
+
+it('keeps recording.log and the vote of a change whose second copy a later change overtakes', () => {
+  const { member, read } = start();
+  member.changeWithOneSync({}, () => {
+    member.propose(2, 1024, 2000);
+    member.recordingLog.storeTerm(term(2));
+  });
+  member.change({ lostSnapshotPosition: 64 });
+  expect(Buffer.compare(read(RECORDING_LOG_NAME), member.record.recordingLog)).toBe(0);
+  expect(member.scrub()).toBe(false);
+});
+
+describe('any two changes and a vote', () => {
+  const KINDS: Record<string, (member: MemberFiles, value: number) => unknown> = {
+    blocking: (member, value) => member.change({ lostSnapshotPosition: value }),
+    'one sync': (member, value) => member.changeWithOneSync({}, () => member.recordingLog.storeTerm(term(value))),
+    vote: (member, value) => member.propose(value, 0, value),
+    background: (member, value) => member.storeInBackground({ lostSnapshotPosition: value }).next(),
+  };
+  const names = Object.keys(KINDS);
+
+  /** @returns false if the changes have fewer writes than `writeCount`. */
+  function tearWrite(kinds: readonly string[], pauses: number, writeCount: number): boolean {
+    const { world, member, open } = start();
+    const { disk } = world.host('member');
+    let tornPath: string | undefined;
+    let count = 0;
+    disk.faults.onCall = (operation, path) => {
+      if (operation === 'write' && ++count === writeCount) {
+        tornPath = path;
+        throw new Error('the power has failed');
+      }
+    };
+    try {
+      for (const [index, kind] of kinds.entries()) {
+        KINDS[kind]?.(member, 2 + index);
+        if (tornPath === undefined && pauses & (1 << index)) {
+          world.step(2e6);
+          member.poll();
+        }
+        if (tornPath !== undefined) {
+          break;
+        }
+      }
+    } catch (error) {
+      expect(String(error)).toContain('the power has failed');
+    }
+    if (tornPath === undefined) {
+      return false;
+    }
+    disk.faults.onCall = undefined;
+    world.losePower('member', 'lost');
+    disk.file('write', tornPath).flip(40, 1);
+    const [promised, found] = [member.record, open().record];
+    const isKept =
+      found.generation > promised.generation && found.vote.candidateTermId >= promised.vote.candidateTermId;
+    expect([kinds, pauses, writeCount, isKept, found.repairCause]).toEqual([
+      kinds,
+      pauses,
+      writeCount,
+      true,
+      undefined,
+    ]);
+    return true;
+  }
+
+  it.each(names)(
+    'that begin with the kind "%s" keep what was promised, whichever write the power failure tears',
+    (first) => {
+      for (const kinds of names.map((second) => [first, second, 'vote'])) {
+        for (let pauses = 0; pauses < 3; pauses++) {
+          let writeCount = 1;
+          while (tearWrite(kinds, pauses, writeCount)) {
+            writeCount++;
+          }
+        }
+      }
+    },
+  );
 });
 
 describe('a change in the background', () => {
@@ -210,10 +351,19 @@ describe('a change in the background', () => {
     expect(promisesOf(open())).toBe(promisesOf(member));
   });
 
+  it('counts from the next change on, if its first copy is on the disk', () => {
+    const { world, member } = begin(1, 1);
+    const { generation } = member.record;
+    world.host('member').disk.faults.failNext({ operation: 'write' }, 'EIO');
+    expect(() => member.change({ lostSnapshotPosition: 64 })).toThrow('EIO');
+    expect(member.record.generation).toBe(generation + 1);
+  });
+
   it('reports a failed sync, and is written with the next change', () => {
     const { world, member, open, task } = begin(1, 0);
     world.host('member').disk.faults.failNext({ operation: 'sync' }, 'EIO');
     world.step(2e6);
+    member.poll();
     expect(() => task.next()).toThrow('EIO');
     member.recordingLog.sync();
     world.losePower('member', 'lost');

@@ -1,0 +1,275 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { AgentOutbox } from '@aeron/core/internal';
+import { SimulatedWorld } from '@aeron/core/internal-testing';
+import type { RecorderCommand } from '../../recorder/recorder-commands.ts';
+import { Catalog } from '../../storage/catalog.ts';
+import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
+import { FAILED_SYNC_BOOT } from '../../storage/recovery-mark.ts';
+import { SegmentStore } from '../../storage/segment-store.ts';
+import { StorageStage } from '../../testing/storage-stage.ts';
+import { TEST_TERM_LENGTH } from '../../testing/test-stream.ts';
+import { Durability } from './durability.ts';
+
+const DIRECTORY = '/var/archive';
+const SEGMENT_LENGTH = TEST_TERM_LENGTH;
+const FRAME_LENGTH = 1024;
+const END = SEGMENT_LENGTH + 4 * FRAME_LENGTH;
+
+/** Recording 0 has frames up to `END` in two segments, and nothing of it is durable. */
+function start() {
+  const world = new SimulatedWorld(1);
+  const platform = world.platform('archive');
+  const stage = new StorageStage(platform, DIRECTORY);
+  const catalog = new Catalog(
+    { archiveDirectoryName: DIRECTORY, catalogCapacity: 1024, catalogFileSyncLevel: 0 },
+    platform,
+  );
+  const commands: RecorderCommand[] = [];
+  const turns = { areFree: true };
+  const store = new SegmentStore(platform.files, DIRECTORY);
+  const recorder = {
+    send: (command: RecorderCommand) => commands.push(command),
+  } as unknown as AgentOutbox<RecorderCommand>;
+  const restart = () => new Durability({ catalog, recorder, store, sessions: { takeSyncTurn: () => turns.areFree } });
+  const durability = restart();
+  const recording = () => catalog.describe(0) as RecordingDescriptor;
+  catalog.add({
+    startTimestamp: 1,
+    startPosition: 0,
+    initialTermId: 7,
+    segmentFileLength: SEGMENT_LENGTH,
+    termBufferLength: TEST_TERM_LENGTH,
+    mtuLength: 1408,
+    sessionId: 101,
+    streamId: 1001,
+    strippedChannel: 'aeron:ipc',
+    originalChannel: 'aeron:ipc',
+    sourceIdentity: 'aeron:ipc',
+  });
+  catalog.setDurablePosition(0, 0);
+  const stream = stage.newStream({ logFile: '/dev/shm/log', sessionId: 101 });
+  stage.record(stream, recording());
+  while (stream.position < END) {
+    // The frame between the two short ones crosses a page.
+    const length = stream.position === 3072 || stream.position === 4608 ? FRAME_LENGTH / 2 : FRAME_LENGTH;
+    stream.offerBytes(new Uint8Array(length - 32).fill(1));
+    stage.settle();
+    stream.doDriverWork();
+  }
+  const { disk } = world.host('archive');
+
+  /** Repeats a call in later duty cycles. @returns its last result. */
+  const settled = <Result>(call: () => Result): Result => {
+    for (let count = 0; count < 8; count++) {
+      call();
+      world.step(2e6);
+    }
+    return call();
+  };
+  return {
+    catalog,
+    commands,
+    disk,
+    durability,
+    recording,
+    restart,
+    settled,
+    store,
+    turns,
+    world,
+    confirmed: (wanted = 0) => settled(() => durability.poll(recording(), wanted)),
+    reply: (position: number, revision = 0) =>
+      durability.onDurable({ type: 'recordingDurable', recordingId: 0, position, revision }),
+    stopAt: (stopPosition: number) => catalog.updateWithoutSync(0, { stopPosition, stopTimestamp: 2 }),
+    segments: () => store.list().get(0),
+  };
+}
+
+it('asks the recorder only for a position that is not durable', () => {
+  const { commands, durability, recording, reply } = start();
+  reply(2048);
+  durability.request(recording(), 2048);
+  durability.request(recording(), 4096);
+  expect(commands).toMatchObject([
+    { type: 'syncRecording', recordingId: 0, durablePosition: 2048, position: 4096, revision: 0 },
+  ]);
+});
+
+it('confirms a position only when the catalog entry is on the disk too, and never takes it back', () => {
+  const { confirmed, durability, recording, reply, stopAt } = start();
+  reply(2048);
+  expect(durability.poll(recording(), END)).toBe(0);
+  expect(confirmed(END)).toBe(2048);
+  reply(1024);
+  expect(confirmed()).toBe(2048);
+  stopAt(END);
+  reply(4096);
+  expect(durability.poll(recording(), END)).toBe(2048);
+  expect(confirmed()).toBe(4096);
+});
+
+it('does not let a sync from before a truncation confirm the data that is written afterwards', () => {
+  const { catalog, confirmed, durability, recording, reply } = start();
+  reply(4096);
+  confirmed();
+  catalog.setDurablePosition(0, 1024);
+  durability.onCut(0);
+  expect(durability.lastAnswer(recording())).toBe(0);
+  reply(8192, 0);
+  expect(confirmed()).toBe(1024);
+  reply(2048, durability.describe(recording()).revision);
+  expect([confirmed(), durability.revisionOf(0)]).toEqual([2048, 1]);
+});
+
+it('refuses to take a confirmed position back without a truncation', () => {
+  const { catalog, confirmed, reply } = start();
+  reply(2048);
+  confirmed();
+  catalog.setDurablePosition(0, 1024);
+  expect(confirmed).toThrow('only a truncation takes a confirmed position back');
+});
+
+it('confirms nothing more after a failed sync, even if another sync succeeds', () => {
+  const { catalog, commands, confirmed, durability, recording, reply } = start();
+  reply(2048);
+  durability.onSyncFailed(0);
+  durability.request(recording(), 4096);
+  reply(4096);
+  expect([commands, confirmed(2048)]).toEqual([[], 2048]);
+  expect(() => confirmed(2049)).toThrow('a sync has failed');
+  expect(catalog.recoveryMark(0)).toMatchObject({ durablePosition: 2048, boot: FAILED_SYNC_BOOT });
+});
+
+it('forgets a purged recording', () => {
+  const { confirmed, durability, recording, reply } = start();
+  durability.onCut(0);
+  reply(2048, 1);
+  confirmed();
+  durability.onSyncFailed(0);
+  durability.onPurged(0);
+  const state = [durability.revisionOf(0), durability.lastAnswer(recording()), durability.pollExtendable(recording())];
+  expect(state).toEqual([0, 0, true]);
+});
+
+describe('an extension', () => {
+  /** A truncation that has changed only the catalog so far. */
+  function truncated() {
+    const scene = start();
+    scene.reply(END);
+    scene.stopAt(2048);
+    scene.catalog.setDurablePosition(0, 2048);
+    const firstDroppedWord = () => scene.store.files.read(scene.store.pathOf(0, 0)).slice(2048, 2052);
+    return { ...scene, hasOldFrames: () => firstDroppedWord().some((byte) => byte !== 0) };
+  }
+
+  it('of an untouched recording needs no sync', () => {
+    const { durability, recording, stopAt, turns } = start();
+    stopAt(END);
+    turns.areFree = false;
+    expect(durability.pollExtendable(recording())).toBe(true);
+  });
+
+  it('waits until a truncation is on the disk: first in the catalog, and then in the segments', () => {
+    const { durability, hasOldFrames, recording, segments, settled, turns } = truncated();
+    const isExtendable = () => durability.pollExtendable(recording());
+    durability.onCut(0);
+    expect([isExtendable(), hasOldFrames()]).toEqual([false, true]);
+    turns.areFree = false;
+    expect([settled(isExtendable), hasOldFrames()]).toEqual([false, true]);
+    turns.areFree = true;
+    expect([isExtendable(), hasOldFrames(), segments()]).toEqual([true, false, [0]]);
+    turns.areFree = false;
+    expect(isExtendable()).toBe(true);
+  });
+
+  it('after a restart clears what a truncation has left in the last segment, and deletes no file', () => {
+    const { hasOldFrames, recording, restart, segments } = truncated();
+    expect([restart().pollExtendable(recording()), hasOldFrames(), segments()]).toEqual([
+      true,
+      false,
+      [0, SEGMENT_LENGTH],
+    ]);
+  });
+
+  it('counts a failed sync of a truncation as one of the recording', () => {
+    const { disk, recording, restart } = truncated();
+    const durability = restart();
+    disk.faults.failNext({ operation: 'sync' }, 'EIO');
+    expect(() => durability.pollExtendable(recording())).toThrow('EIO');
+    expect(() => durability.poll(recording(), END)).toThrow('a sync has failed');
+  });
+
+  it('after a failed sync first drops what lies behind the stop position', () => {
+    const { catalog, durability, hasOldFrames, recording, segments, settled } = truncated();
+    durability.onSyncFailed(0);
+    expect(durability.pollExtendable(recording())).toBe(false);
+    expect([settled(() => durability.pollExtendable(recording())), hasOldFrames(), segments()]).toEqual([
+      true,
+      false,
+      [0],
+    ]);
+    expect(catalog.recoveryMark(0)?.boot).not.toBe(FAILED_SYNC_BOOT);
+  });
+});
+
+describe.each([true, false])('the unsynced end of a stopped recording, with a failed sync: %s', (hasFailed) => {
+  function stopped() {
+    const scene = start();
+    scene.reply(2048);
+    scene.stopAt(END);
+    if (hasFailed) {
+      scene.durability.onSyncFailed(0);
+    }
+    return { ...scene, rewrite: () => scene.durability.pollRewritten(scene.recording()) };
+  }
+
+  it('is written again, one segment in each turn, and then survives a power failure', () => {
+    const { catalog, confirmed, rewrite, store, turns, world } = stopped();
+    const step = () => [rewrite(), catalog.durablePosition(0), catalog.recoveryMark(0)?.boot === FAILED_SYNC_BOOT];
+    turns.areFree = false;
+    expect(step()).toEqual([false, 2048, hasFailed]);
+    turns.areFree = true;
+    expect([step(), step()]).toEqual([
+      [false, SEGMENT_LENGTH, hasFailed],
+      [false, END, hasFailed],
+    ]);
+    turns.areFree = false;
+    expect(step()).toEqual([!hasFailed, END, hasFailed]);
+    turns.areFree = true;
+    expect([step(), step(), confirmed(END + 1)]).toEqual([[!hasFailed, END, false], [true, END, false], END]);
+    world.losePower('archive', 'lost');
+    expect(
+      world
+        .platform('archive')
+        .files.read(store.pathOf(0, SEGMENT_LENGTH))
+        .at(4 * FRAME_LENGTH - 1),
+    ).toBe(1);
+  });
+
+  it('is not durable if that write fails', () => {
+    const { confirmed, disk, rewrite } = stopped();
+    disk.faults.failNext({ operation: 'sync' }, 'EIO');
+    expect(rewrite).toThrow('EIO');
+    expect(() => confirmed(END)).toThrow('a sync has failed');
+  });
+
+  it.each([
+    ['whole frames', 8192, 4096, 8192],
+    ['the end of a frame that others follow', 4096, 512, 3584],
+  ])('is refused without %s, on a file system that reports no holes', (_, offset, length, position) => {
+    const { catalog, rewrite, store } = stopped();
+    const open = store.files.open.bind(store.files);
+    store.files.open = (...args) =>
+      Object.assign(open(...args), { nextData: () => undefined, nextHole: () => undefined });
+    open(store.pathOf(0, 0), 'read-write').write(offset, new Uint8Array(length), 0, length);
+    expect(rewrite).toThrow(`unsynced data is lost, truncate the recording: recordingId=0 position=${position}`);
+    expect(catalog.durablePosition(0)).toBe(2048);
+  });
+
+  it('is refused if the recording is protected, and its frames lack the right checksum', () => {
+    const { catalog, recording, rewrite } = stopped();
+    const spans = [{ position: 0, minEpoch: 1, maxEpoch: 1 }];
+    catalog.commitRecords.load({ generation: 1, descriptor: recording(), durablePosition: 2048, spans });
+    expect(rewrite).toThrow('unsynced data is lost, truncate the recording: recordingId=0 position=2048');
+  });
+});

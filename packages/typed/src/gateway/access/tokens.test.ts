@@ -1,0 +1,281 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Who gets in with a token, and for how long. The files are real, because a gateway has no platform. */
+import { generateKeyPairSync, randomBytes, sign } from 'node:crypto';
+import { EventEmitter, once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import { audienceOf, encodeKey, formatPeer, KEY_TOKEN_TYPE, type PeerEntry } from '@aeron/codecs/internal';
+import { signXEdDsa } from '@aeron/driver/tools/issue-token';
+import { MAX_TOKEN_LENGTH } from '@aeron/thin-client/internal';
+import type { GatewayPlan } from '../plan/plan.ts';
+import { Tokens } from './tokens.ts';
+
+const ISSUER = 'https://login.example.com';
+const PATIENCE_MS = 30_000;
+const nowS = (): number => Math.floor(Date.now() / 1000);
+const partOf = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');
+
+/** A key of the peers file, and a token that it has signed. */
+function newPeer(entry: Partial<PeerEntry> = {}, claims: object = {}) {
+  const { d = '', x = '' } = generateKeyPairSync('x25519').privateKey.export({ format: 'jwk' });
+  const [secret, key] = [Buffer.from(d, 'base64url'), encodeKey(Buffer.from(x, 'base64url'))];
+  const peer = { role: 'client', key, name: 'billing', cluster: '', addresses: [], ...entry } as const;
+  const payload = { aud: audienceOf(peer.cluster), iat: nowS(), exp: nowS() + 3600, jti: 'id-1', ...claims };
+  const signed = `${partOf({ alg: 'EdDSA', typ: KEY_TOKEN_TYPE, kid: key })}.${partOf(payload)}`;
+  const token = `${signed}.${signXEdDsa(secret, Buffer.from(signed), randomBytes(64)).toString('base64url')}`;
+  return { line: formatPeer(peer), token };
+}
+
+function newProvider() {
+  const { publicKey, privateKey } = generateKeyPairSync('ed25519');
+  const issue = (claims: object = {}): string => {
+    const payload = { iss: ISSUER, aud: 'shop', sub: 'ann', exp: nowS() + 3600, ...claims };
+    const signed = `${partOf({ alg: 'EdDSA' })}.${partOf(payload)}`;
+    return `${signed}.${sign(null, Buffer.from(signed), privateKey).toString('base64url')}`;
+  };
+  return { jwks: JSON.stringify({ keys: [publicKey.export({ format: 'jwk' })] }), issue };
+}
+
+function newBearer(address = '10.0.0.1') {
+  const reasons: string[] = [];
+  const events = new EventEmitter();
+  const end = ({ message }: Error): void => {
+    reasons.push(message);
+    events.emit('end', message);
+  };
+  const nextEnd = () => once(events, 'end', { signal: AbortSignal.timeout(PATIENCE_MS) });
+  return { address, network: address, hasEnded: false, reasons, end, nextEnd };
+}
+
+type Files = Partial<Record<'peers' | 'jwks' | 'revoked', string>>;
+
+interface Gateway {
+  readonly tokens: Tokens;
+  /** Changes files, and lets the gateway read them. */
+  change(files: Files): void;
+  /** The caller, or the reason for the refusal. The gateway keeps reading its files meanwhile. */
+  verdictOn(token: string | undefined, bearer?: ReturnType<typeof newBearer>): Promise<string>;
+}
+
+async function withGateway(
+  files: Files,
+  test: (gateway: Gateway) => Promise<void>,
+  { claim, ...plan }: { claim?: string } & Partial<GatewayPlan> = {},
+) {
+  const folder = mkdtempSync(join(tmpdir(), 'aeron-tokens-'));
+  const pathOf = (name: keyof Files) => (name in files ? join(folder, name) : undefined);
+  const write = (changes: Files): void => {
+    for (const [name, text] of Object.entries(changes)) {
+      writeFileSync(join(folder, name), text, { mode: 0o600 });
+    }
+  };
+  try {
+    write(files);
+    const provider = files.jwks && { jwks: pathOf('jwks'), issuer: ISSUER, audience: 'shop', claim };
+    const paths = { peersFile: pathOf('peers'), revokedFile: pathOf('revoked') };
+    const tokens = new Tokens({ needsTokens: true, provider, ...paths, ...plan } as GatewayPlan, () => undefined);
+    const change = (changes: Files): void => {
+      write(changes);
+      tokens.check();
+    };
+    const verdictOn: Gateway['verdictOn'] = async (token, bearer = newBearer()) => {
+      const verdict = tokens.admit(bearer, token).then(
+        ({ caller }) => `caller ${caller}`,
+        ({ message }: Error) => message,
+      );
+      for (const endMs = performance.now() + PATIENCE_MS; performance.now() < endMs; tokens.check()) {
+        const result = await Promise.race([verdict, sleep(1)]);
+        if (result !== undefined) {
+          return result;
+        }
+      }
+      throw new Error('the token gets no verdict');
+    };
+    await test({ tokens, change, verdictOn });
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+describe('the token of a key', () => {
+  it.each([
+    ['a client', {}, {}, 'caller billing'],
+    ['a client that claims another name', {}, { sub: 'operator' }, 'caller billing'],
+    ['a member', { role: 'member' }, {}, 'only a key with the role client'],
+    ['a client that is called member', { name: 'member' }, {}, 'only a key with the role client'],
+    ['a client at its address', { addresses: ['::1', '10.0.0.1'] }, {}, 'caller billing'],
+    ['a client at another address', { addresses: ['10.0.0.2'] }, {}, 'does not list the key of the token for 10.0.0.1'],
+    [
+      'a client of another cluster',
+      { cluster: 'test' },
+      {},
+      'the token is for the cluster test, but this is production',
+    ],
+    ['a client, for another audience', {}, { aud: 'aeron:test' }, 'the token is invalid'],
+    ['a client, without the time of its issue', {}, { iat: undefined }, 'the token is invalid'],
+    ['a client, without an expiry', {}, { exp: undefined }, 'a token must expire'],
+    ['a client, after its expiry', {}, { exp: 1 }, 'the token has expired'],
+  ] as const)('of %s', (_, entry, claims, verdict) => {
+    const { line, token } = newPeer({ cluster: 'production', ...entry }, claims);
+    const test = async ({ verdictOn }: Gateway) => expect(await verdictOn(token)).toContain(verdict);
+    return withGateway({ peers: line }, test, { cluster: 'production' });
+  });
+
+  const billing = newPeer();
+  const [header, , signature] = billing.token.split('.');
+
+  it.each([
+    ['no token', undefined, 'needs a token'],
+    ['a token that is too long', billing.token.padEnd(MAX_TOKEN_LENGTH + 1, 'A'), 'needs a token'],
+    ['the longest token', billing.token.padEnd(MAX_TOKEN_LENGTH, 'A'), 'the token is invalid'],
+    [
+      'other claims',
+      `${header}.${partOf({ aud: 'aeron', iat: 1, exp: 2 ** 40 })}.${signature}`,
+      'the token is invalid',
+    ],
+    ['an unknown key', newPeer().token, 'was never in the peers file'],
+    ['an identity provider', newProvider().issue(), 'the gateway has no identity provider'],
+  ])('is not replaced by %s', (_, token, verdict) =>
+    withGateway({ peers: billing.line }, async ({ verdictOn }) => expect(await verdictOn(token)).toContain(verdict)),
+  );
+
+  it.each([
+    ['its caller is revoked', { revoked: '# who\n billing  # since today' }],
+    ['its id is revoked', { revoked: 'id-1' }],
+    ['it is revoked with another form of its signature', { revoked: `${billing.token}==` }],
+    ['its key is removed', { peers: newPeer().line }],
+    ['its key gets another name', { peers: billing.line.replace('billing', 'audit') }],
+  ])('ends when %s', (_, files) =>
+    withGateway({ peers: billing.line, revoked: 'audit\n\nid-2' }, async ({ tokens, change, verdictOn }) => {
+      const [open, released, ended] = [newBearer(), newBearer(), newBearer()];
+      for (const bearer of [open, released]) {
+        expect(await verdictOn(billing.token, bearer)).toBe('caller billing');
+      }
+      await tokens.admit(Object.assign(ended, { hasEnded: true }), billing.token);
+      tokens.release(released);
+      change({});
+      expect(open.reasons).toEqual([]);
+      change(files);
+      expect([open.reasons, released.reasons, ended.reasons]).toEqual([[expect.stringContaining('revoked')], [], []]);
+      expect(await verdictOn(billing.token)).not.toBe('caller billing');
+    }),
+  );
+
+  it('ends at its expiry, although its signature is not checked again', () =>
+    withGateway({ peers: billing.line }, async ({ tokens }) => {
+      const bearer = newBearer();
+      const { expiresMs } = await tokens.admit(bearer, billing.token);
+      const { now } = Date;
+      const reasons = [expiresMs - 1, expiresMs].map((nowMs) => {
+        try {
+          Date.now = () => nowMs;
+          tokens.check();
+        } finally {
+          Date.now = now;
+        }
+        return [...bearer.reasons];
+      });
+      expect(reasons).toEqual([[], [expect.stringContaining('the token has expired')]]);
+    }));
+
+  it('without an id is not revoked by an empty line, or by the word undefined', () => {
+    const { line, token } = newPeer({}, { jti: undefined });
+    const files = { peers: line, revoked: '\nundefined\n' };
+    return withGateway(files, async ({ verdictOn }) => expect(await verdictOn(token)).toBe('caller billing'));
+  });
+
+  it('is accepted as soon as its key is in the file, although the gateway has not read that yet', () =>
+    withGateway({ peers: newPeer().line }, async ({ tokens, change }) => {
+      const admitted = tokens.admit(newBearer(), billing.token);
+      await nextTurn();
+      change({ peers: billing.line });
+      expect(await admitted).toMatchObject({ caller: 'billing' });
+    }));
+
+  it('can be replaced only by a token of the same caller', () => {
+    const audit = newPeer({ name: 'audit' });
+    return withGateway({ peers: `${billing.line}\n${audit.line}` }, async ({ verdictOn }) => {
+      const bearer = newBearer();
+      expect([await verdictOn(billing.token, bearer), await verdictOn(billing.token, bearer)]).toEqual(
+        Array(2).fill('caller billing'),
+      );
+      expect(await verdictOn(audit.token, bearer)).toContain('names another caller');
+    });
+  });
+
+  it('lets nobody in if the gateway has no keys at all', () =>
+    withGateway({}, async ({ verdictOn }) =>
+      expect(await verdictOn(billing.token)).toContain('nobody can issue tokens'),
+    ));
+
+  it.each([
+    ['no token', undefined, /^caller $/],
+    ['any text', 'text', /^caller $/],
+    ['a token of an unnamed cluster', billing.token, /^caller $/],
+    ['a token of an identity provider', newProvider().issue(), /^caller $/],
+    ['a token of a named cluster', newPeer({ cluster: 'production' }).token, /for another cluster/],
+  ])('is not needed by an open gateway, which gets %s', (_, token, verdict) =>
+    withGateway({}, async ({ verdictOn }) => expect(await verdictOn(token)).toMatch(verdict), { needsTokens: false }),
+  );
+});
+
+describe('the token of an identity provider', () => {
+  const { jwks, issue } = newProvider();
+  const email = { email: 'ann@example.com' };
+
+  it.each([
+    [{}, 'sub', 'caller user:ann'],
+    [{ iss: 'https://other.example.com' }, 'sub', 'the token is invalid'],
+    [{ aud: ['other', 'shop'] }, 'sub', 'caller user:ann'],
+    [{ aud: undefined, azp: 'shop' }, 'sub', 'caller user:ann'],
+    [{ aud: 'other', azp: 'shop' }, 'sub', 'for another audience'],
+    [{ aud: undefined }, 'sub', 'for another audience'],
+    [{ aud: 'x'.repeat(300) }, 'sub', `aud="${'x'.repeat(195)} audience=shop`],
+    [{ exp: nowS() - 1 }, 'sub', 'the token has expired'],
+    [{ nbf: nowS() + 30 }, 'sub', 'caller user:ann'],
+    [{ nbf: nowS() + 3000 }, 'sub', 'the token is invalid'],
+    ...[7, '', 'ann ', 'a\nb', 'a'.repeat(2000)].map((sub) => [{ sub }, 'sub', 'no usable name'] as const),
+    [{ sub: 'ann lee' }, 'sub', 'caller user:ann lee'],
+    [email, 'email', 'email_verified'],
+    [{ ...email, email_verified: true }, 'email', 'caller user:ann@example.com'],
+  ] as const)('with %j and the claim %s', (claims, claim, verdict) =>
+    withGateway({ jwks }, async ({ verdictOn }) => expect(await verdictOn(issue(claims))).toContain(verdict), {
+      claim,
+    }),
+  );
+
+  it('ends when the provider withdraws its key, and gets in no more', () =>
+    withGateway({ jwks }, async ({ change, verdictOn }) => {
+      const [bearer, token] = [newBearer(), issue()];
+      expect(await verdictOn(token, bearer)).toBe('caller user:ann');
+      const ended = bearer.nextEnd();
+      change({ jwks: newProvider().jwks });
+      expect(await verdictOn(token)).toContain('no key of the identity provider has signed it');
+      expect(await ended).toEqual([expect.stringContaining('no key of the identity provider has signed it')]);
+    }));
+
+  it('does not end a connection that has released it while its key was checked again', () => {
+    return withGateway({ jwks }, async ({ tokens, change, verdictOn }) => {
+      const [released, kept] = [newBearer(), newBearer()];
+      for (const bearer of [released, kept]) {
+        await tokens.admit(bearer, issue());
+      }
+      const ended = kept.nextEnd();
+      change({ jwks: newProvider().jwks });
+      tokens.release(released);
+      await ended;
+      await verdictOn(issue());
+      expect(released.reasons).toEqual([]);
+    });
+  });
+
+  it('does not get in if its key is withdrawn during the check of its signature', () =>
+    withGateway({ jwks }, async ({ change, verdictOn }) => {
+      const verdict = verdictOn(issue());
+      await Promise.resolve();
+      change({ jwks: newProvider().jwks });
+      expect(await verdict).toContain('no key of the identity provider has signed it');
+    }));
+});
