@@ -30,7 +30,8 @@ export default {
   modifierTags: [...OptionDefaults.modifierTags, '@hot', '@cold'],
   excludeTags: ['@source', '@thread', '@hot', '@cold'],
   validation: { notExported: true, invalidLink: true, notDocumented: true, rewrittenLink: true },
-  requiredToBeDocumented: ['Class', 'Enum', 'Interface', 'TypeAlias', 'Variable', 'Function', 'Method', 'Accessor'],
+  // A property is documented once, at its getter, because editors join the comments of getter and setter.
+  requiredToBeDocumented: ['Class', 'Enum', 'Interface', 'TypeAlias', 'Variable', 'Function', 'Method', 'GetSignature'],
   packagesRequiringDocumentation: published.map(({ name }) => `@aeron/${name}`),
   treatWarningsAsErrors: true,
   treatValidationWarningsAsErrors: true,

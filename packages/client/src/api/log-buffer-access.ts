@@ -74,14 +74,23 @@ export const FrameDescriptor = {
   END_FRAG_FLAG: DATA_HEADER_END_FLAG,
   UNFRAGMENTED,
   PADDING_FRAME_TYPE,
+  /** The longest message for a term length, in bytes. */
   computeMaxMessageLength,
+  /** The frame's length in bytes, with acquire ordering. It is not positive until the frame is complete. */
   frameLengthVolatile,
+  /** Whether the frame only fills space, and has no message. */
   isPaddingFrame,
+  /** The frame's length in bytes with its header, without ordering. */
   frameLength: (term: AtomicBuffer, offset: number): number => term.getInt32(offset),
+  /** The version of the protocol. */
   frameVersion: (term: AtomicBuffer, offset: number): number => term.getUint8(offset + DATA_HEADER_VERSION_OFFSET),
+  /** The flags, such as `BEGIN_FRAG_FLAG`. */
   frameFlags: (term: AtomicBuffer, offset: number): number => term.getUint8(offset + DATA_HEADER_FLAGS_OFFSET),
+  /** The type, such as `PADDING_FRAME_TYPE`. */
   frameType: (term: AtomicBuffer, offset: number): number => term.getUint16(offset + DATA_HEADER_TYPE_OFFSET),
+  /** The session id of the publication. */
   frameSessionId: (term: AtomicBuffer, offset: number): number => term.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET),
+  /** The id of the term that the frame belongs to. */
   frameTermId: (term: AtomicBuffer, offset: number): number => term.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET),
 } as const;
 
@@ -96,45 +105,71 @@ export const LogBufferDescriptor = {
   TERM_MIN_LENGTH,
   TERM_MAX_LENGTH,
   LOG_META_DATA_LENGTH,
+  /** Throws unless the length is a power of two from `TERM_MIN_LENGTH` to `TERM_MAX_LENGTH`. */
   checkTermLength,
+  /** The length of a log's file in bytes, from its term length and page size. */
   computeLogLength,
+  /** The bytes that a message takes in a term, with the headers and the alignment of all its fragments. */
   computeFragmentedFrameLength,
 
+  /** The id of the term at position 0. */
   initialTermId,
+  /** The length of each term in bytes. */
   termLength,
+  /** The length of the longest frame in bytes. */
   mtuLength,
+  /** The bytes to which the length of the log's file is aligned. */
   pageSize,
+  /** How many terms lie before the one that is being written. */
   activeTermCount,
+  /** The number of transports on which an image has received frames lately. */
   activeTransportCount,
+  /** The position at which the stream ends. While the stream goes on, it is larger than any position. */
   endOfStreamPosition,
+  /** Whether the publication has a subscriber. */
   isConnected,
+  /** Whether the publisher has revoked the publication. */
   isPublicationRevoked,
+  /** The raw tail of a partition, by default of the active one, with acquire ordering. */
   rawTailVolatile: (
     metadata: AtomicBuffer,
     partitionIndex: number = indexByTermCount(activeTermCount(metadata)),
   ): bigint => metadata.getBigInt64Volatile(tailOffset(partitionIndex)),
+  /** The term id of a raw tail. */
   termId: (rawTail: bigint): number => Number(rawTail >> 32n),
+  /** The term offset of a raw tail, but at most the term length. */
   termOffset: (rawTail: bigint, termBufferLength: number): number =>
     Math.min(Number(BigInt.asUintN(32, rawTail)), termBufferLength),
 
+  /** The binary logarithm of a term length. It throws as `checkTermLength` does. */
   positionBitsToShift: (termBufferLength: number): number => {
     checkTermLength(termBufferLength);
     return positionBitsToShift(termBufferLength);
   },
+  /** The index of the partition that is written after this one. */
   nextPartitionIndex,
+  /** The index of a term's partition, from the initial term id and the term id. */
   indexByTerm,
+  /** The index of the partition that is active after this number of terms. */
   indexByTermCount,
+  /** The index of the partition that holds a position. */
   indexByPosition: (position: number, bits: number): number => indexByPosition(position, 2 ** bits),
+  /** The position of an offset in a term. */
   computePosition: (termId: number, termOffset: number, bits: number, firstTermId: number): number =>
     computePosition(termId, termOffset, 2 ** bits, firstTermId),
+  /** The position at which a term begins. */
   computeTermBeginPosition: (termId: number, bits: number, firstTermId: number): number =>
     computeTermBeginPosition(termId, 2 ** bits, firstTermId),
+  /** The id of the term that holds a position. */
   computeTermIdFromPosition: (position: number, bits: number, firstTermId: number): number =>
     computeTermIdFromPosition(position, 2 ** bits, firstTermId),
 } as const;
 
 /** Finds the end of a block of whole frames, as a block poll does. @source aeron-client/TermBlockScanner */
-export const TermBlockScanner = { scan: scanTermBlock } as const;
+export const TermBlockScanner = {
+  /** The term offset after the last complete frame from `termOffset` on that ends within the limit. */
+  scan: scanTermBlock,
+} as const;
 
 /** Reads the fragments of a term without a subscription. @source aeron-client/TermReader */
 export class TermReader {
