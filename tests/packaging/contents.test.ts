@@ -3,6 +3,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { reportSize } from '../support/sizes.ts';
 import { MINUTE_MS, PACKAGES, type Packed, packedPackages, root, temporaryFolder } from './support/packages.ts';
 
 /** By the folder of the package. */
@@ -11,8 +12,22 @@ const PRESETS: Readonly<Record<string, readonly string[]>> = {
   cluster: ['java'],
   driver: ['fan-out', 'java', 'low-latency-shared', 'low-latency', 'throughput'],
 };
-/** The largest package is codecs, with every message of archive and cluster in two module formats. */
-const UNPACKED_LENGTH_MAX = 3_200_000;
+/** The unpacked size, by the folder of the package. */
+const USUAL_KIB: Readonly<Record<string, number>> = {
+  agent: 150,
+  archive: 1500,
+  base: 190,
+  client: 800,
+  cluster: 2900,
+  codecs: 3200,
+  core: 1160,
+  driver: 1840,
+  sbe: 185,
+  'thin-client': 685,
+  topics: 70,
+  typed: 1090,
+  view: 185,
+};
 /** By the folder of the package: its file of licences, and one library that this must name. */
 const BUNDLED: Readonly<Record<string, readonly [file: string, library: string]>> = {
   typed: ['dist/third-party-licences.txt', 'hono'],
@@ -35,10 +50,14 @@ describe.each(PACKAGES.map(({ folder, manifest }) => [manifest.name, folder]))('
 
   afterAll(() => rmSync(target, { recursive: true, force: true }));
 
-  it('has no class field that replaces an export of its CommonJS', () => {
-    const code = packed.files.filter((file) => file.endsWith('.cjs')).map((file) => readFileSync(join(unpacked, file)));
-    expect(code.join().match(/\bthis\.\s*#?\w+=\s*exports\.\s*\w+[-+*/%&|^?]*=(?!=)/g)).toBeNull();
+  // The tests of the other projects use the build of this clone, whereas the tarballs may come from another job.
+  it('has the code that all other tests have run', () => {
+    const differs = (file: string) =>
+      !readFileSync(join(unpacked, file)).equals(readFileSync(join(root, 'packages', folder, file)));
+    expect(packed.files.filter((file) => /\.c?js$/.test(file) && differs(file))).toEqual([]);
   });
+
+  it('has not jumped in size', () => reportSize(name, packed.unpackedLength, USUAL_KIB[folder] ?? 0));
 
   it('contains exactly the needed files', () => {
     const { files } = packed;
@@ -52,7 +71,6 @@ describe.each(PACKAGES.map(({ folder, manifest }) => [manifest.name, folder]))('
     const presets = files.filter((file) => file.startsWith('presets/'));
     expect(presets.map((file) => basename(file, '.properties'))).toEqual(PRESETS[folder] ?? []);
     expect(files.filter((file) => /\.test\./.test(file))).toEqual([]);
-    expect(packed.unpackedLength).toBeLessThan(UNPACKED_LENGTH_MAX);
   });
 
   it('has a README, a licence and a complete manifest', () => {

@@ -3,15 +3,14 @@
 
 import { lstatSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { reportSize } from '../support/sizes.ts';
 import { variants } from '../support/variants.ts';
 import { closureOf, entriesOf, MINUTE_MS, PACKAGES, packedPackages, temporaryFolder } from './support/packages.ts';
 import { Project } from './support/project.ts';
 import { entriesProgram } from './support/user-programs.ts';
 
-/** With all dependencies (ADR 173). aeron-view and the code generator are tools, which a program does not depend on. */
-const MAX_BYTES_OF_AERON = 22 * 2 ** 20;
-const MAX_BYTES_WITH_ADDITIONS = 24 * 2 ** 20;
-const TOOLS = ['sbe', 'view'];
+/** With all dependencies (ADR 173), for the top of each layer. */
+const USUAL_KIB: Readonly<Record<string, number>> = { 'thin-client': 1150, cluster: 23_600, topics: 26_000 };
 
 function lengthOf(folder: string): number {
   const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' });
@@ -49,9 +48,9 @@ describe('packed packages', () => {
         const all = [...installed, ...readdirSync(join(alone.path, 'node_modules'))];
         expect(all.filter((one) => /^(@aeron\/(thin-client|typed|topics)|jose|ws)$/.test(one))).toEqual([]);
       }
-      if (!TOOLS.includes(each.folder)) {
-        const maxBytes = installed.includes('@aeron/typed') ? MAX_BYTES_WITH_ADDITIONS : MAX_BYTES_OF_AERON;
-        expect(lengthOf(join(alone.path, 'node_modules'))).toBeLessThan(maxBytes);
+      const usualKib = USUAL_KIB[each.folder];
+      if (usualKib !== undefined) {
+        reportSize(`an installation of ${name}`, lengthOf(join(alone.path, 'node_modules')), usualKib);
       }
     },
     3 * MINUTE_MS,

@@ -55,7 +55,9 @@ beforeAll(async () => {
   await registry.untilPrinted(new RegExp(address));
   const release = releaseCopy(join(folder, 'repository'));
   release.create(address);
+  await release.pack();
   await release.publish();
+  await release.publish(); // as after a failure, it leaves out what the registry has
 }, 10 * MINUTE_MS);
 
 afterAll(() => {

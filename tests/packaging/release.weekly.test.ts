@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Rehearses a release: Lerna versions a copy of the repository, and publishes it to a registry in this test that only
- * records the requests.
+ * Rehearses a release: Lerna versions a copy of the repository, which is then published to a registry in this test
+ * that only records the requests.
  */
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -30,7 +30,7 @@ class RecordingRegistry {
       if (request.method === 'PUT') {
         this.published.push(JSON.parse(Buffer.concat(chunks).toString('utf8')) as PublishDocument);
       }
-      // Each request gets its own connection. Node closes an idle one after 5 s, and lerna fails if it reuses it just
+      // Each request gets its own connection. Node closes an idle one after 5 s, and npm fails if it reuses it just
       // then.
       const headers = { 'content-type': 'application/json', connection: 'close' };
       response.writeHead(request.method === 'PUT' ? 201 : 404, headers);
@@ -54,7 +54,7 @@ describe('a release', () => {
   const folder = temporaryFolder();
   const copy = join(folder, 'repository');
   const registry = new RecordingRegistry();
-  const { create, git, lerna, publish } = releaseCopy(copy);
+  const { create, git, lerna, pack, publish, tarballs } = releaseCopy(copy);
 
   beforeAll(async () => create(await registry.listen()), 3 * MINUTE_MS);
 
@@ -100,9 +100,21 @@ describe('a release', () => {
   );
 
   it(
+    'publishes nothing if a tarball has changed since it was packed',
+    async () => {
+      await pack();
+      appendFileSync(join(tarballs, `aeron-view-${NEXT_VERSION}.tgz`), 'x');
+      await expect(publish()).rejects.toThrow('has changed since it was packed');
+      expect(registry.published).toEqual([]);
+    },
+    3 * MINUTE_MS,
+  );
+
+  it(
     'publishes each package after its dependencies',
     async () => {
       expect(existsSync(join(copy, 'packages', 'core', 'dist', 'index.js'))).toBe(true);
+      await pack();
       await publish();
       const names = registry.published.map(({ name }) => name);
       expect([...names].sort()).toEqual(PACKAGES.map(({ manifest }) => manifest.name).sort());

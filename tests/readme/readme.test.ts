@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Follows README.md literally: runs its code blocks one after the other in a fresh clone of the last commit, and
- * measures the time. This installs from the registry, so it is a step of the weekly run. In CI, `docs-transport` runs
- * the same blocks without a fresh clone.
+ * measures the time. This installs from the registry, so it is a step of the release check. In CI, `docs-transport`
+ * runs the same blocks without a fresh clone.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -58,7 +58,7 @@ describe('README.md', () => {
 
   it('leaves out only what CI runs in a separate step', () => {
     expect(blocks.filter(({ notRun }) => notRun !== undefined)).toEqual([]);
-    const ci = readFileSync(join(root, 'tools', 'ci', 'main.mjs'), 'utf8');
+    const ci = readFileSync(join(root, 'tools', 'ci', 'steps.mjs'), 'utf8');
     expect(ci).toContain(`'${STEP_OF_ITS_OWN}'`);
   });
 });

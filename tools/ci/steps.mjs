@@ -63,14 +63,25 @@ export const CI_STEPS = [
   step('browser', `${SLOW_TESTS} browser`, 4),
 ];
 
-/** All seeds are fixed, and no step fails for a speed target. Together the steps may take 90 minutes on two cores. */
+/**
+ * It runs each command of the workflows and of the README. All seeds are fixed, but for some seconds of fuzzing, and no
+ * step fails for a speed target. Together the steps may take 90 minutes on two cores.
+ */
 export const RELEASE_STEPS = [
   ...CI_STEPS,
 
-  background('search', `${SEARCH} all,2,1,wipe delays,1,1,wipe pairs,3,0,vll pairs,3,0,vvv,moves`),
+  background('search', `${SEARCH} all,2,1,wipe all,2,1,slow delays,1,1,wipe pairs,3,0,vll pairs,3,0,vvv,moves`),
   background('mutation', 'npm run mutation -- consensus'),
   background('fixed-seeds', 'npm run sim -- --first 2 --seeds 4 --workers 2'),
 
+  step('workflows', 'node tools/ci/lint-workflows.mjs', 3),
+  // This runs `npm run docs` first, because the site contains the API reference.
+  step('site', 'npm run site', 8),
+  // Both runs take hours. One step of each shows that they still start.
+  step('explore', 'npm run explore -- --minutes 0.1 fuzz', 4),
+  step('weekly', 'npm run weekly -- readme', 6),
+  step('cluster-demo', 'npm start -- cluster', 3),
+  step('topics-demo', 'npm start -- topics', 3),
   step('recovery', `${WEEKLY_TESTS} backup-seed lost-majority --selectProjects cluster`, 6),
   step('java-cluster', 'npm run test:interop -- --tier=weekly cluster/failover cluster/backup', 8),
   step('registry', `${WEEKLY_TESTS} registry release --selectProjects packaging`, 6),

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Checks the syntax of the workflows, and that all commands in them exist. They can't run here. */
+import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 
 const root = join(__dirname, '..', '..');
 const folder = join(root, '.github', 'workflows');
-const ANY_MACHINE = ['apt-get', 'chown', 'git', 'go', 'sed'];
+const ANY_MACHINE = ['apt-get', 'go', 'sed'];
 const SUPPORTED_MAJORS = [20, 22, 24, 26];
 const KEEP_TRACES = './.github/actions/keep-traces';
 
@@ -21,6 +22,7 @@ interface Step {
 
 interface Job {
   readonly 'runs-on': string;
+  readonly permissions?: Readonly<Record<string, string>>;
   readonly needs?: string | readonly string[];
   readonly strategy?: { readonly matrix: Readonly<Record<string, readonly unknown[]>> };
   readonly steps: readonly Step[];
@@ -45,6 +47,10 @@ const workflows = readdirSync(folder).map((file): [string, Workflow, string] => 
   const text = readFileSync(join(folder, file), 'utf8');
   return [file, parse(text, { strict: true, uniqueKeys: true }) as Workflow, text];
 });
+
+function commandsOf({ steps }: Job): string[] {
+  return steps.flatMap(({ run }) => run?.trim().split('\n') ?? []);
+}
 
 /** The problem of a command line; undefined without one. */
 function problemWith(command: string): string | undefined {
@@ -77,7 +83,7 @@ describe.each(workflows)('%s', (_file, workflow, text) => {
         (event) => !['push', 'pull_request', 'schedule', 'workflow_dispatch'].includes(event),
       ),
     ).toEqual([]);
-    expect(workflow.permissions).toMatchObject({ contents: 'read' });
+    expect(workflow.permissions).toEqual({ contents: 'read' });
     for (const [name, job] of jobs) {
       expect(name).toMatch(/^[a-z_][a-z0-9_-]*$/);
       const needs = [job.needs ?? []].flat();
@@ -86,9 +92,12 @@ describe.each(workflows)('%s', (_file, workflow, text) => {
     }
   });
 
-  it('starts each job with the sources and a supported version of Node', () => {
-    for (const [, { steps, strategy }] of jobs) {
-      expect(steps[0]?.uses).toMatch(/^actions\/checkout@v\d+$/);
+  it('starts each job that runs commands with the sources and a supported version of Node', () => {
+    for (const [, { steps, strategy }] of jobs.filter(([, job]) => commandsOf(job).length > 0)) {
+      expect(steps[0]).toMatchObject({
+        uses: expect.stringContaining('actions/checkout@'),
+        with: { 'persist-credentials': false },
+      });
       const version = steps.find(({ uses }) => uses?.startsWith('actions/setup-node@'))?.with?.['node-version'];
       const versions = /matrix\.node/.test(String(version)) ? strategy?.matrix['node'] : [version];
       expect(versions?.filter((each) => !SUPPORTED_MAJORS.includes(Number(each)))).toEqual([]);
@@ -96,19 +105,19 @@ describe.each(workflows)('%s', (_file, workflow, text) => {
   });
 
   it('runs only existing commands', () => {
-    const commands = jobs
-      .flatMap(([, { steps }]) => steps)
-      .flatMap(({ run }) => (run === undefined ? [] : run.split('\n')));
+    const commands = jobs.flatMap(([, job]) => commandsOf(job));
     expect(commands.length).toBeGreaterThan(0);
-    for (const command of commands.filter((line) => line.trim() !== '')) {
+    for (const command of commands) {
       expect([command, problemWith(command)]).toEqual([command, undefined]);
     }
   });
 
-  it('has steps with either `uses` and a version, or `run`', () => {
+  it('has steps with either `uses` and a commit, or `run`', () => {
     for (const { uses, run } of jobs.flatMap(([, { steps }]) => steps)) {
       expect([uses, run].filter((each) => each !== undefined)).toHaveLength(1);
-      expect(uses === undefined || /^[a-z-]+\/[a-z-]+@v\d+$/.test(uses) || existsSync(join(root, uses))).toBe(true);
+      expect(uses === undefined || /^[a-z-]+\/[a-z-]+@[\da-f]{40}$/.test(uses) || existsSync(join(root, uses))).toBe(
+        true,
+      );
     }
   });
 
@@ -125,10 +134,11 @@ describe.each(workflows)('%s', (_file, workflow, text) => {
     const keys: Record<string, (string | undefined)[]> = {
       matrix: jobs.flatMap(([, { strategy }]) => Object.keys(strategy?.matrix ?? {})),
       steps: jobs.flatMap(([, { steps }]) => steps.map(({ id }) => id)),
+      needs: jobs.map(([name]) => name),
     };
     for (const [, expression = ''] of text.matchAll(/\$\{\{\s*(.*?)\s*\}\}/g)) {
       const [context, key] = expression.split('.');
-      const known = keys[context ?? '']?.includes(key) ?? ['github', 'secrets'].includes(context ?? '');
+      const known = keys[context ?? '']?.includes(key) ?? ['github', 'runner', 'secrets'].includes(context ?? '');
       expect([expression, known]).toEqual([expression, true]);
     }
   });
@@ -141,8 +151,36 @@ it('every supported version of Node is tested', () => {
   expect(matrices).toContainEqual(SUPPORTED_MAJORS);
 });
 
-it('a release runs the release check before it publishes', () => {
-  expect(readFileSync(join(folder, 'release.yml'), 'utf8')).toMatch(/npm run release-check\n.*lerna publish/s);
+describe('a release', () => {
+  const [, { jobs }, text] = workflows.find(([file]) => file === 'release.yml') as (typeof workflows)[number];
+  const { pack, test, publish } = jobs as Record<'pack' | 'test' | 'publish', Job>;
+
+  it('publishes the tarballs that it has tested', () => {
+    const downloadOf = ({ steps }: Job) => steps.find(({ uses }) => uses?.includes('download-artifact'))?.with;
+    expect(downloadOf(publish)).toHaveProperty('artifact-ids');
+    expect(downloadOf(publish)).toEqual(downloadOf(test));
+    expect(test.steps.find(({ run }) => run?.endsWith('npm run release-check'))?.env).toEqual({
+      AERON_TEST_TARBALLS: downloadOf(test)?.['path'],
+    });
+    expect(publish.needs).toContain('test');
+  });
+
+  it('gives its rights and its secret only to a job that installs nothing', () => {
+    expect([pack.permissions, test.permissions]).toEqual([undefined, undefined]);
+    expect(text.indexOf('secrets.')).toBeGreaterThan(text.indexOf('\n  publish:'));
+    const programs = commandsOf(publish).map((command) => command.split(' ', 2).join(' '));
+    expect(programs).toEqual(['npm config', 'node tools/release/publish.mjs']);
+  });
+});
+
+it('the release check runs each script that a workflow or the README runs', () => {
+  const SCRIPT = /\bnpm (?:start(?: -- \w+)?|test|run [\w:-]+)/g;
+  const listSteps = `import('./tools/ci/steps.mjs').then(({ RELEASE_STEPS }) =>
+    console.log(RELEASE_STEPS.map(({ command }) => command.join(' ')).join('\\n')))`;
+  const checked = execFileSync(process.execPath, ['--eval', listSteps], { cwd: root, encoding: 'utf8' }).match(SCRIPT);
+  const texts = [readFileSync(join(root, 'README.md'), 'utf8'), ...workflows.map(([, , text]) => text)];
+  const used = new Set(texts.flatMap((text) => text.match(SCRIPT) ?? []));
+  expect([...used].filter((script) => !checked?.includes(script))).toEqual(['npm run release-check']);
 });
 
 describe('the test of commands', () => {

@@ -10,7 +10,7 @@ runs:
     # The files belong to root, and the disks of a chaos run are sparse.
     - run: sudo tar --create --gzip --sparse --ignore-failed-read --file "$RUNNER_TEMP/traces.tgz" .build/runs .build/*/failures /tmp/aeron-chaos-* /tmp/aeron-kubernetes-*
       shell: bash
-    - uses: actions/upload-artifact@v4
+    - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
       with:
         name: ${{ inputs.name }}
         path: ${{ runner.temp }}/traces.tgz

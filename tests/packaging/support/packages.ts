@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The published packages, from their manifests, and their tarballs. Private packages are left out. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -9,8 +9,9 @@ import { fileURLToPath } from 'node:url';
 export const root = fileURLToPath(new URL('../../..', import.meta.url));
 export const MINUTE_MS = 60_000;
 export const NPM_QUIET = ['--no-audit', '--no-fund', '--loglevel=error'];
-const TARBALLS = join(root, '.build', 'tarballs');
-const INDEX = join(TARBALLS, 'index.json');
+/** The release workflow has the tarballs tested that it will publish. */
+const GIVEN_TARBALLS = process.env['AERON_TEST_TARBALLS'];
+const TARBALLS = GIVEN_TARBALLS ?? join(root, '.build', 'tarballs');
 
 interface Manifest {
   readonly name: string;
@@ -100,17 +101,16 @@ interface NpmPackOutput {
 
 /** Packs all published packages, once for all test files. They must have been built with declarations. */
 export function packAll(): void {
-  rmSync(TARBALLS, { recursive: true, force: true });
-  mkdirSync(TARBALLS, { recursive: true });
-  const workspaces = PACKAGES.map(({ manifest }) => `--workspace=${manifest.name}`);
-  const args = ['pack', '--json', '--pack-destination', TARBALLS, ...workspaces, ...NPM_QUIET];
-  const outputs = JSON.parse(execFileSync('npm', args, { cwd: root, encoding: 'utf8' })) as NpmPackOutput[];
-  writeFileSync(INDEX, JSON.stringify(PACKAGES.map((each) => packedOf(each, outputs))));
+  if (GIVEN_TARBALLS === undefined) {
+    rmSync(TARBALLS, { recursive: true, force: true });
+    execFileSync(process.execPath, ['tools/release/pack.mjs', TARBALLS], { cwd: root });
+  }
 }
 
 /** What `packAll` has made. */
 export function packedPackages(): Packed[] {
-  return JSON.parse(readFileSync(INDEX, 'utf8')) as Packed[];
+  const outputs = JSON.parse(readFileSync(join(TARBALLS, 'index.json'), 'utf8')) as NpmPackOutput[];
+  return PACKAGES.map((each) => packedOf(each, outputs));
 }
 
 function packedOf({ folder, manifest }: PublishedPackage, outputs: readonly NpmPackOutput[]): Packed {

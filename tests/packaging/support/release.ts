@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A copy of the repository, from which Lerna publishes as the release workflow does. */
+/** A copy of the repository, from which packages are packed and published as the release workflow does it. */
 import { execFileSync } from 'node:child_process';
 import { cpSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -43,34 +43,36 @@ export function releaseCopy(copy: string) {
     symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'));
     // .gitignore names the folder, but this is a link.
     writeFileSync(join(copy, '.git', 'info', 'exclude'), 'node_modules\n');
-    writeFileSync(join(copy, '.npmrc'), `registry=http://${address}/\n//${address}/:_authToken=none\n`);
+    writeFileSync(
+      join(copy, '.npmrc'),
+      `registry=http://${address}/\n@aeron:registry=http://${address}/\n//${address}/:_authToken=none\n`,
+    );
     git('update-index', '--assume-unchanged', '.npmrc');
   }
 
-  /** Runs Lerna asynchronously, because the registry may run in this process. @returns its output. */
-  async function lerna(...args: string[]): Promise<string> {
-    const cli = join(copy, 'node_modules', 'lerna', 'dist', 'cli.js');
+  /** It is asynchronous, because the registry may run in this process. @returns the output of the script. */
+  async function run(script: string, ...args: string[]): Promise<string> {
     const environment = {
-      ...process.env,
+      // npm's variables would win over the `.npmrc` of the copy, and could name a real registry.
+      ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_/i.test(name))),
       GIT_AUTHOR_NAME: 'release',
       GIT_AUTHOR_EMAIL: 'release@localhost',
       GIT_COMMITTER_NAME: 'release',
       GIT_COMMITTER_EMAIL: 'release@localhost',
       NX_DAEMON: 'false',
     };
-    const child = new Child(cli, args, { cwd: copy, env: environment });
+    const child = new Child(join(copy, script), args, { cwd: copy, env: environment });
     const { code } = await child.ended;
     if (code !== 0) {
-      throw new Error(`lerna ${args.join(' ')}: status=${code}\n${child.output}`);
+      throw new Error(`${script} ${args.join(' ')}: status=${code}\n${child.output}`);
     }
     return child.output;
   }
 
-  function publish(): Promise<string> {
-    execFileSync(process.execPath, ['tools/release/name-repository.mjs', REPOSITORY_URL], { cwd: copy });
-    git('commit', '--quiet', '--all', '--message', 'where this was built');
-    return lerna('publish', 'from-package', '--yes');
-  }
+  const tarballs = join(copy, '.build', 'tarballs');
+  const lerna = (...args: string[]) => run('node_modules/lerna/dist/cli.js', ...args);
+  const pack = () => run('tools/release/pack.mjs', tarballs, REPOSITORY_URL);
+  const publish = () => run('tools/release/publish.mjs', tarballs);
 
-  return { create, git, lerna, publish };
+  return { create, git, lerna, pack, publish, tarballs };
 }
