@@ -8,6 +8,7 @@ import {
 } from '@aeron/archive';
 import { ARCHIVE_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import { AtomicBuffer, BACK_PRESSURED, BufferClaim, CLOSED, ExclusivePublication, Publication } from '@aeron/client';
+import { DirectBufferVector } from '@aeron/client/low-level';
 import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { SEED } from '../../../support/seed.ts';
 import { runSeeds } from '../../run-seeds.ts';
@@ -361,6 +362,27 @@ describe('the claims and batches of a publication with resume', () => {
     expect(messages.map(({ text }) => text)).toEqual(['claimed', 'p1', 'p2', ...batch.map(String)]);
     expect(messages[0]).toEqual({ text: 'claimed', position, reservedValue: 7n });
     expect(messages.at(-1)?.position).toBe(publication.position);
+  });
+
+  it('keep each form of message that a batch has published', async () => {
+    const { vault, client, resuming, settle, readToEnd } = await open();
+    const { publication } = await resuming();
+    await vault.end('driver', 'kill');
+    const bytes = Buffer.from('abcde');
+    // Within a batch, a vector is known by its fields. So it may come from a second copy of the package.
+    const foreign = { buffer: bytes, offset: 2, length: 1 } as unknown as DirectBufferVector;
+    const view = new DataView(bytes.buffer, bytes.byteOffset + 3, 1);
+    const batch = [
+      bytes.subarray(0, 1),
+      new DirectBufferVector(bytes, 1, 1),
+      foreign,
+      view,
+      new AtomicBuffer(bytes, 4),
+    ];
+    expect(publication.offerBatch(batch)).toBe(5);
+    await vault.start();
+    await settle(client.awaitDurable(0, publication.position));
+    expect(await readToEnd()).toEqual(['old', ...'abcde']);
   });
 
   it.each([

@@ -17,6 +17,7 @@ import {
   checkClaim,
   checkMessageAndRange,
   checkPacked,
+  type DirectBufferVector,
   delay,
   type ExclusivePublication,
   type MessageBytes,
@@ -356,7 +357,8 @@ export class ResumingPublication {
       if (message instanceof Uint8Array) {
         this.#keepNext(message, 0, message.length);
       } else {
-        const { buffer, offset, length } = vectorOf(message);
+        // A batch goes by the fields of a vector, and not by its class. What it has published must not be refused here.
+        const { buffer, offset, length } = hasVectorFields(message) ? message : vectorOf(message);
         this.#keepNext(buffer, offset, length);
       }
     }
@@ -600,6 +602,10 @@ export class ResumingPublication {
 
 function isFinal(error: Error): boolean {
   return error instanceof ArchiveError && ['UNKNOWN_RECORDING', 'UNAUTHORISED_ACTION'].includes(error.errorCode);
+}
+
+function hasVectorFields(message: MessageParts[number]): message is DirectBufferVector {
+  return typeof message === 'object' && 'offset' in message;
 }
 
 function bytesOf(part: MessageParts[number]): Uint8Array {
