@@ -94,9 +94,11 @@ export const DEFAULT_PORTS = [
   { start: /--no-install aeron-topics serve\b/, option: /--self/, port: 9000 },
 ] as const;
 
-/** Only the pages about the archive need its default port. The others reach their archive through its driver. */
+/** Only the pages about the archive keep its default port. Other archives and clients read this variable. */
 function archiveVariables(page: string): NodeJS.ProcessEnv {
-  return topicOf(page) === 'archive' ? {} : { AERON_ARCHIVE_CONTROL_CHANNEL: 'aeron:udp?endpoint=localhost:0' };
+  const index = Object.keys(TOPICS).indexOf(topicOf(page) ?? '');
+  const channel = `aeron:udp?endpoint=localhost:${8100 + 10 * index}`;
+  return topicOf(page) === 'archive' ? {} : { AERON_ARCHIVE_CONTROL_CHANNEL: channel };
 }
 
 /** The ports that the running blocks of all pages name, or use by default. */
