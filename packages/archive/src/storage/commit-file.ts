@@ -148,8 +148,9 @@ export function putConfirmation(head: Uint8Array, { position, epoch, boot }: Con
   // This is the JSON of `CONFIRMATION`. It is written out, because each commit needs it.
   const line = lineOf(`{"position":${position},"epoch":${epoch},"boot":${boot}}`);
   head.set(FORMAT_HEADERS);
-  const { written } = encoder.encodeInto(line + line, head.subarray(FORMAT_HEADERS.length));
-  return head.fill(0, FORMAT_HEADERS.length + written, SECTOR_LENGTH);
+  const start = FORMAT_HEADERS.length;
+  const end = start + encoder.encodeInto(line, head.subarray(start)).written;
+  return head.copyWithin(end, start, end).fill(0, 2 * end - start, SECTOR_LENGTH);
 }
 
 /**

@@ -86,14 +86,9 @@ export class Liveness {
     this.#lastServiceNs = nowNs;
   }
 
-  /**
-   * The next time at which `keepAlive` must be called: one interval after the last heartbeat. A client without a
-   * heartbeat counter can't write a heartbeat, and would always be overdue. Its interval is therefore counted from the
-   * conductor's last call.
-   */
+  /** The next time at which `keepAlive` must be called. */
   get nextKeepAliveNs(): number {
-    const lastNs = this.#heartbeat === undefined ? this.#lastServiceNs : this.#lastKeepAliveNs;
-    return lastNs + this.#config.settings.keepAliveIntervalNs;
+    return this.#lastKeepAliveNs + this.#config.settings.keepAliveIntervalNs;
   }
 
   isKeepAliveDue(nowNs: number): boolean {
@@ -111,9 +106,8 @@ export class Liveness {
       return 0;
     }
     this.#checkDriver(nowNs);
-    if (this.#writeHeartbeat(this.#config.platform.clock.epochMs())) {
-      this.#lastKeepAliveNs = nowNs;
-    }
+    this.#writeHeartbeat(this.#config.platform.clock.epochMs());
+    this.#lastKeepAliveNs = nowNs;
     return 1;
   }
 
@@ -162,8 +156,8 @@ export class Liveness {
     }
   }
 
-  /** @returns false while the driver has not created the counter. */
-  #writeHeartbeat(nowMs: number): boolean {
+  /** It writes nothing while the driver has not created the counter. */
+  #writeHeartbeat(nowMs: number): void {
     const { clientId } = this.#proxy;
     const heartbeat = this.#heartbeat;
     if (heartbeat !== undefined) {
@@ -176,17 +170,16 @@ export class Liveness {
         );
       }
       heartbeat.set(nowMs);
-      return true;
+      return;
     }
     const counterId = findHeartbeatCounterId(this.#counters, clientId);
     if (counterId === NULL_COUNTER_ID) {
-      return false;
+      return;
     }
     this.#heartbeat = new AtomicCounter(this.#counters.valuesBuffer, counterId);
     this.#heartbeat.set(nowMs);
     putClientThread(this.#counters, counterId, this.#config.platform.host);
     const labelSuffix = heartbeatLabelSuffix(this.#config.settings.clientName, VERSION, COMMIT);
     appendToLabel(this.#counters.metaDataBuffer, counterId, labelSuffix);
-    return true;
   }
 }

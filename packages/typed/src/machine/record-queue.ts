@@ -10,7 +10,7 @@
  * chain, so dropping a record changes no chain. The newest records are indexed only when a lookup happens. Most stored
  * answers are dropped before that.
  */
-import { fail } from '@aeron/core/internal';
+import { copyArray, fail } from '@aeron/core/internal';
 
 /** Pages are short, because each caller has a queue, and the first and last page of a queue are only partly used. */
 const PAGE_LENGTH = 2048;
@@ -99,9 +99,7 @@ class Pages {
       const offset = (position + done) & OFFSET_MASK;
       const count = Math.min(length - done, PAGE_LENGTH - offset);
       if (count > SHORT_LENGTH) {
-        new Uint8Array(page.buffer, offset, count).set(
-          count === bytes.length ? bytes : bytes.subarray(done, done + count),
-        );
+        copyArray(new Uint8Array(page.buffer), offset, bytes, done, count);
       } else {
         for (let i = 0; i < count; i++) {
           page.setUint8(offset + i, bytes[done + i] as number);
