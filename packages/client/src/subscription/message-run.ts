@@ -16,7 +16,6 @@ export const TERM_ID_WORD = DATA_HEADER_TERM_ID_OFFSET >> 2;
 export const MAX_RUN_COUNT = 256;
 
 const ALIGNMENT_MASK = FRAME_ALIGNMENT - 1;
-const PAYLOAD_WORD = DATA_HEADER_BLOCK_LENGTH >> 2;
 
 export class MessageRun {
   /**
@@ -29,7 +28,7 @@ export class MessageRun {
   readonly #maxLength: number;
 
   /**
-   * @param prefixLength the number of leading bytes that must be equal; a multiple of 4.
+   * @param prefixLength the number of leading bytes that must be equal; a multiple of 8.
    * @param maxLength a longer message ends the run.
    * @cold
    */
@@ -45,9 +44,10 @@ export class MessageRun {
    * @returns the number of messages in the run, without the handler's.
    */
   scan({ buffer, offset, runLimitOffset }: Header, length: number, maxCount = MAX_RUN_COUNT): number {
-    const { int32: words, capacity } = buffer;
+    const { int32: words, bigInt64: longs, capacity } = buffer;
     const first = offset >> 2;
-    const prefixEnd = PAYLOAD_WORD + (this.#prefixLength >> 2);
+    const prefixStart = (offset + DATA_HEADER_BLOCK_LENGTH) >> 3;
+    const prefixCount = this.#prefixLength >> 3;
     const countLimit = words[first + 1] === WHOLE_MESSAGE ? Math.min(maxCount, MAX_RUN_COUNT) : 0;
     let frameOffset = (offset + DATA_HEADER_BLOCK_LENGTH + length + ALIGNMENT_MASK) & ~ALIGNMENT_MASK;
     let count = 0;
@@ -58,12 +58,15 @@ export class MessageRun {
       if (nextLength < this.#prefixLength || nextLength > this.#maxLength || nextLength > capacity - nextOffset) {
         break;
       }
-      let difference = (words[word + 1] as number) ^ WHOLE_MESSAGE;
-      difference |= (words[word + TERM_ID_WORD] as number) ^ (words[first + TERM_ID_WORD] as number);
-      for (let i = PAYLOAD_WORD; i < prefixEnd; i++) {
-        difference |= (words[word + i] as number) ^ (words[first + i] as number);
+      let equalCount = 0;
+      while (equalCount < prefixCount && longs[(nextOffset >> 3) + equalCount] === longs[prefixStart + equalCount]) {
+        equalCount++;
       }
-      if (difference !== 0) {
+      if (
+        equalCount < prefixCount ||
+        words[word + 1] !== WHOLE_MESSAGE ||
+        words[word + TERM_ID_WORD] !== words[first + TERM_ID_WORD]
+      ) {
         break;
       }
       this.offsets[count] = nextOffset;
