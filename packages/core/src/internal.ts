@@ -18,6 +18,7 @@ export {
   describeFields,
   digestBytes,
   digestLong,
+  digestView,
   digestWord,
   type Envelope,
   Expect,

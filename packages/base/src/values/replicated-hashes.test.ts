@@ -17,6 +17,7 @@ const VECTORS: readonly (readonly [name: string, found: number, expected: number
   ['digestLong', hashes.digestLong(1, 2 ** 40 + 3), 2003518903],
   ['digestLong', hashes.digestLong(1, -2n), 0],
   ['digestBytes', hashes.digestBytes(1, rising(12), 1, 11), 1298664515],
+  ['digestView', hashes.digestView(1, new DataView(rising(12).buffer), 1, 11), 1298664515],
 ];
 
 it.each(VECTORS)('%s gives the value of vector %#', (_, found, expected) => {

@@ -78,19 +78,26 @@ export function digestLong(hash: number, value: number | bigint): number {
 /** The longest range that `digestBytes` takes. Longer ranges are hashed by native code instead. */
 export const MAX_DIGEST_BYTES = 255;
 
-/** A range is first copied here, because that costs less than joining its bytes to words. */
-const digestedWords = new Int32Array((MAX_DIGEST_BYTES + 3) >> 2);
-const digestedBytes = new Uint8Array(digestedWords.buffer);
-
-/** Adds a range of at most `MAX_DIGEST_BYTES` to a digest: its little-endian words, and then the remaining bytes. */
-export function digestBytes(hash: number, bytes: Uint8Array, offset: number, length: number): number {
-  digestedBytes.set(length === bytes.length ? bytes : bytes.subarray(offset, offset + length));
+/** Adds a range to a digest: its length, its little-endian words, and then the remaining bytes. */
+export function digestView(hash: number, view: DataView, offset: number, length: number): number {
+  const end = (offset + length) | 0;
   let result = digestWord(hash, length);
-  for (let i = 0; i < length >> 2; i++) {
-    result = digestWord(result, digestedWords[i] as number);
+  let at = offset | 0;
+  for (const wordsEnd = end - (length & 3); at < wordsEnd; at += 4) {
+    result = digestWord(result, view.getInt32(at, true));
   }
-  for (let i = length & ~3; i < length; i++) {
-    result = digestWord(result, digestedBytes[i] as number);
+  for (; at < end; at++) {
+    result = digestWord(result, view.getUint8(at));
   }
   return result;
+}
+
+/** A range of an array is first copied here, because that costs less than a new view, or joining its bytes to words. */
+const digestedBytes = new Uint8Array(MAX_DIGEST_BYTES);
+const digestedView = new DataView(digestedBytes.buffer);
+
+/** Like `digestView`, for a range of at most `MAX_DIGEST_BYTES` in an array. */
+export function digestBytes(hash: number, bytes: Uint8Array, offset: number, length: number): number {
+  digestedBytes.set(length === bytes.length ? bytes : bytes.subarray(offset, offset + length));
+  return digestView(hash, digestedView, 0, length);
 }

@@ -56,11 +56,13 @@ export class BoundedBuffers {
 
   #take(length: number): AtomicBuffer {
     // The memory is empty if the application has transferred it to another thread.
+    return length === this.#last.capacity && length < this.#memory.length ? this.#last : this.#takeOther(length);
+  }
+
+  #takeOther(length: number): AtomicBuffer {
     if (length >= this.#memory.length) {
       this.#memory = new Uint8Array(Math.max(MAX_KEPT_LENGTH, length + (length >> 2)));
       this.#byLength.clear();
-    } else if (length === this.#last.capacity) {
-      return this.#last;
     }
     let buffer = this.#byLength.get(length);
     if (buffer === undefined) {

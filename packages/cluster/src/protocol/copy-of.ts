@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import type { MessageBytes, MessageParts } from '@aeron/client';
 import { DirectBufferVector } from '@aeron/client/low-level';
+import type { PayloadSource } from '@aeron/codecs/internal';
 import { checkMessageRange } from '@aeron/codecs/internal';
 import { AtomicBuffer, refuseArgument, refuseSecondCopy } from '@aeron/core/internal';
 
@@ -47,4 +49,9 @@ function bytesOf(message: MessageBytes): Uint8Array {
     refuseArgument('message', message, { expected: 'a string or bytes' });
   }
   return new Uint8Array(message.buffer, message.byteOffset, message.byteLength);
+}
+
+/** Returns all bytes of a buffer or an array, without a copy. */
+export function arrayOf(source: PayloadSource): Uint8Array {
+  return ArrayBuffer.isView(source) ? source : source.bytes;
 }

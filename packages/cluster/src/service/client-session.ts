@@ -23,7 +23,7 @@ import {
 import type { AnswerHold } from '../divergence/answer-hold.ts';
 import { withSecurity } from '../protocol/client-security.ts';
 import { addConcurrentPublication, EGRESS_ADDS_AT_ONCE } from '../protocol/concurrent-publication.ts';
-import { copyOf, viewOf } from '../protocol/copy-of.ts';
+import { arrayOf, copyOf, viewOf } from '../protocol/copy-of.ts';
 import { MAX_BATCHED_LENGTH, type SessionBatch } from '../protocol/session-batch.ts';
 import { newSessionHeader, offerWithHeader, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import type { LogState } from '../state/service-log-state.ts';
@@ -293,11 +293,10 @@ export class SessionEgress {
 
   send(message: MessageBytes | MessageParts, offset = 0, length?: number): void {
     const { tap } = this.#dependencies;
-    const isBuffer = message instanceof AtomicBuffer;
-    const bytes = isBuffer ? message.bytes : viewOf(message);
-    tap.onOutput('send', this.#info.clusterSessionId, bytes, offset, length);
+    const source = message instanceof AtomicBuffer ? message : viewOf(message);
+    tap.onOutput('send', this.#info.clusterSessionId, source, offset, length);
     if (this.#isLeader) {
-      this.#deliver(isBuffer ? message : bytes, offset, length ?? bytes.length - offset);
+      this.#deliver(source, offset, length ?? arrayOf(source).length - offset);
     }
   }
 

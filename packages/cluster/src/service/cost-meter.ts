@@ -115,12 +115,13 @@ export class CostMeter {
    */
   lap(nowNs: number, isWithinEntry: boolean): void {
     const current = this.#current;
-    if (nowNs - this.startNs > this.longestNs) {
-      this.longestNs = nowNs - this.startNs;
+    const durationNs = nowNs - this.startNs;
+    if (durationNs > this.longestNs) {
+      this.longestNs = durationNs;
     }
     if (current !== undefined) {
-      current.durationNs += nowNs - this.startNs;
-      this.#workNs += nowNs - this.startNs;
+      current.durationNs += durationNs;
+      this.#workNs += durationNs;
       this.#reportAtNs = Math.min(this.#reportAtNs, nowNs + REPORT_DELAY_NS);
       if (!isWithinEntry) {
         this.#current = undefined;

@@ -7,8 +7,10 @@
  */
 
 import { continueCrc32 } from '@aeron/archive/internal';
-import { digestBytes, digestLong, digestWord, MAX_DIGEST_BYTES } from '@aeron/core/internal';
+import type { PayloadSource } from '@aeron/codecs/internal';
+import { digestBytes, digestLong, digestView, digestWord, MAX_DIGEST_BYTES } from '@aeron/core/internal';
 import type { ServiceDigest } from '../divergence/service-digest.ts';
+import { arrayOf } from '../protocol/copy-of.ts';
 import { UNITS_PER_MS } from '../state/cluster-clock.ts';
 import type { LogState } from '../state/service-log-state.ts';
 import type { OutputKind } from './service-observer.ts';
@@ -68,12 +70,10 @@ export class DigestBuilder {
     this.#onDigest(this.#digest());
   }
 
-  onEntry(id: number | bigint, bytes: Uint8Array, offset: number, length: number): void {
+  onEntry(id: number | bigint, bytes: PayloadSource, offset: number, length: number): void {
     const { logPosition, time, role } = this.#state;
     if (time >= this.#periodEndTime || logPosition >= this.#periodEndPosition) {
-      this.#post();
-      this.#periodEndTime = nextMultiple(time, PERIOD_MS * UNITS_PER_MS[this.#state.timeUnit ?? 'MILLIS']);
-      this.#periodEndPosition = nextMultiple(logPosition, PERIOD_LENGTH);
+      this.#beginPeriod();
     }
     this.#logPosition = logPosition;
     this.#entryHash = digestOf(
@@ -87,7 +87,7 @@ export class DigestBuilder {
     }
   }
 
-  onOutput(kind: OutputKind, id: number | bigint, bytes: Uint8Array, offset: number, length: number): void {
+  onOutput(kind: OutputKind, id: number | bigint, bytes: PayloadSource, offset: number, length: number): void {
     // The first letter is enough to tell apart the kinds that share a hash.
     const hash = digestOf(digestLong(digestWord(this.#logPosition | 0, kind.charCodeAt(0)), id), bytes, offset, length);
     // The hashes of most outputs are added up, so that the order of the outputs does not matter. A service may produce
@@ -140,6 +140,13 @@ export class DigestBuilder {
     }
   }
 
+  #beginPeriod(): void {
+    const { logPosition, time, timeUnit } = this.#state;
+    this.#post();
+    this.#periodEndTime = nextMultiple(time, PERIOD_MS * UNITS_PER_MS[timeUnit ?? 'MILLIS']);
+    this.#periodEndPosition = nextMultiple(logPosition, PERIOD_LENGTH);
+  }
+
   #beginAt(logPosition: number): void {
     this.#startPosition = logPosition;
     this.#logPosition = logPosition;
@@ -182,10 +189,13 @@ export class DigestBuilder {
  * Continues a hash with more bytes. For a given input, a CRC maps different start values to different results. So once
  * two hashes differ, equal input never makes them equal again.
  */
-export function digestOf(hash: number, bytes: Uint8Array, offset: number, length: number): number {
-  return length <= MAX_DIGEST_BYTES
-    ? digestBytes(hash, bytes, offset, length)
-    : digestWord(continueCrc32(hash >>> 0, bytes.subarray(offset, offset + length)) | 0, length);
+export function digestOf(hash: number, source: PayloadSource, offset: number, length: number): number {
+  if (length > MAX_DIGEST_BYTES) {
+    return digestWord(continueCrc32(hash >>> 0, arrayOf(source).subarray(offset, offset + length)) | 0, length);
+  }
+  return ArrayBuffer.isView(source)
+    ? digestBytes(hash, source, offset, length)
+    : digestView(hash, source.view, offset, length);
 }
 
 function nextMultiple(value: number, step: number): number {

@@ -114,7 +114,6 @@ export class LogEntries {
     const { service, callbacks, meter, sessions, state, tap } = this.#dependencies;
     const { clusterSessionId } = this.#message.wrap(buffer, offset);
     this.#advance(header, this.#message);
-    const timestamp = state.time;
     this.versions.check(state.logPosition);
     // An entry of a typed service is already a batch of calls, with one answer.
     const session =
@@ -123,13 +122,8 @@ export class LogEntries {
     const payload = this.#buffers.copyOf(buffer, offset + SESSION_HEADER_LENGTH, payloadLength);
     const headerCopy = this.#buffers.copyOfHeader(header);
     meter.onMessage(session, payloadLength);
-    callbacks.sender = session;
-    tap.onEntry('onSessionMessage', session?.id ?? -1, payload.bytes, 0, payloadLength);
-    callbacks.applyTapped(
-      'onSessionMessage',
-      () => service.onSessionMessage(session, timestamp, payload, 0, payloadLength, headerCopy),
-      () => service.onSkippedMessage?.(session, payload, 0, payloadLength),
-    );
+    tap.onEntry('onSessionMessage', session?.id ?? -1, payload, 0, payloadLength);
+    callbacks.applyMessage(service, session, payload, headerCopy);
   }
 
   #advance({ position }: Header, entry: { readonly timestamp: number; readonly timestampExact: bigint }): void {
@@ -342,10 +336,13 @@ class VersionWatch {
    * @throws AgentTerminationError if versions are strict, and the entry was logged under another minor version.
    */
   check(logPosition: number): void {
-    const { appVersion } = this.#rule;
-    if (this.logVersion === appVersion || this.logVersion === this.#reportedVersion) {
-      return;
+    if (this.logVersion !== this.#rule.appVersion && this.logVersion !== this.#reportedVersion) {
+      this.#onOtherVersion(logPosition);
     }
+  }
+
+  #onOtherVersion(logPosition: number): void {
+    const { appVersion } = this.#rule;
     const details = withFields`appVersion=${formatVersion(appVersion)} logVersion=${formatVersion(this.logVersion)} logPosition=${logPosition}`;
     if (hasOtherRules(this.#rule, this.logVersion)) {
       throw new AgentTerminationError(

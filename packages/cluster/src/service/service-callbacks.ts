@@ -3,10 +3,12 @@
  * Tracks which callback of the service is running. Only a callback for a log entry may change the replicated state,
  * because only those run alike on all members.
  */
+import type { Header } from '@aeron/client';
 import {
   AeronError,
   AgentTerminationError,
   type ArgumentKind,
+  type AtomicBuffer,
   checkArgument,
   isAeronError,
   synchronous,
@@ -15,6 +17,7 @@ import {
 import type { LogState } from '../state/service-log-state.ts';
 import { sessionOwner } from '../state/session-owner.ts';
 import type { ClientSession } from './client-session.ts';
+import type { ClusteredService } from './clustered-service.ts';
 import type { EntryProgress, ServiceFailures } from './service-failures.ts';
 import { type CallbackName, HANDLES_ENTRY } from './service-observer.ts';
 import type { ServiceTap } from './service-tap.ts';
@@ -99,20 +102,27 @@ export class ServiceCallbacks {
     const outer = this.#current;
     this.#current = name;
     try {
-      const result = call();
-      if (this.#tap.termination !== undefined) {
-        throw this.#tap.termination;
-      }
-      return synchronous(name, result, this.#onLateFailure);
+      return this.#checked(name, call());
     } catch (error) {
-      if (isAeronError(error, 'TERMINATED')) {
-        throw error;
-      }
-      this.reportFailure(error);
+      this.#onThrown(error);
       return undefined;
     } finally {
       this.#current = outer;
     }
+  }
+
+  #checked<T>(name: CallbackName, result: T): T {
+    if (this.#tap.termination !== undefined) {
+      throw this.#tap.termination;
+    }
+    return synchronous(name, result, this.#onLateFailure);
+  }
+
+  #onThrown(error: unknown): void {
+    if (isAeronError(error, 'TERMINATED')) {
+      throw error;
+    }
+    this.reportFailure(error);
   }
 
   /**
@@ -137,24 +147,48 @@ export class ServiceCallbacks {
    */
   applyEntry(name: CallbackName, id: number | bigint, call: () => unknown): void {
     this.#tap.onEntry(name, id);
-    this.applyTapped(name, call);
+    const { progress, state } = this.#dependencies;
+    this.attempt(name, progress.begin(state.logPosition) ? call : () => this.#reportSkipped());
+    this.#endEntry();
   }
 
   /**
-   * Applies an entry that was already passed to the `ServiceTap`.
-   * @param onSkipped is called in place of `call` if the operator has listed the entry to be skipped.
+   * Like `applyEntry`, for a message that was already passed to the `ServiceTap`. It takes the arguments and no
+   * function, so that a message allocates no closure.
    */
-  applyTapped(name: CallbackName, call: () => unknown, onSkipped?: () => void): void {
+  applyMessage(
+    service: ClusteredService,
+    session: ClientSession | undefined,
+    payload: AtomicBuffer,
+    header: Header,
+  ): void {
     const { progress, state } = this.#dependencies;
-    if (progress.begin(state.logPosition)) {
-      this.attempt(name, call);
-    } else {
-      this.attempt(name, () => {
-        this.reportFailure(`the entry is skipped: aeron.cluster.service.skip.positions has ${state.logPosition}`);
-        onSkipped?.();
-      });
+    const isApplied = progress.begin(state.logPosition);
+    const outer = this.#current;
+    this.#current = 'onSessionMessage';
+    this.sender = session;
+    try {
+      if (isApplied) {
+        this.#checked(
+          'onSessionMessage',
+          service.onSessionMessage(session, state.time, payload, 0, payload.capacity, header),
+        );
+      } else {
+        this.#reportSkipped();
+        service.onSkippedMessage?.(session, payload, 0, payload.capacity);
+        this.#checked('onSessionMessage', undefined);
+      }
+    } catch (error) {
+      this.#onThrown(error);
+    } finally {
+      this.#current = outer;
     }
     this.#endEntry();
+  }
+
+  #reportSkipped(): void {
+    const { logPosition } = this.#dependencies.state;
+    this.reportFailure(`the entry is skipped: aeron.cluster.service.skip.positions has ${logPosition}`);
   }
 
   /**

@@ -140,12 +140,17 @@ export class EntryProgress {
    * can't be skipped, because clients may already have its answer.
    */
   begin(logPosition: number): boolean {
-    const { entry, markFile, skipPositions } = this.#dependencies;
+    const { entry, skipPositions } = this.#dependencies;
     // A plain store is enough, because the module acts only on a value that it has seen for seconds.
     entry.setPlain(logPosition);
     if (skipPositions.length === 0 || !skipPositions.includes(logPosition)) {
       return true;
     }
+    this.#skip(logPosition);
+    return false;
+  }
+
+  #skip(logPosition: number): void {
     if (logPosition > this.#skippedPosition) {
       if (logPosition <= this.#appliedPosition) {
         throw new AgentTerminationError(
@@ -156,9 +161,8 @@ export class EntryProgress {
         );
       }
       this.#skippedPosition = logPosition;
-      markFile.putFloat64(SKIPPED_POSITION, logPosition);
+      this.#dependencies.markFile.putFloat64(SKIPPED_POSITION, logPosition);
     }
-    return false;
   }
 
   /** An entry that takes several duty cycles has made a step. */

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Passes the inputs and outputs of a service to the divergence check, and to the observer of a simulation. */
 import type { MessageBytes, MessageParts } from '@aeron/client';
+import type { PayloadSource } from '@aeron/codecs/internal';
 import { AeronError, withFields } from '@aeron/core/internal';
-import { viewOf } from '../protocol/copy-of.ts';
+import { arrayOf, viewOf } from '../protocol/copy-of.ts';
 import type { LogState } from '../state/service-log-state.ts';
 import type { DigestBuilder } from './digest-builder.ts';
 import type { CallbackName, OutputKind, ServiceObserver } from './service-observer.ts';
 
-const EMPTY: Uint8Array = new Uint8Array(0);
+const EMPTY: PayloadSource = new Uint8Array(0);
 
 export class ServiceTap {
   readonly digests: DigestBuilder | undefined;
@@ -41,11 +42,17 @@ export class ServiceTap {
     }
   }
 
-  onEntry(callback: CallbackName, id: number | bigint, bytes = EMPTY, offset = 0, length = 0): void {
+  onEntry(callback: CallbackName, id: number | bigint, source: PayloadSource = EMPTY, offset = 0, length = 0): void {
     const { logPosition, time: timestamp } = this.#state;
     this.#isInEntry = true;
-    this.digests?.onEntry(id, bytes, offset, length);
-    this.#observer?.onEntry({ callback, logPosition, timestamp, id, payload: bytes.subarray(offset, offset + length) });
+    this.digests?.onEntry(id, source, offset, length);
+    this.#observer?.onEntry({
+      callback,
+      logPosition,
+      timestamp,
+      id,
+      payload: arrayOf(source).subarray(offset, offset + length),
+    });
   }
 
   /**
@@ -55,17 +62,22 @@ export class ServiceTap {
    * @throws AeronError INVALID_ARGUMENT for a bad range. The range is checked here so that all members throw alike,
    * because only the leader goes on to send.
    */
-  onOutput(kind: OutputKind, id: number | bigint, bytes = EMPTY, offset = 0, length = bytes.length - offset): void {
+  onOutput(
+    kind: OutputKind,
+    id: number | bigint,
+    source: PayloadSource = EMPTY,
+    offset = 0,
+    length = arrayOf(source).length - offset,
+  ): void {
     if (this.termination !== undefined) {
       throw this.termination;
     }
-    if (offset >>> 0 !== offset || length >>> 0 !== length || offset + length > bytes.length) {
-      const details = withFields`offset=${offset} length=${length} capacity=${bytes.length}`;
-      throw new AeronError('INVALID_ARGUMENT', withFields`the range is not within the message: ${details}`);
+    if (offset >>> 0 !== offset || length >>> 0 !== length || offset + length > arrayOf(source).length) {
+      refuseRange(offset, length, arrayOf(source).length);
     }
     if (this.#isInEntry) {
-      this.digests?.onOutput(kind, id, bytes, offset, length);
-      this.#observer?.onOutput(kind, id, bytes.subarray(offset, offset + length));
+      this.digests?.onOutput(kind, id, source, offset, length);
+      this.#observer?.onOutput(kind, id, arrayOf(source).subarray(offset, offset + length));
     }
   }
 
@@ -107,4 +119,9 @@ export class ServiceTap {
       this.#observer?.onSnapshotEnd(logPosition);
     }
   }
+}
+
+function refuseRange(offset: number, length: number, capacity: number): never {
+  const details = withFields`offset=${offset} length=${length} capacity=${capacity}`;
+  throw new AeronError('INVALID_ARGUMENT', withFields`the range is not within the message: ${details}`);
 }
