@@ -17,7 +17,6 @@ import {
 import type { LogState } from '../state/service-log-state.ts';
 import { sessionOwner } from '../state/session-owner.ts';
 import type { ClientSession } from './client-session.ts';
-import type { ClusteredService } from './clustered-service.ts';
 import type { EntryProgress, ServiceFailures } from './service-failures.ts';
 import { type CallbackName, HANDLES_ENTRY } from './service-observer.ts';
 import type { ServiceTap } from './service-tap.ts';
@@ -46,6 +45,19 @@ function hasMore(steps: Iterator<unknown>): boolean {
   const { done, value } = synchronous('a step', steps.next());
   synchronous('a step', value);
   return !done;
+}
+
+/** The part of a `ClusteredService` that gets messages. To import that type would make a cycle. */
+interface MessageCallbacks {
+  onSessionMessage(
+    session: ClientSession | undefined,
+    timestamp: number,
+    buffer: AtomicBuffer,
+    offset: number,
+    length: number,
+    header: Header,
+  ): unknown;
+  onSkippedMessage?(session: ClientSession | undefined, buffer: AtomicBuffer, offset: number, length: number): unknown;
 }
 
 interface CallbackDependencies {
@@ -157,7 +169,7 @@ export class ServiceCallbacks {
    * function, so that a message allocates no closure.
    */
   applyMessage(
-    service: ClusteredService,
+    service: MessageCallbacks,
     session: ClientSession | undefined,
     payload: AtomicBuffer,
     header: Header,
