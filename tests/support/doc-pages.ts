@@ -94,11 +94,9 @@ export const DEFAULT_PORTS = [
   { start: /--no-install aeron-topics serve\b/, option: /--self/, port: 9000 },
 ] as const;
 
-/** Only the pages about the archive keep its default port. Other archives and clients read this variable. */
+/** Only the pages about the archive need its UDP port. The others reach their archive through its media driver. */
 function archiveVariables(page: string): NodeJS.ProcessEnv {
-  const index = Object.keys(TOPICS).indexOf(topicOf(page) ?? '');
-  const channel = `aeron:udp?endpoint=localhost:${8100 + 10 * index}`;
-  return topicOf(page) === 'archive' ? {} : { AERON_ARCHIVE_CONTROL_CHANNEL: channel };
+  return topicOf(page) === 'archive' ? {} : { AERON_ARCHIVE_CONTROL_CHANNEL_ENABLED: 'false' };
 }
 
 /** The ports that the running blocks of all pages name, or use by default. */
