@@ -222,7 +222,9 @@ describe('what a snapshot stores under a name', () => {
         for (const kind of Object.keys(NAMES)) {
           deploy(node, shop({ ...NAMES, [kind]: 'renamed' }));
           expect(await refusalOf(cluster, node)).toMatch(
-            kind === 'table' ? /does not declare: tables=holders .*Restore these tables/ : /renamed.*Restore them/,
+            kind === 'table'
+              ? /does not declare: tables=holders .*Restore these tables/
+              : /renamed.*Restore the earlier definitions/,
           );
         }
         deploy(node, shop(NAMES));
