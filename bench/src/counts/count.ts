@@ -21,12 +21,12 @@ const SHOWN_SHARE = 0.0005;
 export async function count(root: string, { only, isProfiled, isRecorded }: Options): Promise<number> {
   const unknown = only.find((kind) => !KINDS.includes(kind));
   if (unknown !== undefined) {
-    throw new Error(`with --count, --only takes ${KINDS.join(', ')}: ${unknown}`);
+    throw new Error(`--count knows no such kind: only=${unknown}. The kinds are ${KINDS.join(', ')}`);
   }
   const chosen = only.length === 0 ? KINDS : only;
   const kinds = INSTRUCTION_KINDS.filter((kind) => chosen.includes(kind));
   if (isRecorded && kinds.length < INSTRUCTION_KINDS.length) {
-    throw new Error(`a baseline needs all of ${INSTRUCTION_KINDS.join(', ')}, so leave out --only`);
+    throw new Error(`--record writes the counts of all kinds, but --only leaves some out: only=${only}`);
   }
   if (kinds.length > 0) {
     requireProgram('valgrind');

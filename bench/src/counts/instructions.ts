@@ -50,13 +50,13 @@ export function countCalls(kind: CallKind): Profile {
       [
         '--instr-atstart=no',
         '--zero-before=uv_uptime',
-        // So the instructions of V8's built-in functions count as those of their callers.
+        // This charges V8's built-in functions to their callers, so that those of the simulation can be left out.
         '--fn-skip=Builtins_*',
         `--separate-callers40=${COLLECTOR}*`,
       ],
       [
         ...SOON_WARM,
-        // Otherwise V8 runs a copy of its built-in functions, whose names callgrind does not know.
+        // Without this option, V8 runs nameless copies of its built-in functions, which `--fn-skip` would miss.
         '--no-short-builtin-calls',
         '--perf-basic-prof',
         `--perf-basic-prof-path=${folder}`,

@@ -66,7 +66,7 @@ export function profileOf(dump: string, perfMap: string): Profile {
 export function totalOf(dump: string): number {
   const total = /^summary: (\d+)/m.exec(dump)?.[1];
   if (total === undefined) {
-    throw new Error('callgrind has written no total');
+    throw new Error('the output of callgrind has no total, which is the line that begins with "summary:"');
   }
   return Number(total);
 }

@@ -27,7 +27,7 @@ async function measure(): Promise<Record<string, number>> {
   };
   await makeCalls(WARM_UP_COUNT);
 
-  // Each stop under strace would count as a wake-up too, so the two are counted one after the other.
+  // strace stops a thread at each system call, which counts as a wake-up. So wake-ups are counted first, without it.
   const earlierWakeUps = wakeUpCount();
   await makeCalls(CALL_COUNT);
   const wakeUps = wakeUpCount() - earlierWakeUps;

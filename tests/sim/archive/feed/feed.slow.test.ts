@@ -417,7 +417,7 @@ describe('the claims and batches of a publication with resume', () => {
     const { claim, position } = claimOf(publication, 'held');
     tryClaim.mock.calls[0]?.[1].abort(); // as a media driver that takes the publisher for dead
     const wait = client.awaitDurable(0, position);
-    wait.catch(() => undefined);
+    wait.catch(() => undefined); // it may reject before the test checks it below
     await stage.advance(1000, STEP_MS);
     claim.commit();
     await expect(settle(wait)).rejects.toEqual(notRecorded('replaced a claim by padding'));
@@ -430,7 +430,9 @@ describe('the claims and batches of a publication with resume', () => {
     const { position } = claimOf(publication, 'held');
     await vault.end('archive', 'stop');
     await vault.start();
-    await expect(settle(client.awaitDurable(0, position))).rejects.toEqual(notRecorded('neither committed'));
+    await expect(settle(client.awaitDurable(0, position))).rejects.toEqual(
+      notRecorded("neither committed nor aborted, so the messages after it can't be sent again: claimPosition=64"),
+    );
   });
 
   it('begin with zeros, also in memory that has kept other messages', async () => {

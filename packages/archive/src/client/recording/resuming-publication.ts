@@ -530,7 +530,8 @@ export class ResumingPublication {
     const { signal } = this.#end;
     await client.awaitSession({ signal, timeoutMs: this.#timeLeftMs() });
     if (this.#claims.hasOpen) {
-      throw new AeronError('ARCHIVE', 'a claim was neither committed nor aborted, so nothing behind it can be sent');
+      const problem = "a claim was neither committed nor aborted, so the messages after it can't be sent again";
+      throw new AeronError('ARCHIVE', withFields`${problem}: claimPosition=${this.#claims.unsentPosition}`);
     }
     await this.#stopOwnRecording();
     const descriptor = await awaitStopped(client, this.recordingId, { signal, timeoutMs: this.#timeLeftMs() });
