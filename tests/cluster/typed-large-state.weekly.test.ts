@@ -22,6 +22,8 @@ const LIMIT_MS = 600_000;
 const PATIENT = { timeoutMs: LIMIT_MS };
 const ORDER_COUNT = 1_000_000;
 const MAX_RESIDENT_MIB = 500;
+/** The size of the semi-space is the default of Node 20. */
+const SMALL_HEAP_OPTIONS = ['--heap-growing-percent=30', '--max-semi-space-size=16'];
 
 jest.setTimeout(3 * LIMIT_MS);
 
@@ -46,65 +48,70 @@ function peakMiB({ pid }: Child): number {
   return peakResidentBytes(pid) / 2 ** 20;
 }
 
-itUnless(NOT_LINUX)('a million resting orders take at most 500 MiB, with the option that the guide names', async () => {
-  const { folder } = nodes;
-  const newKey = (...args: string[]) =>
-    execFileSync(join(ROOT, 'node_modules/.bin/aeron-key'), ['new', ...args, '--peers', 'peers.txt'], { cwd: folder });
-  newKey('node0.key', '--role', 'member');
-  newKey('operator.key', '--role', 'client');
-  const [self, http] = [nodes.addresses[0] as string, await freeAddress()];
-  const securityPeersFile = join(folder, 'peers.txt');
-  const keys = [`--security-key-file=${folder}/node0.key`, `--security-peers-file=${securityPeersFile}`];
-  const startMember = () =>
-    nodes.serveSample(0, 'exchange-member', [`--http=${http}`, ...keys], { execArgv: ['--heap-growing-percent=30'] });
-  const securityKeyFile = join(folder, 'operator.key');
-  const newClient = () =>
-    connect(v2, { peers: [self], securityKeyFile, securityPeersFile, connectTimeoutMs: LIMIT_MS });
-  const accounts = Array.from({ length: 1000 }, (_, index) => `account-${index}`);
-  const orderOf = (id: number) => {
-    const [side, price] = id % 2 === 0 ? (['bids', 1] as const) : (['asks', 10_000] as const);
-    const account = accounts[(id >> 1) % accounts.length] as string;
-    return { account, symbol: 'ACME', side, price: price + ((id * 7919) % 4999), quantity: 10 };
-  };
-  const inParallel = (count: number, call: (index: number) => Promise<unknown>) => {
-    let next = 0;
-    const loop = async (): Promise<void> => {
-      while (next < count) {
-        await call(next++);
-      }
+itUnless(NOT_LINUX)(
+  'a million resting orders take at most 500 MiB, with the options that the guide names',
+  async () => {
+    const { folder } = nodes;
+    const newKey = (...args: string[]) =>
+      execFileSync(join(ROOT, 'node_modules/.bin/aeron-key'), ['new', ...args, '--peers', 'peers.txt'], {
+        cwd: folder,
+      });
+    newKey('node0.key', '--role', 'member');
+    newKey('operator.key', '--role', 'client');
+    const [self, http] = [nodes.addresses[0] as string, await freeAddress()];
+    const securityPeersFile = join(folder, 'peers.txt');
+    const keys = [`--security-key-file=${folder}/node0.key`, `--security-peers-file=${securityPeersFile}`];
+    const startMember = () =>
+      nodes.serveSample(0, 'exchange-member', [`--http=${http}`, ...keys], { execArgv: SMALL_HEAP_OPTIONS });
+    const securityKeyFile = join(folder, 'operator.key');
+    const newClient = () =>
+      connect(v2, { peers: [self], securityKeyFile, securityPeersFile, connectTimeoutMs: LIMIT_MS });
+    const accounts = Array.from({ length: 1000 }, (_, index) => `account-${index}`);
+    const orderOf = (id: number) => {
+      const [side, price] = id % 2 === 0 ? (['bids', 1] as const) : (['asks', 10_000] as const);
+      const account = accounts[(id >> 1) % accounts.length] as string;
+      return { account, symbol: 'ACME', side, price: price + ((id * 7919) % 4999), quantity: 10 };
     };
-    return Promise.all(Array.from({ length: 500 }, loop));
-  };
+    const inParallel = (count: number, call: (index: number) => Promise<unknown>) => {
+      let next = 0;
+      const loop = async (): Promise<void> => {
+        while (next < count) {
+          await call(next++);
+        }
+      };
+      return Promise.all(Array.from({ length: 500 }, loop));
+    };
 
-  const first = startMember();
-  {
+    const first = startMember();
+    {
+      await using exchange = await newClient();
+      await inParallel(accounts.length, async (index) => {
+        const account = accounts[index] as string;
+        await exchange.open({ account, traders: ['operator'] }, PATIENT);
+        await exchange.deposit({ account, asset: CASH, amount: 1e9 }, PATIENT);
+        await exchange.deposit({ account, asset: 'ACME', amount: 1e9 }, PATIENT);
+      });
+      await inParallel(ORDER_COUNT, (index) => exchange.place(orderOf(index + 1), PATIENT));
+    }
+    await nodes.until(() => snapshot(nodes.directory(0)), 'a snapshot', LIMIT_MS);
+    const filledMiB = peakMiB(first);
+    await nodes.stop(0);
+
+    const second = startMember();
     await using exchange = await newClient();
-    await inParallel(accounts.length, async (index) => {
-      const account = accounts[index] as string;
-      await exchange.open({ account, traders: ['operator'] }, PATIENT);
-      await exchange.deposit({ account, asset: CASH, amount: 1e9 }, PATIENT);
-      await exchange.deposit({ account, asset: 'ACME', amount: 1e9 }, PATIENT);
+    expect(await exchange.orders({ account: 'account-0', side: 'bids' }, PATIENT)).toHaveLength(500);
+    const restartedMiB = peakMiB(second);
+    // Each order that is replaced leaves garbage in the old generation.
+    await inParallel(ORDER_COUNT / 4, async (index) => {
+      const order = orderOf(index + 1);
+      await exchange.cancel({ side: order.side, id: index + 1 }, PATIENT);
+      await exchange.place(order, PATIENT);
     });
-    await inParallel(ORDER_COUNT, (index) => exchange.place(orderOf(index + 1), PATIENT));
-  }
-  await nodes.until(() => snapshot(nodes.directory(0)), 'a snapshot', LIMIT_MS);
-  const filledMiB = peakMiB(first);
-  await nodes.stop(0);
-
-  const second = startMember();
-  await using exchange = await newClient();
-  expect(await exchange.orders({ account: 'account-0', side: 'bids' }, PATIENT)).toHaveLength(500);
-  const restartedMiB = peakMiB(second);
-  // Each order that is replaced leaves garbage in the old generation.
-  await inParallel(ORDER_COUNT / 4, async (index) => {
-    const order = orderOf(index + 1);
-    await exchange.cancel({ side: order.side, id: index + 1 }, PATIENT);
-    await exchange.place(order, PATIENT);
-  });
-  const peaks = { filledMiB, restartedMiB, tradedMiB: peakMiB(second) };
-  console.log(peaks);
-  expect(Object.entries(peaks).filter(([, each]) => !(each <= MAX_RESIDENT_MIB))).toEqual([]);
-});
+    const peaks = { filledMiB, restartedMiB, tradedMiB: peakMiB(second) };
+    console.log(peaks);
+    expect(Object.entries(peaks).filter(([, each]) => !(each <= MAX_RESIDENT_MIB))).toEqual([]);
+  },
+);
 
 it('three members with three million rows start again from their snapshots', async () => {
   const directories = nodes.memberIds.map((id) => nodes.directory(id));

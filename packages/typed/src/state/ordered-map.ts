@@ -32,14 +32,27 @@ const BTree = ((library as { default?: unknown }).default ?? library) as TreeCla
  */
 const NODE_SIZE = 128;
 
-/** A key with its value. An entry is immutable. */
-export interface Entry<Key = TableKey, Value = unknown> {
-  readonly key: Key;
-  readonly value: Value;
+/**
+ * A key with its value. An entry is immutable.
+ *
+ * It is a class because of V8's pretenuring: once most objects of a literal have survived, V8 allocates all of them in
+ * the old generation. The entries of rows that change often would then leave holes between the entries that stay, and
+ * on Node 24 those holes nearly double the heap. V8 does not pretenure the objects of a constructor.
+ */
+export class Entry<Key = TableKey, Value = unknown> {
+  declare readonly key: Key;
+  declare readonly value: Value;
   /** The insertion order. Each new key gets a higher number. */
-  readonly order: number;
+  declare readonly order: number;
   /** What the entry takes in the heap, if its map counts that. */
-  readonly heapBytes: number;
+  declare readonly heapBytes: number;
+
+  constructor(key: Key, value: Value, order: number, heapBytes: number) {
+    this.key = key;
+    this.value = value;
+    this.order = order;
+    this.heapBytes = heapBytes;
+  }
 }
 
 /**
@@ -186,7 +199,7 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
     heapBytes: number,
   ): [before: Entry<Key, Value> | undefined, after: Entry<Key, Value>] {
     const before = this.find(key);
-    return [before, { key: before?.key ?? key, value, order: before?.order ?? this.#nextOrder++, heapBytes }];
+    return [before, new Entry(before?.key ?? key, value, before?.order ?? this.#nextOrder++, heapBytes)];
   }
 
   /**
