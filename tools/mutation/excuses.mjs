@@ -204,7 +204,7 @@ const CONSENSUS = {
   'java-peers.ts': [
     {
       within: 'identifyPeer',
-      from: "input.type === 'NewLeadershipTerm' || input.type === 'CommitPosition'",
+      from: "type === 'NewLeadershipTerm' || type === 'CommitPosition'",
       to: 'true',
       reason: 'Only a LeadershipTransfer could also have isFromJava, and no Java member sends one.',
     },
