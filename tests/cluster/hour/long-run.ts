@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The command line of `main.ts`, the members, and the supervision of all processes. */
 import { strictEqual } from 'node:assert/strict';
-import { appendFileSync, mkdirSync, rmSync } from 'node:fs';
+import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -15,6 +15,8 @@ type Ending = 'SIGTERM' | 'SIGKILL' | 'end of input';
 
 export const ROOT = join(import.meta.dirname, '..', '..', '..');
 export const OUTPUT = join(ROOT, '.build', 'hour');
+/** It is in memory, so that a busy disk can't stop the threads that write there. */
+const YOUNG_FOLDER = `/dev/shm/aeron-hour-${process.pid}`;
 
 /** A run that throws an error kills its processes, and leaves the files of the members for inspection. */
 export class LongRun {
@@ -28,11 +30,16 @@ export class LongRun {
     this.nodes = nodes;
     rmSync(OUTPUT, { recursive: true, force: true });
     mkdirSync(OUTPUT, { recursive: true });
+    mkdirSync(YOUNG_FOLDER);
+    const preload = `--import=${new URL('young-generation.mjs', import.meta.url)}`;
+    process.env['AERON_HOUR_YOUNG_FOLDER'] = YOUNG_FOLDER;
+    process.env['NODE_OPTIONS'] = `${process.env['NODE_OPTIONS'] ?? ''} ${preload}`;
     process.on('SIGINT', () => process.exit(1)).on('SIGTERM', () => process.exit(1));
     process.on('exit', () => {
       for (const child of this.#running) {
         child.signal('SIGKILL');
       }
+      rmSync(YOUNG_FOLDER, { recursive: true, force: true });
       const data = this.#running.size > 0 ? ` The data of the members is in ${nodes.folder}.` : '';
       console.log(`The output of the run is in ${OUTPUT}.${data}`);
     });
@@ -50,6 +57,13 @@ export class LongRun {
 
   restartClock(): void {
     this.#startMs = performance.now();
+  }
+
+  /** The sum for all threads of a process, as `young-generation.mjs` has last reported it. */
+  youngGenerationBytes({ pid }: Child): number {
+    return readdirSync(YOUNG_FOLDER)
+      .filter((name) => name.startsWith(`${pid}-`))
+      .reduce((sum, name) => sum + Number(readFileSync(join(YOUNG_FOLDER, name), 'utf8')), 0);
   }
 
   /** Records a line that a process has printed. */

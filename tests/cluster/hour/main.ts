@@ -177,16 +177,16 @@ async function sample(): Promise<void> {
   const members = nodes.runningIds.map((id) => ({ name: `member ${id}`, child: nodes.node(id) }));
   for (const { name, child } of [...members, ...shops]) {
     const { privateBytes, proportionalBytes } = processFootprint(child.pid);
-    add('memory', name, privateBytes / MIB);
-    add('resident', name, proportionalBytes / MIB);
+    const youngBytes = longRun.youngGenerationBytes(child);
+    add('memory', name, (privateBytes - youngBytes) / MIB);
+    add('resident', name, (proportionalBytes - youngBytes) / MIB);
+    add('young', name, youngBytes / MIB);
     add('descriptors', name, descriptorCount(child.pid));
   }
-  for (const folder of [...peers.keys(), 'backup']) {
-    const path = typeof folder === 'number' ? nodes.directory(folder) : join(directory, folder);
-    // du also prints its sum if a file vanishes while it counts.
-    const [mebibytes] = spawnSync('du', ['-sm', path], { encoding: 'utf8' }).stdout.split('\t');
-    add('disk', folder === 'backup' ? folder : `member ${folder}`, Number(mebibytes));
+  for (const id of nodes.memberIds) {
+    add('disk', `member ${id}`, diskMiB(nodes.directory(id)));
   }
+  add('backup', 'backup', diskMiB(join(directory, 'backup')));
   for (const { name, child } of shops) {
     const { p99Ms, longestMs } = await reportOf(child, 'report');
     add('p99', name, p99Ms);
@@ -194,6 +194,11 @@ async function sample(): Promise<void> {
       longRun.log(`a publish of the ${name} was slow: longestMs=${Math.round(longestMs)}`);
     }
   }
+}
+
+function diskMiB(folder: string): number {
+  // du also prints its sum if a file vanishes while it counts.
+  return Number(spawnSync('du', ['-sm', folder], { encoding: 'utf8' }).stdout.split('\t')[0]);
 }
 
 /** Each confirmed order is stored once, and has become either one invoice or one dead letter. */

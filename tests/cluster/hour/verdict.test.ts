@@ -6,6 +6,8 @@ it.each<[string, Point['measure'], (minute: number) => number, boolean]>([
   ['a leak of 1 MiB a minute', 'memory', (minute) => 100 + minute, false],
   ['a descriptor that leaks every third minute', 'descriptors', (minute) => 90 + minute / 3, false],
   ['a disk that retention frees', 'disk', (minute) => 500 + 50 * (minute % 5), true],
+  ['a backup that deletes whole segments', 'backup', (minute) => 350 + ((50 * Math.floor(minute / 5)) % 128), true],
+  ['a backup that deletes no log', 'backup', (minute) => 350 + 50 * Math.floor(minute / 5), false],
   ['a process that could not be measured', 'memory', () => Number.NaN, false],
 ])('the verdict on %s', (_, measure, valueAt, hasLevelled) => {
   const points = Array.from({ length: 60 }, (_, minute) => ({ measure, name: 'a', minute, value: valueAt(minute) }));
