@@ -54,7 +54,7 @@ describe('a release', () => {
   const folder = temporaryFolder();
   const copy = join(folder, 'repository');
   const registry = new RecordingRegistry();
-  const { create, git, lerna, pack, publish, tarballs } = releaseCopy(copy);
+  const { biome, create, git, lerna, pack, publish, tarballs } = releaseCopy(copy);
 
   beforeAll(async () => create(await registry.listen()), 3 * MINUTE_MS);
 
@@ -98,6 +98,11 @@ describe('a release', () => {
     },
     3 * MINUTE_MS,
   );
+
+  it('formats the files that it changes as the release check expects them', async () => {
+    const paths = git('diff', '--name-only', 'HEAD~').split('\n');
+    await expect(biome('format', ...paths)).resolves.toContain('No fixes applied');
+  });
 
   it(
     'publishes nothing if a tarball has changed since it was packed',

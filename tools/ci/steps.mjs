@@ -64,8 +64,9 @@ export const CI_STEPS = [
 ];
 
 /**
- * It runs each command of the workflows and of the README. All seeds are fixed, but for some seconds of fuzzing, and no
- * step fails for a speed target. Together the steps may take 90 minutes on two cores.
+ * It runs each script that the workflows and the README name, but only one step each of `explore` and `weekly`. All
+ * seeds are fixed, but for some seconds of fuzzing, and no step fails for a speed target. Together the steps may take
+ * 90 minutes on two cores.
  */
 export const RELEASE_STEPS = [
   ...CI_STEPS,

@@ -3,12 +3,14 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { VERSION } from '../../../packages/core/src/base/version.ts';
 import { Child } from '../../support/child.ts';
 import { PACKAGES, root } from './packages.ts';
 
 export const REPOSITORY_URL = 'https://example.com/owner/name';
 const WORKSPACES = ['samples', 'bench', 'tests', 'tools/build'];
 const MANIFESTS = [
+  'biome.json',
   'lerna.json',
   'tools/release',
   'package.json',
@@ -39,6 +41,9 @@ export function releaseCopy(copy: string) {
       });
     }
     git('add', '--all', ...MANIFESTS, 'packages');
+    git('commit', '--quiet', '--allow-empty', '-m', 'chore: the last release');
+    // The release workflow runs at a tag, so no package has changed since the last tag.
+    git('tag', '--force', '--annotate', `v${VERSION}`, '-m', `v${VERSION}`);
     git('commit', '--quiet', '--allow-empty', '-m', 'feat: what is being tested');
     symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'));
     // .gitignore names the folder, but this is a link.
@@ -71,8 +76,9 @@ export function releaseCopy(copy: string) {
 
   const tarballs = join(copy, '.build', 'tarballs');
   const lerna = (...args: string[]) => run('node_modules/lerna/dist/cli.js', ...args);
+  const biome = (...args: string[]) => run('node_modules/@biomejs/biome/bin/biome', ...args);
   const pack = () => run('tools/release/pack.mjs', tarballs, REPOSITORY_URL);
   const publish = () => run('tools/release/publish.mjs', tarballs);
 
-  return { create, git, lerna, pack, publish, tarballs };
+  return { biome, create, git, lerna, pack, publish, tarballs };
 }
