@@ -181,12 +181,13 @@ async function sample(): Promise<void> {
     add('memory', name, (privateBytes - youngBytes) / MIB);
     add('resident', name, (proportionalBytes - youngBytes) / MIB);
     add('young', name, youngBytes / MIB);
-    add('descriptors', name, descriptorCount(child.pid));
+    const isRestarted = RESTARTS.some(({ id }) => name === `member ${id}`);
+    add(isRestarted ? 'restartedDescriptors' : 'descriptors', name, descriptorCount(child.pid));
   }
   for (const id of nodes.memberIds) {
     add('disk', `member ${id}`, diskMiB(nodes.directory(id)));
   }
-  add('backup', 'backup', diskMiB(join(directory, 'backup')));
+  add('disk', 'backup', diskMiB(join(directory, 'backup')));
   for (const { name, child } of shops) {
     const { p99Ms, longestMs } = await reportOf(child, 'report');
     add('p99', name, p99Ms);

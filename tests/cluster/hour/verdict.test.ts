@@ -5,9 +5,9 @@ it.each<[string, Point['measure'], (minute: number) => number, boolean]>([
   ['a cache that fills up', 'memory', (minute) => 100 + 5 * Math.min(minute, 20), true],
   ['a leak of 1 MiB a minute', 'memory', (minute) => 100 + minute, false],
   ['a descriptor that leaks every third minute', 'descriptors', (minute) => 90 + minute / 3, false],
+  ['a later restart after a snapshot', 'restartedDescriptors', (minute) => (minute < 40 ? 109 : 115), true],
+  ['files that pile up across restarts', 'restartedDescriptors', (minute) => 90 + 2 * minute, false],
   ['a disk that retention frees', 'disk', (minute) => 500 + 50 * (minute % 5), true],
-  ['a backup that deletes whole segments', 'backup', (minute) => 350 + ((50 * Math.floor(minute / 5)) % 128), true],
-  ['a backup that deletes no log', 'backup', (minute) => 350 + 50 * Math.floor(minute / 5), false],
   ['a process that could not be measured', 'memory', () => Number.NaN, false],
 ])('the verdict on %s', (_, measure, valueAt, hasLevelled) => {
   const points = Array.from({ length: 60 }, (_, minute) => ({ measure, name: 'a', minute, value: valueAt(minute) }));

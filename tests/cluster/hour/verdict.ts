@@ -1,23 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Says whether a long run was healthy: its figures have levelled off, and it has printed nothing alarming. */
 
-const SEGMENT_MIB = 128;
-
 /**
  * From the middle third of a run to the last one, a median may grow by `factor`, or by `slack` if that is more.
  *
  * - The memory is that without the young generations. V8 may double them at any time until they reach their limit,
  *   also if nothing leaks. An object that leaks leaves them at its second collection.
- * - A backup changes only four times in a third, and deletes whole segments of the log. So its median depends on when
- *   a segment happens to go.
+ * - A member opens about 20 files of topics between two snapshots. A restarted member begins with those that it needs
+ *   for the log since the last snapshot, so its count depends on the moment of the restart. Only a process that runs
+ *   through both thirds can show a leak by this comparison.
  */
 export const MEASURES = {
   memory: { label: 'memory without mapped files, MiB', factor: 1.1, slack: 10 },
   resident: { label: 'memory with mapped files, MiB', factor: 1.1, slack: 10 },
   young: { label: 'young generations, MiB', factor: 1, slack: Number.POSITIVE_INFINITY },
   descriptors: { label: 'open descriptors', factor: 1, slack: 4 },
+  restartedDescriptors: { label: 'open descriptors, with restarts', factor: 1, slack: 20 },
   disk: { label: 'disk, MiB', factor: 1.15, slack: 0 },
-  backup: { label: 'disk of the backup, MiB', factor: 1, slack: SEGMENT_MIB },
   p99: { label: 'p99 of a publish, ms', factor: 1.5, slack: 5 },
 } as const;
 
