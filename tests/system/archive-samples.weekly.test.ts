@@ -118,7 +118,9 @@ it('archive security: readers can read, operators can do everything', async () =
   secured.process.stdin?.end();
   expect(await secured.ended).toMatchObject({
     code: 0,
-    stderr: expect.stringMatching(/^archive: unauthorised archive action=\d+ controlSessionId=-?\d+: .+\n$/),
+    stderr: expect.stringMatching(
+      /^\S+ WARN {2}archive: unauthorised archive action=\d+ controlSessionId=-?\d+: .+ \[REQUEST_REFUSED\]\n$/,
+    ),
   });
   rmSync(ownFolder, { recursive: true, force: true });
 });
