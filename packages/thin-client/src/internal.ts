@@ -40,6 +40,7 @@ export type { Definition } from './definition/service-definition.ts';
 export {
   type Bounds,
   type IndexSpec,
+  refuseUnknownDeclaration,
   type Schema,
   type ServiceLimits,
   type Shape,
@@ -49,7 +50,7 @@ export {
 } from './definition/shape.ts';
 export { isSame, storedInputOf } from './definition/stored-values.ts';
 export { BATCH_LENGTH, type CallTransport, type ClientHost } from './session/call-transport.ts';
-export { Calls, DEFAULT_TIMEOUT_MS, resultOf } from './session/calls.ts';
+export { Calls, DEFAULT_TIMEOUT_MS, refuseUnknown, resultOf } from './session/calls.ts';
 export { type OutageOptions, OutageReport } from './session/outage-report.ts';
 export type { OpenFrameSocket } from './thin/gateway-link.ts';
 export { openGatewayTransport } from './thin/gateway-transport.ts';
@@ -57,7 +58,7 @@ export { portableHost } from './thin/portable-host.ts';
 export { recordOf, VERBATIM } from './topics/messages.ts';
 export { differencesOf, settingsOf } from './topics/settings.ts';
 export { requireOwner } from './topics/topic.ts';
-export { hasCode, refuseUnknown, TopicLink } from './topics/topic-link.ts';
+export { hasCode, TopicLink } from './topics/topic-link.ts';
 export {
   BUILT_IN_CALLS,
   type BuiltInCommand,
@@ -152,6 +153,7 @@ export {
   matching,
   NAME,
   oneOf,
+  optionsProblem,
   textUpTo,
   type ValueOf,
 } from './wire/fields.ts';

@@ -9,11 +9,14 @@ import type { DiskLimits, InputOf, MemoryLimits, OutputOf, Shape } from '../defi
 import type { CallTransport, ClientHost } from '../session/call-transport.ts';
 import {
   type AskOptions,
+  CALL_NAMES,
   type CallOptions,
   Calls,
+  COMMAND_NAMES,
   type CommandOptions,
   durationOf,
   invalid,
+  refuseUnknown,
   resultOf,
 } from '../session/calls.ts';
 import { type AdminCalls, adminCalls } from '../topics/admin.ts';
@@ -77,7 +80,7 @@ export interface ClientBase<S extends Shape> extends TopicCalls, AsyncDisposable
   /**
    * Ends the session, and stops the media driver if the client has started it. First the running worker handlers and
    * the bodies of `consume` loops may finish. Then the client waits up to 5 s for the cluster to confirm their results
-   * and the published messages. All other pending calls fail with CLOSED. It never rejects.
+   * and the published messages. All other pending calls fail with CLOSED. It rejects only if `grace` is invalid.
    */
   close(options?: CloseOptions): Promise<void>;
 }
@@ -141,22 +144,34 @@ export async function createClient<S extends Shape>(
     }
     await transport.close();
   };
-  const functions = (kind: 'commands' | 'queries', call: Calls['query']) =>
+  const functions = (kind: 'commands' | 'queries', call: Calls['query'], optionNames: readonly string[]) =>
     Array.from(rules[kind], ([name, { schema }]) => {
-      const send = (input: unknown, options?: CommandOptions) =>
-        host.turns.pass(call.call(calls, name, schema, input, options));
+      const send = (input: unknown, options?: CommandOptions) => {
+        try {
+          refuseUnknown(name, options, optionNames);
+        } catch (error) {
+          return host.turns.pass(Promise.reject(error));
+        }
+        return host.turns.pass(call.call(calls, name, schema, input, options));
+      };
       if (kind === 'commands') {
         link.commands.set(send, { name, schema });
       }
       return [name, send];
     });
   return {
-    ...Object.fromEntries([...functions('commands', calls.command), ...functions('queries', calls.query)]),
+    ...Object.fromEntries(functions('commands', calls.command, COMMAND_NAMES)),
+    ...Object.fromEntries(functions('queries', calls.query, CALL_NAMES)),
     ...topicMembers(link, rules.events),
     admin: adminCalls(link),
-    status: (options?: CallOptions) => calls.ask((id) => ({ type: STATUS, id }), 'status', options),
-    activate: (version: number, options?: CallOptions) =>
-      calls.ask((id) => ({ type: ACTIVATE, id, version }), 'activate', options),
+    async status(options?: CallOptions) {
+      refuseUnknown('status', options, CALL_NAMES);
+      return calls.ask((id) => ({ type: STATUS, id }), 'status', options);
+    },
+    async activate(version: number, options?: CallOptions) {
+      refuseUnknown('activate', options, CALL_NAMES);
+      return calls.ask((id) => ({ type: ACTIVATE, id, version }), 'activate', options);
+    },
     setLimit: (name: string, limitBytes: Size | null, options?: CallOptions) =>
       setLimit(calls, name, limitBytes, options),
     ...(isStandby && standbyMembers(rules, calls, host)),
@@ -176,6 +191,7 @@ export function incarnationIdOf(client: object): string | undefined {
 
 /** @throws CallError. */
 export async function setLimit(calls: Calls, name: string, given: Size | null, options?: CallOptions) {
+  refuseUnknown('setLimit', options, CALL_NAMES);
   const limitBytes = typeof given === 'string' ? parseSize(given) : given;
   const problem =
     limitBytes === undefined ? `expected ${SIZE_FORMS}: ${name}=${given}` : limitProblem(name, limitBytes);
@@ -212,6 +228,7 @@ export interface Aged<Value> {
 /** Creates the properties in which the client of a standby differs from an ordinary client. */
 function standbyMembers(rules: Rules, calls: Calls, host: ClientHost): object {
   const aged = async (what: string, ask: () => Promise<unknown>, options: StandbyOptions = {}) => {
+    refuseUnknown(what, options, ['maxAgeMs', ...CALL_NAMES]);
     const maxAgeMs = durationOf('maxAgeMs', options.maxAgeMs ?? Infinity);
     if (!(maxAgeMs >= 0)) {
       throw invalid(`${what}: expected an age of 0 or more: maxAgeMs=${maxAgeMs}`);

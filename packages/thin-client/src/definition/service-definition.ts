@@ -15,22 +15,25 @@ import {
   withHandler,
   withPermission,
 } from './rules.ts';
-import type {
-  CallerContext,
-  Context,
-  Merged,
-  None,
-  OutputOf,
-  QueryContext,
-  ReadonlyTables,
-  Schema,
-  Schemas,
-  Shape,
-  TableDeclaration,
-  TopicSchemas,
-  UpgradeOptions,
-  VersionOptions,
+import {
+  type CallerContext,
+  type Context,
+  type Merged,
+  type None,
+  type OutputOf,
+  type QueryContext,
+  type ReadonlyTables,
+  refuseUnknownDeclaration,
+  type Schema,
+  type Schemas,
+  type Shape,
+  type TableDeclaration,
+  type TopicSchemas,
+  type UpgradeOptions,
+  type VersionOptions,
 } from './shape.ts';
+
+const VERSION_NAMES = ['version', 'state', 'events', 'errors', 'limits', 'topics', 'publishes'];
 
 /** A shape with more handlers. */
 export type WithHandlers<S extends Shape, Timers, Commands, Queries> = Shape<
@@ -181,6 +184,7 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
         Context<NoInfer<Upgraded<S, State, Events, Errors, Topics>>> & { readonly previous: ReadonlyTables<S['state']> }
       >,
   ): ServiceDefinition<Upgraded<S, State, Events, Errors, Topics>> {
+    refuseUnknownDeclaration('upgrade', options, [...VERSION_NAMES, 'migrate', 'activation']);
     return new ServiceDefinition(nextRules(this.rules, options));
   }
 
@@ -214,5 +218,6 @@ export function defineService<
 >(
   options: VersionOptions<State, Events, Errors, Topics>,
 ): ServiceDefinition<Shape<State, Events, Errors, None, None, None, Topics>> {
+  refuseUnknownDeclaration('defineService', options, VERSION_NAMES);
   return new ServiceDefinition(nextRules(NO_RULES, options));
 }

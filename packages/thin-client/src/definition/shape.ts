@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The types that follow from a definition: what handlers get, and what clients can call. */
-import { AeronError, type Duration, type Size } from '@aeron/base/internal';
+import { AeronError, ConfigurationError, type Duration, type Size, showValue } from '@aeron/base/internal';
+import { optionsProblem } from '../wire/fields.ts';
 import type { MessageHeaders } from '../wire/records.ts';
 import { valueCountOf } from '../wire/value-counts.ts';
 
@@ -127,8 +128,23 @@ function tableWith<Row, Key extends TableKey, Indexes>(
 ): TableType<Row, Key, Indexes> {
   return {
     indexes,
-    index: (name, fields, options) => tableWith([...indexes, [name, { fields, isUnique: options?.unique === true }]]),
+    index(name, fields, options) {
+      refuseUnknownDeclaration('index', options, ['unique']);
+      const { unique: isUnique = false } = options ?? {};
+      if (typeof isUnique !== 'boolean') {
+        throw new ConfigurationError(`expected true or false: index=${name} unique=${showValue(isUnique)}`);
+      }
+      return tableWith([...indexes, [name, { fields, isUnique }]]);
+    },
   };
+}
+
+/** @throws ConfigurationError unless the options are absent, or an object that has only known names. */
+export function refuseUnknownDeclaration(call: string, options: unknown, known: readonly string[]): void {
+  const problem = optionsProblem(call, options, known);
+  if (problem !== undefined) {
+    throw new ConfigurationError(problem);
+  }
 }
 
 /** The types of a service. Each property maps names, such as those of tables or commands, to their types. */

@@ -39,7 +39,7 @@ import {
   STATUS,
   withOldestPendingId,
 } from '../wire/envelope.ts';
-import { NAME_RULE } from '../wire/fields.ts';
+import { NAME_RULE, optionsProblem } from '../wire/fields.ts';
 import { FrozenCopier } from '../wire/frozen-copier.ts';
 import { activeTraceparent } from '../wire/tracing.ts';
 import type { CallTransport } from './call-transport.ts';
@@ -96,6 +96,8 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+export const CALL_NAMES = ['signal', 'timeoutMs'];
+
 /** The options of a command. */
 export interface CommandOptions extends CallOptions {
   /**
@@ -104,6 +106,8 @@ export interface CommandOptions extends CallOptions {
    */
   readonly idempotencyKey?: string | undefined;
 }
+
+export const COMMAND_NAMES = ['idempotencyKey', ...CALL_NAMES];
 
 /** The options that only this package gives to a command. */
 interface OwnCommandOptions extends CommandOptions {
@@ -377,6 +381,14 @@ export class Calls {
 
 export function invalid(message: string, issues?: unknown): CallError {
   return new CallError('INVALID_INPUT', message, { outcome: 'not-applied', data: issues });
+}
+
+/** @throws CallError INVALID_INPUT unless the options are absent, or an object that has only known names. */
+export function refuseUnknown(call: string, options: unknown, known: readonly string[]): void {
+  const problem = optionsProblem(call, options, known);
+  if (problem !== undefined) {
+    throw invalid(problem);
+  }
 }
 
 function onlyItemOf(list: Uint8Array): Uint8Array {

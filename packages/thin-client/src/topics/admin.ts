@@ -3,12 +3,12 @@
  * The calls of an operator: for rights (docs/internals/typed-services.md#rights-and-quotas), damage
  * (docs/internals/typed-services.md#topics), and consumers that are stuck (docs/internals/typed-services.md#consumers).
  */
-import { type CallOptions, invalid } from '../session/calls.ts';
+import { CALL_NAMES, type CallOptions, invalid, refuseUnknown } from '../session/calls.ts';
 import { CallError } from '../wire/call-error.ts';
 import { type Damage, type DamagedMessages, joinedLosses } from '../wire/damage.ts';
 import type { Inspection } from '../wire/inspection.ts';
 import { type CallerInfo, type Grant, grantKeyOf, type Removed, type TopicRight } from '../wire/topic-values.ts';
-import { refuseUnknown, type TopicLink } from './topic-link.ts';
+import type { TopicLink } from './topic-link.ts';
 
 /** The options of `removeCaller`. */
 export interface RemoveOptions extends CallOptions {
@@ -160,18 +160,35 @@ async function findDamage(link: TopicLink, topic: string, options: CallOptions |
 
 export function adminCalls(link: TopicLink): AdminCalls {
   return {
-    grant: (caller, rights, topics, options) => link.command('aeron.grant', { caller, topics, rights }, options),
-    revoke: (caller, rights, topics, options) => link.command('aeron.revoke', { caller, topics, rights }, options),
-    grants: (options) => link.pages((place) => link.query('aeron.grants', place, options), grantKeyOf),
-    callers: (options) =>
-      link.pages(
+    async grant(caller, rights, topics, options) {
+      refuseUnknown('grant', options, CALL_NAMES);
+      return link.command('aeron.grant', { caller, topics, rights }, options);
+    },
+    async revoke(caller, rights, topics, options) {
+      refuseUnknown('revoke', options, CALL_NAMES);
+      return link.command('aeron.revoke', { caller, topics, rights }, options);
+    },
+    async grants(options) {
+      refuseUnknown('grants', options, CALL_NAMES);
+      return link.pages((place) => link.query('aeron.grants', place, options), grantKeyOf);
+    },
+    async callers(options) {
+      refuseUnknown('callers', options, CALL_NAMES);
+      return link.pages(
         (place) => link.query('aeron.callers', place, options),
         ({ name }) => name,
-      ),
-    verify: async (topic, options) => (await findDamage(link, topic, options)).map(({ part }) => part),
-    inspect: (topic, consumer, options) => link.query('aeron.inspect', { topic, consumer }, options),
+      );
+    },
+    async verify(topic, options) {
+      refuseUnknown('verify', options, CALL_NAMES);
+      return (await findDamage(link, topic, options)).map(({ part }) => part);
+    },
+    async inspect(topic, consumer, options) {
+      refuseUnknown('inspect', options, CALL_NAMES);
+      return link.query('aeron.inspect', { topic, consumer }, options);
+    },
     async retryNow(topic, consumer, given = {}) {
-      refuseUnknown('retryNow', given, ['offset', 'isSentBack', 'signal', 'timeoutMs']);
+      refuseUnknown('retryNow', given, ['offset', 'isSentBack', ...CALL_NAMES]);
       const { offset = null, isSentBack = false, ...options } = given;
       for (let count = 0, fromId = 0; ; ) {
         const step = await link.command('aeron.retryNow', { topic, consumer, offset, isSentBack, fromId }, options);
@@ -183,15 +200,24 @@ export function adminCalls(link: TopicLink): AdminCalls {
       }
     },
     async skip(topic, consumer, offset, given = {}) {
-      refuseUnknown('skip', given, ['isSentBack', 'signal', 'timeoutMs']);
+      refuseUnknown('skip', given, ['isSentBack', ...CALL_NAMES]);
       const { isSentBack = false, ...options } = given;
       await link.command('aeron.skip', { topic, consumer, offset, isSentBack }, options);
     },
-    evict: (topic, consumer, instance, options) => link.command('aeron.evict', { topic, consumer, instance }, options),
-    holdFeatureLevel: (isHeld, options) => link.command('aeron.holdFeatureLevel', { isHeld }, options),
+    async evict(topic, consumer, instance, options) {
+      refuseUnknown('evict', options, CALL_NAMES);
+      return link.command('aeron.evict', { topic, consumer, instance }, options);
+    },
+    async holdFeatureLevel(isHeld, options) {
+      refuseUnknown('holdFeatureLevel', options, CALL_NAMES);
+      return link.command('aeron.holdFeatureLevel', { isHeld }, options);
+    },
     async acceptLoss(topic, given = {}) {
-      refuseUnknown('acceptLoss', given, ['force', 'signal', 'timeoutMs']);
+      refuseUnknown('acceptLoss', given, ['force', ...CALL_NAMES]);
       const { force = false, ...options } = given;
+      if (typeof force !== 'boolean') {
+        throw invalid(`expected true or false: force=${force}`);
+      }
       const found = await findDamage(link, topic, options);
       const unsure = found.find(({ part }) => part.mayHaveCopy)?.part;
       if (unsure !== undefined && !force) {
@@ -205,7 +231,7 @@ export function adminCalls(link: TopicLink): AdminCalls {
       return found.map(({ part }) => part);
     },
     async removeCaller(caller, options = {}) {
-      refuseUnknown('removeCaller', options, ['heir', 'force', 'signal', 'timeoutMs']);
+      refuseUnknown('removeCaller', options, ['heir', 'force', ...CALL_NAMES]);
       const { heir = null, force: isForced = false, ...wait } = options;
       if (heir !== null && isForced) {
         throw invalid(`force deletes topics, and an heir keeps them. Give only one of the two: heir=${heir}`);

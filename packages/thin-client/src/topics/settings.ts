@@ -4,7 +4,7 @@
  * docs/internals/typed-services.md#topics.
  */
 import { AeronError, isName, withFields } from '@aeron/base/internal';
-import { type CallOptions, invalid } from '../session/calls.ts';
+import { type CallOptions, invalid, refuseUnknown } from '../session/calls.ts';
 import {
   MAX_ACCESS_COUNT,
   MIN_AGE_MS,
@@ -17,7 +17,7 @@ import {
   type TopicInfo,
   type TopicSettings,
 } from '../wire/topic-values.ts';
-import { boundedBytes, boundedMs, hasCode, refuseUnknown, type TopicLink } from './topic-link.ts';
+import { boundedBytes, boundedMs, hasCode, type TopicLink } from './topic-link.ts';
 import type { TopicSettingsOptions } from './topic-types.ts';
 
 export const SETTING_NAMES = ['maxAge', 'maxBytes', 'keepUnread', 'duplicateWindow', 'encoding', 'access'];

@@ -373,17 +373,6 @@ export function hasCode(error: unknown, code: string): boolean {
   return error instanceof CallError && error.code === code;
 }
 
-/**
- * Throws for an unknown option. If a misspelled option were ignored, a topic could lack its limit, or a consumer could
- * begin at the wrong place.
- */
-export function refuseUnknown(call: string, options: object, known: readonly string[]): void {
-  const unknown = Object.keys(options).find((name) => !known.includes(name));
-  if (unknown !== undefined) {
-    throw invalid(`${call} has no such option: option=${unknown}. It has ${known.join(', ')}`);
-  }
-}
-
 export function requireName(kind: 'topic' | 'consumer', name: string): void {
   if (!PLAIN_NAME.accepts(name)) {
     throw invalid(`the name of a ${kind} must have ${TOPIC_NAME_RULE}: name=${name}`);

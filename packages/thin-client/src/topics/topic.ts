@@ -5,7 +5,7 @@
  */
 
 import { isSchema, type Schema } from '../definition/shape.ts';
-import { type CallOptions, invalid } from '../session/calls.ts';
+import { CALL_NAMES, type CallOptions, invalid, refuseUnknown } from '../session/calls.ts';
 import { CallError } from '../wire/call-error.ts';
 import {
   type ConsumerInfo,
@@ -28,16 +28,7 @@ import { Producer, type Published } from './producer.ts';
 import { type ConsumePlan, consume, decodeRuns, type ReadPlan, read, type Source } from './reading.ts';
 import { declare, SETTING_NAMES, settingsOf } from './settings.ts';
 import { type SinkOptions, sink } from './sink.ts';
-import {
-  boundedMs,
-  countOf,
-  hasCode,
-  refuseUnknown,
-  requireName,
-  startOf,
-  type TopicLink,
-  type TopicPlace,
-} from './topic-link.ts';
+import { boundedMs, countOf, hasCode, requireName, startOf, type TopicLink, type TopicPlace } from './topic-link.ts';
 import type {
   ConsumeOptions,
   PublishOptions,
@@ -49,7 +40,6 @@ import type {
 } from './topic-types.ts';
 import { Worker } from './worker.ts';
 
-const CALL_NAMES = ['signal', 'timeoutMs'];
 const OUTPUT_NAMES = ['key', 'headers', 'delay', 'at'];
 const PUBLISH_NAMES = ['id', ...OUTPUT_NAMES, ...CALL_NAMES];
 const WORK_NAMES = ['from', 'concurrency', 'deadline', 'maxDeliveries', 'backoff', 'maxBackoff', 'onError', 'signal'];
@@ -154,6 +144,7 @@ class TopicHandle {
   }
 
   async last(options?: CallOptions): Promise<MessageInfo | undefined> {
+    refuseUnknown('last', options, CALL_NAMES);
     const input = {
       topic: this.name,
       from: 'last',
@@ -170,10 +161,12 @@ class TopicHandle {
   }
 
   async info(options?: CallOptions): Promise<TopicInfo> {
+    refuseUnknown('info', options, CALL_NAMES);
     return (await this.#link.query('aeron.topic', { topic: this.name }, options)).info;
   }
 
-  consumers(options?: CallOptions): Promise<ConsumerInfo[]> {
+  async consumers(options?: CallOptions): Promise<ConsumerInfo[]> {
+    refuseUnknown('consumers', options, CALL_NAMES);
     return this.#link.pages(
       (place) => this.#link.query('aeron.consumers', { topic: this.name, ...place }, options),
       ({ name }) => name,
@@ -185,6 +178,7 @@ class TopicHandle {
     to: TopicPlace,
     given: CallOptions & { readonly force?: boolean | undefined } = {},
   ): Promise<ConsumerPlace> {
+    refuseUnknown('resetConsumer', given, ['force', ...CALL_NAMES]);
     const { force = false, ...options } = given;
     const named = this.#named(consumer);
     const from = await this.#link.locate(named.topic, startOf(this.#link, 'to', to), options);
@@ -192,10 +186,12 @@ class TopicHandle {
   }
 
   async dropConsumer(consumer: string, options?: CallOptions): Promise<boolean> {
+    refuseUnknown('dropConsumer', options, CALL_NAMES);
     return this.#link.command('aeron.dropConsumer', this.#named(consumer), options);
   }
 
   async redeliver(consumer: string, options?: CallOptions): Promise<number> {
+    refuseUnknown('redeliver', options, CALL_NAMES);
     return this.#link.command('aeron.redeliver', this.#named(consumer), options);
   }
 
@@ -206,10 +202,12 @@ class TopicHandle {
 
   async configure(settings: TopicSettingsOptions, options?: CallOptions): Promise<TopicInfo> {
     refuseUnknown('configure', settings, SETTING_NAMES);
+    refuseUnknown('configure', options, CALL_NAMES);
     return this.#link.command('aeron.configure', { topic: this.name, settings: settingsOf(settings) }, options);
   }
 
-  delete(options?: CallOptions): Promise<Deletion> {
+  async delete(options?: CallOptions): Promise<Deletion> {
+    refuseUnknown('delete', options, CALL_NAMES);
     return this.#link.command('aeron.delete', { topic: this.name }, options);
   }
 
@@ -325,10 +323,12 @@ export function topicMembers(link: TopicLink, events: ReadonlyMap<string, unknow
   return {
     events: new TopicHandle(link, EVENTS_TOPIC, new Map(events), producerOf),
     topic,
-    topics: (options?: CallOptions) =>
-      link.pages(
+    async topics(options?: CallOptions) {
+      refuseUnknown('topics', options, CALL_NAMES);
+      return link.pages(
         (place) => link.query('aeron.topics', place, options),
         ({ name }) => name,
-      ),
+      );
+    },
   };
 }

@@ -3,7 +3,7 @@
  * The field types of built-in calls. Each type checks a value that a client has sent, and has a description for errors
  * and documentation.
  */
-import { isName, MAX_NAME_LENGTH } from '@aeron/base/internal';
+import { isName, MAX_NAME_LENGTH, showValue } from '@aeron/base/internal';
 
 const SHOWN_LENGTH = 60;
 
@@ -29,6 +29,23 @@ export function isCount(value: unknown): boolean {
 
 function isMap(value: unknown): value is Readonly<Record<string, unknown>> {
   return Object.prototype.toString.call(value) === '[object Object]';
+}
+
+/**
+ * Says why a call must refuse its options, or returns undefined if it knows them all. If a misspelled option were
+ * ignored, a command could run twice, an index could accept duplicates, or a topic could lack its limit.
+ */
+export function optionsProblem(call: string, options: unknown, known: readonly string[]): string | undefined {
+  if (options === undefined) {
+    return undefined;
+  }
+  if (!isMap(options)) {
+    return `the options of ${call} must be an object: options=${showValue(options)}`;
+  }
+  const unknown = Object.keys(options).find((name) => !known.includes(name));
+  return unknown === undefined
+    ? undefined
+    : `${call} has no such option: option=${unknown}. It has ${known.join(', ')}`;
 }
 
 /** @param accepts must return true only for values of the type `Value`. */

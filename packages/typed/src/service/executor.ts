@@ -25,6 +25,7 @@ import {
   type Permission,
   type Rules,
   type RulesInForce,
+  refuseUnknown,
   type Schema,
   storedInputOf,
   validate,
@@ -44,6 +45,7 @@ import { requireTimelyEnd, validInputOf } from './valid-input.ts';
 /** A migration gives up the thread after this much work, which takes a few milliseconds. */
 const STEP_WORK = 30_000;
 const EFFECTS_PER_STEP = 1000;
+const EMIT_NAMES = ['key'];
 const NO_ACTIONS: Effects['actions'] = [];
 /** The handler of a timer may exceed the memory limit for rows by this factor, because a timer that fails is lost. */
 const TIMER_ALLOWANCE = 1.25;
@@ -120,7 +122,7 @@ export class Executor implements TopicHost {
     this.#callerContext = contextOf(common, { caller });
     this.#queryContext = contextOf({ ...common, fail }, { caller, checkpoint: () => checkpointOf(state) });
     const effects = {
-      emit: (name: string, data: unknown, options?: { key?: string }) => this.#emit(name, data, options?.key),
+      emit: (name: string, data: unknown, options?: { key?: string }) => this.#emit(name, data, options),
       publish: (topic: string, value: unknown, options?: object) => this.#publish(topic, value, options),
       after: (delayMs: Duration) => this.#after(millisecondsOf('delayMs', delayMs)),
       cancel: (timerId: number) => this.#cancel(timerId),
@@ -455,8 +457,10 @@ export class Executor implements TopicHost {
     return this.#effects;
   }
 
-  #emit(name: string, data: unknown, key: string | undefined): void {
+  #emit(name: string, data: unknown, options: { key?: string } | undefined): void {
     const effects = this.#effectsOf('emit');
+    refuseUnknown('emit', options, EMIT_NAMES);
+    const key = options?.key;
     const { topics, work } = this.#state;
     const value = encode(eventOf(name, checked(this.rules.events, 'event', name, data)));
     if (key !== undefined && !(isName(key) && Buffer.byteLength(key) <= MAX_KEY_LENGTH)) {

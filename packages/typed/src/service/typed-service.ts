@@ -18,6 +18,7 @@ import {
   MAX_LIST_LENGTH,
   MAX_MESSAGE_LENGTH,
   type Rules,
+  refuseUnknownDeclaration,
   schemaHashOf,
   UNDECODED_INPUT,
 } from '@aeron/thin-client/internal';
@@ -67,6 +68,7 @@ export interface TypedServiceOptions extends MemberCredentials {
  *     export const createService = () => createTypedService(ledger);
  */
 export function createTypedService(service: Definition, options: MemberCredentials = {}): ClusteredService {
+  refuseUnknownDeclaration('createTypedService', options, ['credentialsSupplier']);
   return serviceOfRules({ ...options, rules: () => service.rules });
 }
 

@@ -3,7 +3,14 @@
 import { continueCrc32 } from '@aeron/cluster/internal';
 import { AeronError } from '@aeron/core';
 import { mix, mixText, withFields } from '@aeron/core/internal';
-import { type Bounds, FrozenCopier, type IndexSpec, type TableKey, type TableSpecs } from '@aeron/thin-client/internal';
+import {
+  type Bounds,
+  FrozenCopier,
+  type IndexSpec,
+  optionsProblem,
+  type TableKey,
+  type TableSpecs,
+} from '@aeron/thin-client/internal';
 import { LOOKUP_WORK, Rejection, refusal, type Work, WRITE_WORK, workOfBytes } from '../machine/budgets.ts';
 import type { RowLoader, Section } from '../machine/sections.ts';
 import { type Entry, Index, OrderedMap } from './ordered-map.ts';
@@ -16,6 +23,7 @@ const MAX_ROW_LENGTH = 16 * 1024 ** 2;
 const ROW_LENGTH = 144;
 const MAX_KEY_LENGTH = 64 * 1024;
 const ROWS_PER_INDEX_STEP = 2000;
+const BOUND_NAMES = ['gt', 'gte', 'lt', 'lte', 'reverse'];
 /**
  * An argument list that fills 64 KiB of the stack. `change` uses it to test that this much stack is left, because V8
  * needs 40 KiB to compile a function.
@@ -245,7 +253,7 @@ class ManagedTable {
       const hint = 'A new index of a table with rows is built after the migration';
       throw new AeronError('INVALID_ARGUMENT', withFields`the table has no such index: ${details}. ${hint}`);
     }
-    const problem = rangeProblem(index.spec, prefix, bounds);
+    const problem = optionsProblem('a range', bounds, BOUND_NAMES) ?? rangeProblem(index.spec, prefix, bounds);
     if (problem !== undefined) {
       throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: ${details} fields=${index.spec.fields.join()}`);
     }
