@@ -80,7 +80,9 @@ export interface ClientBase<S extends Shape> extends TopicCalls, AsyncDisposable
   /**
    * Ends the session, and stops the media driver if the client has started it. First the running worker handlers and
    * the bodies of `consume` loops may finish. Then the client waits up to 5 s for the cluster to confirm their results
-   * and the published messages. All other pending calls fail with CLOSED. It rejects only if `grace` is invalid.
+   * and the published messages. All other pending calls fail with CLOSED.
+   *
+   * @throws CallError INVALID_INPUT if `grace` is invalid.
    */
   close(options?: CloseOptions): Promise<void>;
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The types that follow from a definition: what handlers get, and what clients can call. */
-import { AeronError, ConfigurationError, type Duration, type Size, showValue } from '@aeron/base/internal';
+import { AeronError, ConfigurationError, type Duration, type Size, showValue, withFields } from '@aeron/base/internal';
 import { optionsProblem } from '../wire/fields.ts';
 import type { MessageHeaders } from '../wire/records.ts';
 import { valueCountOf } from '../wire/value-counts.ts';
@@ -132,7 +132,7 @@ function tableWith<Row, Key extends TableKey, Indexes>(
       refuseUnknownDeclaration('index', options, ['unique']);
       const { unique: isUnique = false } = options ?? {};
       if (typeof isUnique !== 'boolean') {
-        throw new ConfigurationError(`expected true or false: index=${name} unique=${showValue(isUnique)}`);
+        throw new ConfigurationError(withFields`expected true or false: index=${name} unique=${showValue(isUnique)}`);
       }
       return tableWith([...indexes, [name, { fields, isUnique }]]);
     },
