@@ -12,7 +12,10 @@ export interface ProjectOptions {
   readonly environment?: NodeJS.ProcessEnv;
 }
 
-const NPM_CLI = execFileSync('npm', ['root', '-g'], { encoding: 'utf8' }).trim();
+/** npm is asked for its own script, because that need not be among the global packages of this Node. */
+const NPM_CLI = execFileSync('npm', ['exec', '--call', 'node -p process.env.npm_execpath'], {
+  encoding: 'utf8',
+}).trim();
 
 export class Project {
   readonly path: string;
@@ -29,8 +32,7 @@ export class Project {
     mkdirSync(path, { recursive: true });
     writeFileSync(join(path, 'package.json'), JSON.stringify({ name: 'user', private: true, type: 'module' }));
     const files = tarballs.map(({ tarball }) => tarball);
-    const npm = join(NPM_CLI, 'npm', 'bin', 'npm-cli.js');
-    const result = spawnSync(node, [npm, 'install', ...files, '--prefer-offline', ...npmOptions, ...NPM_QUIET], {
+    const result = spawnSync(node, [NPM_CLI, 'install', ...files, '--prefer-offline', ...npmOptions, ...NPM_QUIET], {
       cwd: path,
       encoding: 'utf8',
       env: this.#environment,
