@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `npm run bench`: see `--help`. bench/README.md explains what is measured and how. */
+
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { JAVA_AERON_VERSION } from '../../tests/support/maven.ts';
 import { JAVA, javaContender } from './contenders/contender.ts';
 import { count } from './counts/count.ts';
 import { measureHeadlines } from './headlines/measure.ts';
 import { writeDocs } from './headlines/publish.ts';
-import { JAVA_AERON_VERSION, prepareJavaPrograms } from './java/maven.ts';
+import { prepareJavaPrograms } from './java/maven.ts';
 import { runMicro } from './micro-runner.ts';
 import { HELP, type Options, parseOptions } from './options.ts';
 import { overload } from './overload.ts';

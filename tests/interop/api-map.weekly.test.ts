@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Compares the tables of docs/reference/JAVA.md with Java's jars. tools/docs/java-api checks our side of them. */
+
 import { PACKAGES } from '../../tools/docs/java-api/classes.ts';
 import { type AdviceRow, namesOf, withoutPackage } from '../../tools/docs/java-api/rows.ts';
 import { CLASSES } from '../../tools/docs/java-page.ts';
+import { itUnless } from '../support/skips.ts';
 import { agentJar, compileEventRecords } from './support/java-agent.ts';
 import { publicClasses } from './support/java-api.ts';
 import { aeronJar } from './support/java-jar.ts';
-import { NEWEST_VERSION } from './support/java-versions.ts';
+import { JAVA_AERON_VERSION, NOT_NEWEST } from './support/java-versions.ts';
 
-const classes = publicClasses(aeronJar(NEWEST_VERSION), /^(?!.*\/(codecs|samples|shadow)\/)/);
+const classes = publicClasses(aeronJar(JAVA_AERON_VERSION), /^(?!.*\/(codecs|samples|shadow)\/)/);
+/** The tables describe the newest release, so only that has exactly their names. */
+const itWithNewest = itUnless(NOT_NEWEST);
 
 const sorted = (names: Iterable<string>): string[] => [...new Set(names)].sort();
 
@@ -29,12 +33,16 @@ function classesOf(javaPackage: string, all = classes): string[] {
   return sorted([...all.keys()].filter((name) => packageOf(name) === javaPackage).map(withoutPackage));
 }
 
-it.each(['io.aeron', 'io.aeron.security', 'io.aeron.driver', 'io.aeron.archive', 'io.aeron.cluster', 'org.agrona.sbe'])(
-  'each public class of %s has a counterpart or advice',
-  (java) => {
-    expect(mappedClasses(java)).toEqual(classesOf(java));
-  },
-);
+itWithNewest.each([
+  'io.aeron',
+  'io.aeron.security',
+  'io.aeron.driver',
+  'io.aeron.archive',
+  'io.aeron.cluster',
+  'org.agrona.sbe',
+])('each public class of %s has a counterpart or advice', (java) => {
+  expect(mappedClasses(java)).toEqual(classesOf(java));
+});
 
 it('each public class of the agent has a counterpart or advice @weekly', () => {
   compileEventRecords();
@@ -42,7 +50,7 @@ it('each public class of the agent has a counterpart or advice @weekly', () => {
   expect(mappedClasses('io.aeron.agent')).toEqual(classesOf('io.aeron.agent', agentClasses));
 });
 
-it('Agrona has the classes that the map names', () => {
+itWithNewest('Agrona has the classes that the map names', () => {
   const known = classesOf('org.agrona');
   expect(mappedClasses('org.agrona').filter((name) => !known.includes(name))).toEqual([]);
 });
@@ -50,7 +58,7 @@ it('Agrona has the classes that the map names', () => {
 describe.each(CLASSES)('$java', ({ java, ours, same, other }) => {
   const members = classes.get(java) ?? new Map<string, number | undefined>();
 
-  it('each public member has a counterpart or advice', () => {
+  itWithNewest('each public member has a counterpart or advice', () => {
     expect(mapped([same], other)).toEqual(sorted(members.keys()));
   });
 

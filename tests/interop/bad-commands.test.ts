@@ -3,10 +3,12 @@
  * Invalid commands that no client API allows, written into the ring byte by byte. Both drivers must refuse them with
  * the same code and a similar text. Refused channels are in errors.test.ts. docs/interop.md lists where ours differs.
  */
+
 import { CommandId, EventId } from '@aeron/codecs/internal';
 import { freePort } from '../support/ports.ts';
+import { itUnless } from '../support/skips.ts';
 import type { DriverKind } from './support/drivers.ts';
-import { NEWEST_VERSION } from './support/java-versions.ts';
+import { JAVA_AERON_VERSION, lacks, type NewerOperation } from './support/java-versions.ts';
 import { type Field, RawClient } from './support/raw-client.ts';
 import { Setting } from './support/setting.ts';
 
@@ -32,6 +34,8 @@ interface Present {
 
 interface Refused {
   readonly what: string;
+  /** The feature without which Java's driver reads the command differently. */
+  readonly needs?: NewerOperation | undefined;
   readonly command: keyof typeof CommandId | number;
   readonly fields: (present: Present) => readonly Field[];
   /** Truncates the command to this length, which includes client and correlation id. */
@@ -299,6 +303,7 @@ const MALFORMED: readonly Refused[] = [
   ).map(
     ([command, length]): Refused => ({
       what: `${command} of ${length} bytes`,
+      needs: command === 'GET_NEXT_AVAILABLE_SESSION_ID' ? 'next-session-id' : undefined,
       command,
       fields: () => [0n, 0n, 0n, 0n],
       length,
@@ -309,6 +314,7 @@ const MALFORMED: readonly Refused[] = [
   ),
   {
     what: 'REMOVE_PUBLICATION of 20 bytes',
+    needs: 'revoke',
     command: 'REMOVE_PUBLICATION',
     fields: () => [0n, 0n],
     length: 20,
@@ -352,8 +358,7 @@ function lengthOf(fields: readonly Field[]): number {
     .reduce((sum, length) => sum + length, 0);
 }
 
-// Our refusals follow the newest driver, and no Java client takes part.
-describe.each([NEWEST_VERSION])('against io.aeron:aeron-all:%s', (version) => {
+describe.each([JAVA_AERON_VERSION])('against io.aeron:aeron-all:%s', (version) => {
   describe.each<DriverKind>(['java', 'aeronmd'])('a driver of kind %s', (kind) => {
     const setting = new Setting(version);
     let client: RawClient;
@@ -381,17 +386,19 @@ describe.each([NEWEST_VERSION])('against io.aeron:aeron-all:%s', (version) => {
     }, 60 * SECONDS);
 
     const rows = [UNKNOWN_IDS, DESTINATIONS, COUNTERS_AND_IMAGES, MALFORMED].flat();
-    it.each(rows)('answers $command: $what', async ({ command, fields, length, code, words, isAnonymous }) => {
-      const typeId = typeof command === 'number' ? command : CommandId[command];
-      const expected = Array.isArray(code) ? code[kind === 'java' ? 0 : 1] : code;
-      const answer = await client.ask(typeId, fields(present), length);
-      expect(answer).toMatchObject({ code: expected, text: expect.stringMatching(words) });
-      expect(answer.correlationId === 0n).toBe(kind === 'java' && isAnonymous === true);
-    });
+    for (const { command, what, fields, length, code, words, isAnonymous, needs } of rows) {
+      itUnless(needs && lacks(needs, version, kind))(`rejects ${command}: ${what}`, async () => {
+        const typeId = typeof command === 'number' ? command : CommandId[command];
+        const expected = Array.isArray(code) ? code[kind === 'java' ? 0 : 1] : code;
+        const answer = await client.ask(typeId, fields(present), length);
+        expect(answer).toMatchObject({ code: expected, text: expect.stringMatching(words) });
+        expect(answer.correlationId === 0n).toBe(kind === 'java' && isAnonymous === true);
+      });
+    }
 
     it('handles the next command', async () => {
-      const answer = await client.ask(CommandId.GET_NEXT_AVAILABLE_SESSION_ID, [STREAM]);
-      expect(answer.typeId).toBe(EventId.ON_NEXT_AVAILABLE_SESSION_ID);
+      const answer = await client.ask(CommandId.REMOVE_COUNTER, [present.counter]);
+      expect(answer.typeId).toBe(EventId.ON_OPERATION_SUCCESS);
     });
   });
 });

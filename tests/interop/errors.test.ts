@@ -2,9 +2,10 @@
 /** Invalid requests: the answer of each driver to each client. docs/interop.md lists where ours differs. */
 
 import { freePort } from '../support/ports.ts';
+import { describeUnless, itUnless } from '../support/skips.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
-import { isKnown, JAVA_AERON_VERSION, JAVA_AERON_VERSIONS, NEWEST_VERSION } from './support/java-versions.ts';
+import { JAVA_AERON_VERSIONS, lacks, NOT_NEWEST } from './support/java-versions.ts';
 import { refusalOf } from './support/refusal.ts';
 import { Setting } from './support/setting.ts';
 
@@ -233,8 +234,7 @@ const CLASHES: readonly Clash[] = [
   },
 ];
 
-/** Our refusals follow the newest driver. Older ones have other codes, so only their clients are tested. */
-const DRIVERS: readonly DriverKind[] = JAVA_AERON_VERSION === NEWEST_VERSION ? ['java', 'aeronmd'] : ['aeronmd'];
+const DRIVERS: readonly DriverKind[] = ['java', 'aeronmd'];
 const KINDS = ['node', 'java'] as const;
 
 async function codeOf(action: Promise<unknown>): Promise<number | undefined> {
@@ -242,119 +242,122 @@ async function codeOf(action: Promise<unknown>): Promise<number | undefined> {
 }
 
 describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
-  describe.each(DRIVERS)('on a driver of kind %s', (kind) => {
-    const setting = new Setting(version);
-    const clients: InteropClient[] = [];
+  // Our rejections follow the newest driver. Older ones have other codes, so only their clients are tested.
+  for (const kind of DRIVERS) {
+    describeUnless(kind === 'java' ? NOT_NEWEST : undefined)(`on a driver of kind ${kind}`, () => {
+      const setting = new Setting(version);
+      const clients: InteropClient[] = [];
 
-    beforeAll(async () => {
-      const driver = await setting.driver(kind);
-      for (const client of KINDS) {
-        clients.push(await setting.client(client, driver));
-      }
-    }, 60 * SECONDS);
-    afterAll(() => setting.close(), 60 * SECONDS);
-
-    const expected = ({ code, ours }: Refusal) => (kind === 'java' ? code : (ours ?? code));
-    const both = (add: (client: InteropClient) => Promise<unknown>) =>
-      Promise.all(clients.map((client) => codeOf(add(client))));
-
-    it.each(PUBLICATIONS)('refuses a publication on $channel', async (refusal) => {
-      const channel = refusal.channel.replace('PORT', String(await freePort())).replace('LONG', LONG);
-      const codes = await both((client) => client.addPublication('p', channel, STREAM_ID));
-      expect(codes).toEqual([expected(refusal), expected(refusal)]);
-    });
-
-    it.each(ACCEPTED)('accepts a %s on %s', async (what, text) => {
-      const channel = text.replace('PORT', String(await freePort()));
-      const add = what === 'publication' ? 'addPublication' : 'addSubscription';
-      expect(await both((client) => client[add]('ok', channel, STREAM_ID))).toEqual([undefined, undefined]);
-    });
-
-    it('refuses destinations for publications and subscriptions without manual control', async () => {
-      for (const client of clients) {
-        // A port for each client: the driver may still be closing that of the one before.
-        const port = await freePort();
-        const destination = `aeron:udp?endpoint=127.0.0.1:${port}`;
-        await client.addPublication('unicast', `aeron:udp?endpoint=127.0.0.1:${port}`, STREAM_ID);
-        await client.addPublication('ipc', 'aeron:ipc', STREAM_ID);
-        await client.addPublication('mdc', 'aeron:udp?control-mode=manual', STREAM_ID);
-        await client.addSubscription('plain', `aeron:udp?endpoint=127.0.0.1:${port}`, STREAM_ID);
-        await client.addSubscription('mds', 'aeron:udp?control-mode=manual', STREAM_ID);
-        const codes = [
-          await codeOf(client.addDestination('unicast', destination)),
-          await codeOf(client.addDestination('ipc', destination)),
-          await codeOf(client.addDestination('mdc', `${destination}|mtu=2k`)),
-          await codeOf(client.addDestination('mdc', 'aeron:udp?endpoint=127.0.0.1:0')),
-          await codeOf(client.addDestination('mdc', `aeron-spy:${destination}`)),
-          await codeOf(client.addReceiveDestination('plain', destination)),
-          await codeOf(client.addReceiveDestination('mds', `${destination}|rcv-wnd=128k`)),
-          await codeOf(client.addReceiveDestination('mds', `${destination}|control-mode=response`)),
-          await codeOf(client.removeReceiveDestination('mds', 'aeron:udp?endpoint=127.0.0.1:1')),
-        ];
-        expect(codes).toEqual([1, 3, 1, 1, 1, 2, 1, 1, undefined]);
-        for (const name of ['unicast', 'ipc', 'mdc']) {
-          await client.closePublication(name);
+      beforeAll(async () => {
+        const driver = await setting.driver(kind);
+        for (const client of KINDS) {
+          clients.push(await setting.client(client, driver));
         }
-        for (const name of ['plain', 'mds']) {
-          await client.closeSubscription(name);
-        }
-      }
-    });
+      }, 60 * SECONDS);
+      afterAll(() => setting.close(), 60 * SECONDS);
 
-    it.each(CLASHES)('refuses conflicting requests: $what', async (row) => {
-      const { there, added, code, words } = row;
-      for (const [index, client] of clients.entries()) {
-        // Closed resources linger, so each row and client uses its own ports, stream and tags.
-        const [port, other] = [String(await freePort()), String(await freePort())];
-        const streamId = CLASHING_STREAM_ID + 2 * CLASHES.indexOf(row) + index;
-        const filledIn = (channel: string) =>
-          `aeron:${channel}`
-            .replace('PORT', port)
-            .replace('OTHER', other)
-            .replaceAll('TAG', String(310 + index));
-        await client[ADD[there[0]]]('first', filledIn(there[1]), streamId);
-        const refusal = await refusalOf(client[ADD[added[0]]]('second', filledIn(added[1]), streamId));
-        expect(refusal).toEqual({
-          code,
-          text: expect.stringMatching(words),
-        });
-        await client[there[0] === 'subscription' ? 'closeSubscription' : 'closePublication']('first');
-      }
-    });
+      const expected = ({ code, ours }: Refusal) => (kind === 'java' ? code : (ours ?? code));
+      const both = (add: (client: InteropClient) => Promise<unknown>) =>
+        Promise.all(clients.map((client) => codeOf(add(client))));
 
-    const itWithReject = isKnown('reject', version, 'java') ? it : it.skip;
-    // Our client does not send this. bad-commands.test.ts does.
-    itWithReject('refuses the rejection of an image with a reason of 1024 bytes', async () => {
-      const client = clients[KINDS.indexOf('java')] as InteropClient;
-      await client.addSubscription('s', 'aeron:ipc', STREAM_ID);
-      await client.addPublication('p', 'aeron:ipc?term-length=64k', STREAM_ID);
-      await client.awaitImages('s', 1);
-      expect(await refusalOf(client.reject('s', 'w'.repeat(1024)))).toEqual({
-        code: 11,
-        text: expect.stringMatching(/reason must be 1023 bytes or less/),
+      it.each(PUBLICATIONS)('refuses a publication on $channel', async (refusal) => {
+        const channel = refusal.channel.replace('PORT', String(await freePort())).replace('LONG', LONG);
+        const codes = await both((client) => client.addPublication('p', channel, STREAM_ID));
+        expect(codes).toEqual([expected(refusal), expected(refusal)]);
       });
-      await client.closePublication('p');
-      await client.closeSubscription('s');
-    });
 
-    const itWithAsyncCounter = isKnown('async-counter', version, 'java') ? it : it.skip;
-    itWithAsyncCounter('refuses a static counter with type and id of an existing counter', async () => {
-      for (const client of clients) {
-        const registrationId = await client.asyncAdd('counter', 'own', 'one that a client owns', COUNTER_TYPE);
-        expect(
-          await refusalOf(client.addStaticCounter('static', COUNTER_TYPE, 'static', registrationId)),
-        ).toMatchObject({
+      it.each(ACCEPTED)('accepts a %s on %s', async (what, text) => {
+        const channel = text.replace('PORT', String(await freePort()));
+        const add = what === 'publication' ? 'addPublication' : 'addSubscription';
+        expect(await both((client) => client[add]('ok', channel, STREAM_ID))).toEqual([undefined, undefined]);
+      });
+
+      it('refuses destinations for publications and subscriptions without manual control', async () => {
+        for (const client of clients) {
+          // A port for each client: the driver may still be closing that of the one before.
+          const port = await freePort();
+          const destination = `aeron:udp?endpoint=127.0.0.1:${port}`;
+          await client.addPublication('unicast', `aeron:udp?endpoint=127.0.0.1:${port}`, STREAM_ID);
+          await client.addPublication('ipc', 'aeron:ipc', STREAM_ID);
+          await client.addPublication('mdc', 'aeron:udp?control-mode=manual', STREAM_ID);
+          await client.addSubscription('plain', `aeron:udp?endpoint=127.0.0.1:${port}`, STREAM_ID);
+          await client.addSubscription('mds', 'aeron:udp?control-mode=manual', STREAM_ID);
+          const codes = [
+            await codeOf(client.addDestination('unicast', destination)),
+            await codeOf(client.addDestination('ipc', destination)),
+            await codeOf(client.addDestination('mdc', `${destination}|mtu=2k`)),
+            await codeOf(client.addDestination('mdc', 'aeron:udp?endpoint=127.0.0.1:0')),
+            await codeOf(client.addDestination('mdc', `aeron-spy:${destination}`)),
+            await codeOf(client.addReceiveDestination('plain', destination)),
+            await codeOf(client.addReceiveDestination('mds', `${destination}|rcv-wnd=128k`)),
+            await codeOf(client.addReceiveDestination('mds', `${destination}|control-mode=response`)),
+            await codeOf(client.removeReceiveDestination('mds', 'aeron:udp?endpoint=127.0.0.1:1')),
+          ];
+          expect(codes).toEqual([1, 3, 1, 1, 1, 2, 1, 1, undefined]);
+          for (const name of ['unicast', 'ipc', 'mdc']) {
+            await client.closePublication(name);
+          }
+          for (const name of ['plain', 'mds']) {
+            await client.closeSubscription(name);
+          }
+        }
+      });
+
+      it.each(CLASHES)('refuses conflicting requests: $what', async (row) => {
+        const { there, added, code, words } = row;
+        for (const [index, client] of clients.entries()) {
+          // Closed resources linger, so each row and client uses its own ports, stream and tags.
+          const [port, other] = [String(await freePort()), String(await freePort())];
+          const streamId = CLASHING_STREAM_ID + 2 * CLASHES.indexOf(row) + index;
+          const filledIn = (channel: string) =>
+            `aeron:${channel}`
+              .replace('PORT', port)
+              .replace('OTHER', other)
+              .replaceAll('TAG', String(310 + index));
+          await client[ADD[there[0]]]('first', filledIn(there[1]), streamId);
+          const refusal = await refusalOf(client[ADD[added[0]]]('second', filledIn(added[1]), streamId));
+          expect(refusal).toEqual({
+            code,
+            text: expect.stringMatching(words),
+          });
+          await client[there[0] === 'subscription' ? 'closeSubscription' : 'closePublication']('first');
+        }
+      });
+
+      const itWithReject = itUnless(lacks('reject', version, 'java'));
+      // Our client does not send this. bad-commands.test.ts does.
+      itWithReject('refuses the rejection of an image with a reason of 1024 bytes', async () => {
+        const client = clients[KINDS.indexOf('java')] as InteropClient;
+        await client.addSubscription('s', 'aeron:ipc', STREAM_ID);
+        await client.addPublication('p', 'aeron:ipc?term-length=64k', STREAM_ID);
+        await client.awaitImages('s', 1);
+        expect(await refusalOf(client.reject('s', 'w'.repeat(1024)))).toEqual({
           code: 11,
-          text: expect.stringMatching(/non-static counter exists/),
+          text: expect.stringMatching(/reason must be 1023 bytes or less/),
         });
-        await client.closeCounter('own');
-      }
-    });
+        await client.closePublication('p');
+        await client.closeSubscription('s');
+      });
 
-    it.each(SUBSCRIPTIONS)('refuses a subscription to $channel', async (refusal) => {
-      const channel = refusal.channel.replace('PORT', String(await freePort()));
-      const codes = await both((client) => client.addSubscription('s', channel, STREAM_ID));
-      expect(codes).toEqual([expected(refusal), expected(refusal)]);
+      const itWithAsyncCounter = itUnless(lacks('async-counter', version, 'java'));
+      itWithAsyncCounter('refuses a static counter with type and id of an existing counter', async () => {
+        for (const client of clients) {
+          const registrationId = await client.asyncAdd('counter', 'own', 'one that a client owns', COUNTER_TYPE);
+          expect(
+            await refusalOf(client.addStaticCounter('static', COUNTER_TYPE, 'static', registrationId)),
+          ).toMatchObject({
+            code: 11,
+            text: expect.stringMatching(/non-static counter exists/),
+          });
+          await client.closeCounter('own');
+        }
+      });
+
+      it.each(SUBSCRIPTIONS)('refuses a subscription to $channel', async (refusal) => {
+        const channel = refusal.channel.replace('PORT', String(await freePort()));
+        const codes = await both((client) => client.addSubscription('s', channel, STREAM_ID));
+        expect(codes).toEqual([expected(refusal), expected(refusal)]);
+      });
     });
-  });
+  }
 });

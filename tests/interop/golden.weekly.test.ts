@@ -4,16 +4,18 @@
 /**
  * Captures the golden bytes again from the newest release of Java Aeron, and compares them with the stored files.
  */
+
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { describeUnless } from '../support/skips.ts';
 import { peerArguments } from './support/java-jar.ts';
-import { NEWEST_VERSION } from './support/java-versions.ts';
+import { NEWEST_VERSION, NOT_NEWEST } from './support/java-versions.ts';
 
 const golden = join(__dirname, '..', 'golden');
 
-describe('the golden bytes', () => {
+describeUnless(NOT_NEWEST)('the golden bytes', () => {
   it.each([
     ['layouts.golden.json', 'LayoutBytes.java'],
     ['sbe.golden.json', 'SbeBytes.java'],

@@ -2,7 +2,7 @@
 /**
  * `npm run test:interop`: compiles the programs that use Java Aeron, then runs the interop tests against them. With
  * `--all-versions`, all tests run against each version of Java Aeron. Other arguments go to jest.
- * AERON_JAVA_VERSION chooses another release than the newest.
+ * AERON_JAVA_VERSION chooses another release than the default.
  */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
@@ -11,7 +11,7 @@ import { buildSync } from 'esbuild';
 import { missingTools } from '../support/maven.ts';
 import { guardedRun } from './support/guarded-run.ts';
 import { compilePeer } from './support/java-jar.ts';
-import { ALL_VERSIONS_VARIABLE, JAVA_AERON_VERSIONS, NEWEST_VERSION } from './support/java-versions.ts';
+import { ALL_VERSIONS_VARIABLE, JAVA_AERON_VERSIONS } from './support/java-versions.ts';
 import { NODE_PROCESS_BUNDLE } from './support/node-process-client.ts';
 
 const ALL_VERSIONS_OPTION = '--all-versions';
@@ -24,7 +24,7 @@ if (missing !== undefined) {
 }
 // Maven runs for seconds, which is too short for the optimising compiler to pay off.
 process.env['MAVEN_OPTS'] ??= '-XX:+UseSerialGC -XX:TieredStopAtLevel=1';
-for (const version of new Set([NEWEST_VERSION, ...JAVA_AERON_VERSIONS])) {
+for (const version of new Set(JAVA_AERON_VERSIONS)) {
   console.log(`Compiling against io.aeron:aeron-all:${version} …`);
   compilePeer(version);
 }

@@ -7,7 +7,7 @@ import { freePort } from '../support/ports.ts';
 import { itUnless } from '../support/skips.ts';
 import { MIB, onDisk, whyNoDisk } from '../support/small-disk.ts';
 import type { DriverKind } from './support/drivers.ts';
-import { JAVA_AERON_VERSIONS, NEWEST_VERSION } from './support/java-versions.ts';
+import { JAVA_AERON_VERSIONS, NOT_NEWEST } from './support/java-versions.ts';
 import { RawClient } from './support/raw-client.ts';
 import { refusalOf } from './support/refusal.ts';
 import { Setting } from './support/setting.ts';
@@ -32,7 +32,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
     afterEach(() => setting.close(), 60 * SECONDS);
 
     // Older drivers answer these two commands in another order.
-    const itInOrder = kind === 'java' && version !== NEWEST_VERSION ? it.skip : it;
+    const itInOrder = itUnless(kind === 'java' ? NOT_NEWEST : undefined);
     itInOrder('refuses a subscription while the previous one is being closed', async () => {
       const raw = RawClient.open((await setting.driver(kind, SLOW_RECEIVER)).directory);
       const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;

@@ -4,10 +4,11 @@
 
 import { DriverView } from '../support/driver-view.ts';
 import { freePort } from '../support/ports.ts';
+import { itUnless } from '../support/skips.ts';
 import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
-import { isKnown, JAVA_AERON_VERSIONS } from './support/java-versions.ts';
+import { JAVA_AERON_VERSIONS, lacks } from './support/java-versions.ts';
 import { clientOf, Setting } from './support/setting.ts';
 import { eventually } from './support/wait.ts';
 
@@ -188,7 +189,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
       await subscriber.closeSubscription('s');
     });
 
-    const itWithReject = isKnown('reject', version, subscriberDriver) ? it : it.skip;
+    const itWithReject = itUnless(lacks('reject', version, subscriberDriver));
     itWithReject('informs the publisher that a receiver rejects its image', async () => {
       const subscriber = await impatientSubscriber();
       const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}|term-length=64k`;

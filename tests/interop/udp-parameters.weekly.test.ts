@@ -6,11 +6,12 @@
  */
 
 import { freePort } from '../support/ports.ts';
+import { itUnless } from '../support/skips.ts';
 import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import type { InteropClient } from './support/clients.ts';
 import { boundAddress, streamCounter, systemCounter } from './support/driver-counters.ts';
 import type { DriverKind } from './support/drivers.ts';
-import { DETAIL_VERSIONS, isKnown, type NewerOperation } from './support/java-versions.ts';
+import { DETAIL_VERSIONS, lacks, type NewerOperation } from './support/java-versions.ts';
 import { Setting } from './support/setting.ts';
 import { eventually } from './support/wait.ts';
 
@@ -52,7 +53,7 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
     });
 
     const knownTo = (operation: NewerOperation, ...sides: DriverKind[]) =>
-      isKnown(operation, version, ...sides) ? it : it.skip;
+      itUnless(lacks(operation, version, ...sides));
     const run = (first: number, count: number) => ({
       first,
       count,

@@ -4,6 +4,12 @@ import execa from 'execa';
 
 const JAVA_MINIMUM = 17;
 
+/**
+ * The release of io.aeron:aeron-all for tests and benchmarks. The default is the newest one that is approved where our
+ * CI runs, so nothing may download a newer one unless AERON_JAVA_VERSION names it.
+ */
+export const JAVA_AERON_VERSION = process.env['AERON_JAVA_VERSION'] || '1.47.4';
+
 /** @returns what this machine lacks to build and run Java programs, or undefined. */
 export function missingTools(): string | undefined {
   const { stderr } = execa.sync('java', ['-version'], { reject: false });
@@ -26,6 +32,9 @@ export function compileJava(
   classpathFile: string,
   options: readonly string[] = [],
 ): void {
+  if (!/^\d+\.\d+\.\d+(-SNAPSHOT)?$/.test(aeronVersion)) {
+    throw new Error(`The version of Java Aeron must look like 1.47.4: AERON_JAVA_VERSION=${aeronVersion}`);
+  }
   const defines = [`-Daeron.version=${aeronVersion}`, `-Dmdep.outputFile=${classpathFile}`];
   runMaven(project, [...defines, ...options, 'compile', 'dependency:build-classpath']);
 }

@@ -137,7 +137,6 @@ export const WEEKLY_STEPS = [
   ['browser', `${ALL_VARIANTS} npm test -- --selectProjects browser`],
   ['readme', 'npm test -- --selectProjects readme'],
   ...inParts(3, 'interop', `${ALL_VARIANTS} npm run test:interop -- --all-versions`),
-  ...inParts(2, 'interop-1.47', `${ALL_VARIANTS} AERON_JAVA_VERSION=1.47.4 npm run test:interop --`),
   ['archive-differential-1', 'env AERON_DIFFERENTIAL_SEEDS=1-250 npm run test:interop -- -i differential'],
   ['archive-differential-2', 'env AERON_DIFFERENTIAL_SEEDS=251-500 npm run test:interop -- -i differential'],
   ['site', 'npm run site'],

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `npm run bench -- --headlines`: measures all figures that the docs publish. */
+
 import { execFileSync, spawnSync } from 'node:child_process';
+import { JAVA_AERON_VERSION } from '../../../tests/support/maven.ts';
 import { missingPeer } from '../contenders/peers.ts';
 import type { Values } from '../contenders/program.ts';
-import { JAVA_AERON_VERSION, type JavaPrograms, prepareJavaPrograms } from '../java/maven.ts';
+import { type JavaPrograms, prepareJavaPrograms } from '../java/maven.ts';
 import type { Options } from '../options.ts';
 import { describeHardware, describeMachine } from '../report/machine.ts';
 import { BRIEF, type Durations, type Job, jobsOfRound, PUBLISHED } from './jobs.ts';

@@ -3,9 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { compileJava, missingTools } from '../../../tests/support/maven.ts';
-
-export const JAVA_AERON_VERSION = '1.51.0';
+import { compileJava, JAVA_AERON_VERSION, missingTools } from '../../../tests/support/maven.ts';
 
 /** Relative to bench/dist. */
 const PROJECT = fileURLToPath(new URL('../java', import.meta.url));

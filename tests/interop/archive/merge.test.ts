@@ -2,7 +2,8 @@
 /** From a recording to the live stream, with clients and archives of both implementations. */
 
 import { freePort } from '../../support/ports.ts';
-import { isKnown, JAVA_AERON_VERSION } from '../support/java-versions.ts';
+import { itUnless } from '../../support/skips.ts';
+import { isKnown, JAVA_AERON_VERSION, lacks } from '../support/java-versions.ts';
 import { eventually } from '../support/wait.ts';
 import { ArchiveSetting } from './support/archive-setting.ts';
 import { type ArchiveUser, type ArchiveUserKind, localAddress } from './support/archive-users.ts';
@@ -67,7 +68,7 @@ describe.each(SIDES)('an archive of kind %s, with a publisher of kind %s and a c
     await publisher.client.closePublication('p');
   });
 
-  (isKnown('persistent-subscription', JAVA_AERON_VERSION, clientKind) ? it : it.skip).each(
+  itUnless(lacks('persistent-subscription', JAVA_AERON_VERSION, clientKind)).each(
     [
       ['IPC', 'aeron:ipc?term-length=64k', 'aeron:ipc'],
       ['a free port', 'aeron:ipc?term-length=64k', 'aeron:udp?endpoint=localhost:0'],

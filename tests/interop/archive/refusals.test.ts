@@ -3,7 +3,8 @@
  * Requests that an archive refuses. Both implementations give the same error code, and ours uses Java Aeron's
  * words.
  */
-import { isKnown, JAVA_AERON_VERSION } from '../support/java-versions.ts';
+import { itUnless } from '../../support/skips.ts';
+import { isKnown, JAVA_AERON_VERSION, lacks } from '../support/java-versions.ts';
 import { eventually } from '../support/wait.ts';
 import type { ArchiveOperations } from './support/archive-operations.ts';
 import { ArchiveSetting } from './support/archive-setting.ts';
@@ -299,7 +300,7 @@ describe.each(SIDES)('an archive of kind %s refuses a client of kind %s', (archi
     await user.client.closeSubscription('replay');
   });
 
-  (isKnown('replay-and-stop', JAVA_AERON_VERSION, archiveKind) ? it : it.skip)(
+  itUnless(lacks('replay-and-stop', JAVA_AERON_VERSION, archiveKind))(
     'to replay an empty recording up to its end',
     async () => {
       const { errorCode, text } = await refusalBy(replay('empty', { length: -2 })(user.archive, recorded));

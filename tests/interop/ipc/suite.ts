@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** IPC between clients of both implementations on drivers of both implementations. */
+import { itUnless } from '../../support/skips.ts';
 import { variants } from '../../support/variants.ts';
 import { connectClient, eventually, type InteropClient } from '../support/clients.ts';
 import { type DriverKind, type InteropDriver, startDriver } from '../support/drivers.ts';
-import { isKnown, JAVA_AERON_VERSIONS } from '../support/java-versions.ts';
+import { JAVA_AERON_VERSIONS, lacks } from '../support/java-versions.ts';
 
 const CHANNEL = 'aeron:ipc?term-length=64k';
 const STREAM_ID = 1001;
@@ -138,7 +139,7 @@ export function describeIpc(driverKind: DriverKind): void {
         90 * SECONDS,
       );
 
-      (isKnown('revoke', version, driverKind, publisherKind) ? it : it.skip)(
+      itUnless(lacks('revoke', version, driverKind, publisherKind))(
         'ends the image of a revoked publication at once',
         async () => {
           await subscriber.addSubscription('s', CHANNEL, streamId);
@@ -151,7 +152,7 @@ export function describeIpc(driverKind: DriverKind): void {
         60 * SECONDS,
       );
 
-      (isKnown('reject', version, driverKind, subscriberKind) ? it : it.skip)(
+      itUnless(lacks('reject', version, driverKind, subscriberKind))(
         'lets a subscriber reject an image',
         async () => {
           await subscriber.addSubscription('s', CHANNEL, streamId);
@@ -188,7 +189,7 @@ export function describeIpc(driverKind: DriverKind): void {
       60 * SECONDS,
     );
 
-    (isKnown('next-session-id', version, 'java') ? it : it.skip)(
+    itUnless(lacks('next-session-id', version, 'java'))(
       'gives unused session ids to both',
       async () => {
         const ids = [];

@@ -8,7 +8,7 @@
     <maven.compiler.source>17</maven.compiler.source>
     <maven.compiler.target>17</maven.compiler.target>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <aeron.version>1.51.0</aeron.version>
+    <aeron.version>1.47.4</aeron.version>
     <buildDirectory>target</buildDirectory>
     <!-- Sources that the version has no classes for, as patterns. -->
     <excludedSources>none</excludedSources>

@@ -1,20 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The released versions of io.aeron:aeron-all that the tests run against, and what each of them can do. */
+import { JAVA_AERON_VERSION } from '../../support/maven.ts';
 
-/** The version that the golden files and the event codes were taken from. */
+export { JAVA_AERON_VERSION };
+
+/** The version that the golden files and the event codes were taken from. Only AERON_JAVA_VERSION selects it. */
 export const NEWEST_VERSION = '1.51.0';
 
-/** The version for all other tests. */
-export const JAVA_AERON_VERSION = process.env['AERON_JAVA_VERSION'] ?? NEWEST_VERSION;
+/** The reason to skip a test that compares details with the newest version, unless that version is selected. */
+export const NOT_NEWEST = JAVA_AERON_VERSION === NEWEST_VERSION ? undefined : needs(NEWEST_VERSION);
 
-/** That version, and an older one for clients and drivers. */
+/** The selected version, and an older one for clients and drivers. */
 export const JAVA_AERON_VERSIONS: readonly string[] = [JAVA_AERON_VERSION, '1.46.9'];
 
 /** Set by `npm run test:interop -- --all-versions`. */
 export const ALL_VERSIONS_VARIABLE = 'AERON_INTEROP_ALL_VERSIONS';
 
 /**
- * For tests of details, which the newest version covers. The older version is always tested for messages over IPC and
+ * For tests of details, which the selected version covers. The older version is always tested for messages over IPC and
  * UDP.
  */
 export const DETAIL_VERSIONS =
@@ -47,4 +50,13 @@ export type NewerOperation = keyof typeof FIRST_VERSIONS;
 /** Returns false if one of the sides is Java Aeron in a version without the operation. */
 export function isKnown(operation: NewerOperation, version: string, ...sides: readonly string[]): boolean {
   return !sides.includes('java') || version.localeCompare(FIRST_VERSIONS[operation], 'en', { numeric: true }) >= 0;
+}
+
+/** The reason to skip a test of the operation, or undefined if `isKnown`. */
+export function lacks(operation: NewerOperation, version: string, ...sides: readonly string[]): string | undefined {
+  return isKnown(operation, version, ...sides) ? undefined : needs(FIRST_VERSIONS[operation]);
+}
+
+function needs(version: string): string {
+  return `the test needs Java Aeron ${version}, which AERON_JAVA_VERSION selects`;
 }

@@ -4,10 +4,12 @@
  * The same seeded random steps on our archive and on Java Aeron's. After each step their responses, signals,
  * catalogs, replays, segment files and error logs must be equal. AERON_DIFFERENTIAL_SEEDS=1-500 chooses other seeds.
  */
+
 import { rmSync } from 'node:fs';
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { SeededRandom } from '@aeron/core/internal-testing';
-import { JAVA_AERON_VERSION, NEWEST_VERSION } from '../../support/java-versions.ts';
+import { describeUnless } from '../../../support/skips.ts';
+import { NOT_NEWEST } from '../../support/java-versions.ts';
 import { type ArchiveKind, startArchive } from '../support/archives.ts';
 import { ObservedArchive } from './observed-archive.ts';
 import { RandomSteps } from './random-steps.ts';
@@ -79,9 +81,7 @@ async function compare(seed: number, ours: ObservedArchive, java: ObservedArchiv
 }
 
 // Our archive follows the newest release. Older ones have other codes and texts.
-const describeWithNewest = JAVA_AERON_VERSION === NEWEST_VERSION ? describe : describe.skip;
-
-describeWithNewest('our archive and that of Java Aeron behave alike', () => {
+describeUnless(NOT_NEWEST)('our archive and that of Java Aeron behave alike', () => {
   afterAll(stop);
 
   it.each(Array.from({ length: last - first + 1 }, (_, index) => first + index))(

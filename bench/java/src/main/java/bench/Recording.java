@@ -181,7 +181,7 @@ final class Recording
         final FragmentHandler handler = (buffer, offset, length, header) -> received++;
         final long startNs = System.nanoTime();
         try (Subscription subscription =
-            archive.replay(recordingId, 0, AeronArchive.REPLAY_ALL_AND_STOP, CHANNEL, REPLAY_STREAM_ID))
+            archive.replay(recordingId, 0, AeronArchive.NULL_LENGTH, CHANNEL, REPLAY_STREAM_ID))
         {
             while (!subscription.isConnected())
             {
