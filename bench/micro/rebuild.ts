@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a receiver does to a term: inserting packets, looking for gaps, going over blocks. */
-import { insertPacket, scanTermBlock, TermGapScanner } from '@aeron/codecs/internal';
+import { insertFrames, scanTermBlock, TermGapScanner } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
 import { putTestFrame } from '../../packages/codecs/src/testing/test-log.ts';
 import { measure } from './micro.ts';
@@ -16,8 +16,7 @@ function inserts(length: number): (count: number) => void {
   return (count) => {
     let offset = 0;
     for (let i = 0; i < count; i++) {
-      term.putInt32(offset, 0); // as if it had come round
-      insertPacket(term, offset, packet, 0, length);
+      insertFrames(term, offset, packet, 0, length);
       offset = offset + 2 * length > TERM_LENGTH ? 0 : offset + length;
     }
   };

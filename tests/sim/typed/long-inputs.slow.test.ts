@@ -80,7 +80,7 @@ it('refuses a slow long input before the log, in each form, and keeps the order 
     expect(await honest.put(HONEST)).toBe(LENGTH);
   }));
 
-it('validates a long command again if the client has overwritten it in the image', () =>
+it('appends the long command that it has validated, although the client tries to overwrite it in the image', () =>
   simulateService(OPTIONS, async ({ cluster }) => {
     const [leader, raw] = [await cluster.awaitLeader(), await cluster.connect()];
     const answers: unknown[][] = [];
@@ -97,7 +97,7 @@ it('validates a long command again if the client has overwritten it in the image
     await raw.offerAsync(encode([1, 1, answers[0]?.[2], SECRET, 0, null, 'echo', input]).slice());
     await cluster.advance(100);
 
-    // A receiver takes any packet that begins where the term has zeros, even in the middle of another frame.
+    // This packet begins in the middle of another frame, where the term has zeros.
     const last = tap.seen.find(({ content }) => Buffer.from(content).includes(name)) ?? fail('no last fragment');
     const original = Buffer.from(last.content);
     const nameOffset = original.indexOf(name);
@@ -112,7 +112,8 @@ it('validates a long command again if the client has overwritten it in the image
 
     await cluster.until(() => answers.length === 2);
     await cluster.advance(100);
-    expect([answers[1]?.[1], cluster.entryCount]).toEqual(['INVALID_INPUT', entryCount]);
+    expect(answers[1]).toContain(name);
+    expect(cluster.entryCount).toBe(entryCount + 1);
   }));
 
 it('does not wait for a commit after each long command of a session', () =>

@@ -15,7 +15,7 @@ import { checkedPartsLength } from './message-parts.ts';
 import { ProducerPosition } from './producer-position.ts';
 import { PublicationLog } from './publication-log.ts';
 import { initialiseTails, tailOffset } from './tail.ts';
-import { insertPacket } from './term-rebuilder.ts';
+import { insertFrames } from './term-rebuilder.ts';
 import { scanTermBlock, TermGapScanner, TermScanner } from './term-scanners.ts';
 
 const CALLS = 200_000;
@@ -108,7 +108,7 @@ describe('reading a term', () => {
     ['scanning', () => void scanner.scan(term, 1024, 1408)],
     ['scanning for a gap', () => void gapScanner.scan(term, 1024, 4096)],
     ['scanning a block', () => void scanTermBlock(term, 1024, 4096)],
-    ['inserting a packet', () => void insertPacket(empty, 64, packet, 0, 64)],
+    ['inserting a packet', () => void insertFrames(empty, 64, packet, 0, 64)],
   ])('%s allocates nothing', (_name, step) => {
     expect(allocationPerCall(step, CALLS)).toBeLessThan(NOTHING);
   });

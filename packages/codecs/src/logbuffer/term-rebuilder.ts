@@ -10,24 +10,10 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import { copyPayload, type PayloadSource } from './payload-copy.ts';
 
 /**
- * Inserts the `length` bytes of a received packet, unless there is a frame already.
- *
- * @param packet validated by the caller: it consists of whole frames that belong to `termOffset` and fit into the term.
- * @param offset of the first frame in `packet`, in bytes.
+ * @param source validated by the caller: it consists of whole frames that belong to `termOffset`. The caller also
+ * ensures that nothing was written to their range yet.
+ * @param offset of the first frame in `source`, in bytes.
  */
-export function insertPacket(
-  termBuffer: AtomicBuffer,
-  termOffset: number,
-  packet: PayloadSource,
-  offset: number,
-  length: number,
-): void {
-  if (termBuffer.view.getInt32(termOffset, true) === 0) {
-    insertFrames(termBuffer, termOffset, packet, offset, length);
-  }
-}
-
-/** Inserts frames without checking for existing ones. */
 export function insertFrames(
   termBuffer: AtomicBuffer,
   termOffset: number,

@@ -5,9 +5,9 @@ import fc from 'fast-check';
 import { readableFrameLength, TermReader } from '../testing/term-reader.ts';
 import { framesOf, newTestLog, putTestFrame, TEST_TERM_LENGTH } from '../testing/test-log.ts';
 import type { PayloadSource } from './payload-copy.ts';
-import { insertPacket } from './term-rebuilder.ts';
+import { insertFrames } from './term-rebuilder.ts';
 import { scanTermBlock, TermGapScanner, TermScanner } from './term-scanners.ts';
-import { tryFillGap } from './term-unblocker.ts';
+import { fillGap } from './term-unblocker.ts';
 
 const TERM_LENGTH = 1024;
 
@@ -215,13 +215,13 @@ describe('TermReader', () => {
   });
 });
 
-describe('tryFillGap', () => {
+describe('fillGap', () => {
   it('fills the gap with one padding frame', () => {
     const { metadata, terms } = newTestLog({ initialTermId: 3 });
     const term = terms[1] as AtomicBuffer;
     putTestFrame(term, 0, 64);
     putTestFrame(term, 256, 64);
-    expect(tryFillGap(metadata, term, 4, 64, 192)).toBe(true);
+    fillGap(metadata, term, 4, 64, 192);
     expect(framesOf(term).map(({ offset, length, type }) => [offset, length, type])).toEqual([
       [0, 64, 1],
       [64, 192, 0],
@@ -235,20 +235,9 @@ describe('tryFillGap', () => {
       flags: 0xc0,
     });
   });
-
-  it('changes nothing if part of the gap has arrived', () => {
-    const { metadata, terms } = newTestLog();
-    const term = terms[0] as AtomicBuffer;
-    for (let arrived = 64; arrived < 256; arrived += 32) {
-      term.setMemory(0, term.capacity, 0);
-      putTestFrame(term, arrived, 32);
-      expect(tryFillGap(metadata, term, 7, 64, 192)).toBe(false);
-      expect(term.getInt32(64)).toBe(arrived === 64 ? 32 : 0);
-    }
-  });
 });
 
-describe('insertPacket', () => {
+describe('insertFrames', () => {
   const shuffled = fc
     .array(fc.integer({ min: 32, max: 700 }), { minLength: 1, maxLength: 30 })
     .chain((lengths) => fc.tuple(fc.constant(lengths), fc.shuffledSubarray([...lengths.keys()]), fc.boolean()));
@@ -273,7 +262,7 @@ describe('insertPacket', () => {
           const aligned = ((lengths[index] as number) + 31) & ~31;
           const bytes = source.bytes.slice(offset, offset + aligned);
           const packet: PayloadSource = asArray ? bytes : new AtomicBuffer(bytes);
-          insertPacket(term, offset, packet, 0, aligned);
+          insertFrames(term, offset, packet, 0, aligned);
         }
         offsets.forEach((offset, index) => {
           const arrived = order.includes(index);
@@ -287,12 +276,9 @@ describe('insertPacket', () => {
     );
   });
 
-  it('does not overwrite a frame, and rejects one that exceeds the term', () => {
+  it('rejects a frame that exceeds the term', () => {
     const term = AtomicBuffer.allocate(TERM_LENGTH);
-    putTestFrame(term, 0, 64);
     const packet = new Uint8Array(64).fill(9);
-    insertPacket(term, 0, packet, 0, 64);
-    expect(term.getInt32(0)).toBe(64);
-    expect(() => insertPacket(term, TERM_LENGTH - 32, packet, 0, 64)).toThrow(RangeError);
+    expect(() => insertFrames(term, TERM_LENGTH - 32, packet, 0, 64)).toThrow(RangeError);
   });
 });

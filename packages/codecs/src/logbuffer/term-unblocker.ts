@@ -62,7 +62,7 @@ function unblockTerm(
     if (length < DATA_HEADER_LENGTH) {
       return UnblockStatus.NO_ACTION;
     }
-    putPadding(metadata, termBuffer, termId, blockedOffset, length);
+    fillGap(metadata, termBuffer, termId, blockedOffset, length);
     return UnblockStatus.UNBLOCKED;
   }
   return frameLength === 0
@@ -94,7 +94,7 @@ function unblockClaimOnly(
       return UnblockStatus.NO_ACTION;
     }
   }
-  putPadding(metadata, termBuffer, termId, blockedOffset, offset - blockedOffset);
+  fillGap(metadata, termBuffer, termId, blockedOffset, offset - blockedOffset);
   return isToEnd ? UnblockStatus.UNBLOCKED_TO_END : UnblockStatus.UNBLOCKED;
 }
 
@@ -167,7 +167,7 @@ export function unblockAbandonedLog(
   if (tailOffset - blockedOffset < DATA_HEADER_LENGTH) {
     return false;
   }
-  putPadding(metadata, term, termId, blockedOffset, tailOffset - blockedOffset);
+  fillGap(metadata, term, termId, blockedOffset, tailOffset - blockedOffset);
   return true;
 }
 
@@ -188,29 +188,10 @@ function rotateFrom(metadata: AtomicBuffer, termCount: number, termId: number): 
 // @source aeron-client/TermGapFiller
 
 /**
- * Fills a gap in an unreliable stream, which has no retransmission.
- *
- * @param gapLength a multiple of 32.
- * @returns false if part of the gap was received in the meantime. Then nothing has changed.
+ * Writes a padding frame with the log's default header. The length is stored last. The caller ensures that nothing was
+ * written to the range yet.
  */
-export function tryFillGap(
-  metadata: AtomicBuffer,
-  termBuffer: AtomicBuffer,
-  termId: number,
-  gapOffset: number,
-  gapLength: number,
-): boolean {
-  for (let offset = gapOffset + gapLength - FRAME_ALIGNMENT; offset >= gapOffset; offset -= FRAME_ALIGNMENT) {
-    if (termBuffer.getInt32(offset) !== 0) {
-      return false;
-    }
-  }
-  putPadding(metadata, termBuffer, termId, gapOffset, gapLength);
-  return true;
-}
-
-/** Writes a padding frame with the log's default header. The length is stored last. */
-function putPadding(
+export function fillGap(
   metadata: AtomicBuffer,
   termBuffer: AtomicBuffer,
   termId: number,

@@ -211,7 +211,7 @@ export class DataPacketDispatcher {
     if (image === undefined || !image.takesWhole(datagram)) {
       return false;
     }
-    image.insertPacket(datagram);
+    image.insertPacket(datagram, true);
     return true;
   }
 

@@ -8,16 +8,14 @@
  */
 import {
   computePosition,
-  indexByTerm,
   LIMITS,
   putActiveTransportCount,
   RTT_MEASUREMENT_ECHO_TIMESTAMP_NS_OFFSET,
   RTT_MEASUREMENT_RECEPTION_DELTA_NS_OFFSET,
   RTT_MEASUREMENT_REPLY_FLAG,
   STATUS_MESSAGE_END_OF_STREAM_FLAG,
-  tryFillGap,
 } from '@aeron/codecs/internal';
-import { type AtomicCounter, type CycleTime, Int64Cell, type Job } from '@aeron/core/internal';
+import type { AtomicCounter, CycleTime, Job } from '@aeron/core/internal';
 import { IN_CHANGE, NO_CHANGE } from '../shared/shared-image-state.ts';
 import { GAP_RING_CAPACITY } from '../shared/state-table.ts';
 import type { Frame } from './receive-channel-endpoint.ts';
@@ -56,7 +54,6 @@ export class ImageFeedback {
   readonly #dependencies: ReceiverImageDependencies;
   readonly #job: Job;
   readonly #startPosition: number = 0;
-  readonly #sentPosition = new Int64Cell();
   #lastSmChange: number;
   /** How often the last status message has been repeated. */
   #repeatCount = 0;
@@ -195,7 +192,7 @@ export class ImageFeedback {
   }
 
   #sendStatusMessage(change: number, now: CycleTime): void {
-    const { spec, state, endpoint, receiver } = this.#dependencies;
+    const { spec, state, endpoint, receiver, writer } = this.#dependencies;
     const { termLength } = spec;
     const isScheduled = change !== NO_CHANGE;
     const position = isScheduled ? state.smPosition : this.#startPosition;
@@ -209,8 +206,8 @@ export class ImageFeedback {
     statusMessage.flags = this.isSendingEos ? STATUS_MESSAGE_END_OF_STREAM_FLAG : 0;
     this.#send(statusMessage, receiver.counters.statusMessagesSent);
     this.lastSmPosition = position;
-    this.#sentPosition.value = position;
-    state.putSentSmPosition(this.#sentPosition);
+    writer.floor.value = position;
+    state.putSentSmPosition(writer.floor);
     this.lastWindowLength = statusMessage.receiverWindowLength;
     this.overRunThreshold = position + termLength / 2;
     const isRepeated = change === this.#lastSmChange && !this.isSendingEos && this.#responseSessionId === undefined;
@@ -308,10 +305,8 @@ export class ImageFeedback {
   }
 
   #fillGap(): void {
-    const { spec, state, log, receiver } = this.#dependencies;
-    const { lossTermId, lossTermOffset, lossLength } = state;
-    const term = log.terms[indexByTerm(spec.initialTermId, lossTermId)];
-    if (term !== undefined && tryFillGap(log.metadata, term, lossTermId, lossTermOffset, lossLength)) {
+    const { state, writer, receiver } = this.#dependencies;
+    if (writer.tryPad(state.lossTermId, state.lossTermOffset, state.lossLength)) {
       receiver.counters.lossGapFills.incrementRelease();
       this.#dependencies.dataWaitQueue.signal();
     }

@@ -32,6 +32,9 @@ export const INVALID_PACKET = -1;
 export const HEARTBEAT_PACKET = 0;
 
 /**
+ * Also gives the later frames the session, stream and term ids of the first, which select the image and the term.
+ * They are not rejected, because Java's `offerBlock` checks only the first frame, and such a stream would stall.
+ *
  * @param length of the datagram at `offset`: a multiple of 32 and not 0, as `isFrameValid` has checked.
  * @returns number of term bytes that the packet covers (more than the datagram if it contains padding),
  * HEARTBEAT_PACKET or INVALID_PACKET.
@@ -48,20 +51,33 @@ export function packetCover(buffer: AtomicBuffer, offset: number, length: number
   ) {
     return HEARTBEAT_PACKET;
   }
+  const { view } = buffer;
+  const sessionId = view.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, true);
+  const streamId = view.getInt32(offset + DATA_HEADER_STREAM_ID_OFFSET, true);
+  const termId = view.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET, true);
   const room = termLength - termOffset;
   let covered = 0;
   let type: number;
   do {
     const frameOffset = offset + covered;
-    const frameLength = buffer.view.getInt32(frameOffset + DATA_HEADER_FRAME_LENGTH_OFFSET, true);
-    type = buffer.view.getUint16(frameOffset + DATA_HEADER_TYPE_OFFSET, true);
+    const frameLength = view.getInt32(frameOffset + DATA_HEADER_FRAME_LENGTH_OFFSET, true);
+    type = view.getUint16(frameOffset + DATA_HEADER_TYPE_OFFSET, true);
     if (
       frameLength < DATA_HEADER_BLOCK_LENGTH ||
       frameLength > room - covered ||
       (type !== FrameType.DATA && type !== FrameType.PAD) ||
-      buffer.view.getInt32(frameOffset + DATA_HEADER_TERM_OFFSET_OFFSET, true) !== termOffset + covered
+      view.getInt32(frameOffset + DATA_HEADER_TERM_OFFSET_OFFSET, true) !== termOffset + covered
     ) {
       return INVALID_PACKET;
+    }
+    if (
+      view.getInt32(frameOffset + DATA_HEADER_SESSION_ID_OFFSET, true) !== sessionId ||
+      view.getInt32(frameOffset + DATA_HEADER_STREAM_ID_OFFSET, true) !== streamId ||
+      view.getInt32(frameOffset + DATA_HEADER_TERM_ID_OFFSET, true) !== termId
+    ) {
+      view.setInt32(frameOffset + DATA_HEADER_SESSION_ID_OFFSET, sessionId, true);
+      view.setInt32(frameOffset + DATA_HEADER_STREAM_ID_OFFSET, streamId, true);
+      view.setInt32(frameOffset + DATA_HEADER_TERM_ID_OFFSET, termId, true);
     }
     covered += (frameLength + FRAME_ALIGNMENT - 1) & -FRAME_ALIGNMENT; // `alignFrame`, without a call for each frame
   } while (covered < length);

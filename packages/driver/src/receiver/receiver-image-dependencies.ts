@@ -9,6 +9,7 @@ import type { ReceiverResources } from '../shared/network-resources.ts';
 import { SharedImageState } from '../shared/shared-image-state.ts';
 import { stateSlot } from '../shared/state-table.ts';
 import { ImageConnections } from './image-connections.ts';
+import { ImageWriter } from './image-writer.ts';
 import type { ReceiveChannelEndpoint } from './receive-channel-endpoint.ts';
 import type { ReceiverDependencies } from './receiver-dependencies.ts';
 
@@ -17,6 +18,7 @@ export interface ReceiverImageDependencies {
   readonly endpoint: ReceiveChannelEndpoint;
   readonly receiver: ReceiverDependencies;
   readonly log: MappedLog;
+  readonly writer: ImageWriter;
   /** Wakes the subscribers. */
   readonly dataWaitQueue: WaitQueue;
   readonly state: SharedImageState;
@@ -52,5 +54,6 @@ export function createImageDependencies(
     naksSent: counter(spec.naksSentCounterId),
   };
   const log = MappedLog.map(resources.mapper, spec.logPath, spec.termLength, receiver.config.filePageSize);
-  return { ...fields, log, dataWaitQueue: logWaitQueue(resources.wakeFile, log.metadata, 'data') };
+  const writer = new ImageWriter(log, spec);
+  return { ...fields, log, writer, dataWaitQueue: logWaitQueue(resources.wakeFile, log.metadata, 'data') };
 }

@@ -20,8 +20,6 @@ import {
   DATA_HEADER_REVOKED_FLAG,
   DATA_HEADER_TERM_ID_OFFSET,
   DATA_HEADER_TERM_OFFSET_OFFSET,
-  indexByTermCount,
-  insertPacket,
   putEndOfStreamPosition,
   putIsPublicationRevoked,
   resendWindowLength,
@@ -172,7 +170,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     }
   }
 
-  insertPacket(datagram: ReceivedDatagram): void {
+  insertPacket(datagram: ReceivedDatagram, isWhole = false): void {
     const { feedback } = this;
     this.#count(datagram);
     if (feedback.isRejected || this.#isForged(datagram)) {
@@ -181,8 +179,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     const { buffer, offset, length } = datagram;
     const { counters } = this.#dependencies.receiver;
     const termCount = (buffer.view.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET, true) - this.#initialTermId) | 0;
-    const covered = termCount < 0 ? INVALID_PACKET : packetCover(buffer, offset, length, this.#termLength);
-    if (covered === INVALID_PACKET) {
+    const covered = isWhole ? length : packetCover(buffer, offset, length, this.#termLength);
+    if (termCount < 0 || covered === INVALID_PACKET) {
       counters.invalidPackets.increment();
       return;
     }
@@ -210,7 +208,9 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
         this.#followSender(connection, datagram);
       }
       if (position + length <= this.#bookedPosition.value) {
-        this.#insert(datagram, termCount, termOffset);
+        this.#hasNewData = true;
+        this.#timestamp?.writeTo(buffer, offset, length);
+        this.#dependencies.writer.insert(datagram, termCount, termOffset, covered);
       } else {
         // Drop the packet. It becomes a gap, which is requested again once the memory booking has been extended.
         counters.flowControlOverRuns.incrementRelease();
@@ -357,16 +357,6 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
 
   #isComplete(): boolean {
     return this.#dependencies.rebuildPosition.get() === this.#dependencies.hwmPosition.get();
-  }
-
-  #insert(datagram: ReceivedDatagram, termCount: number, termOffset: number): void {
-    const { buffer, offset, length } = datagram;
-    this.#hasNewData = true;
-    this.#timestamp?.writeTo(buffer, offset, length);
-    const term = this.#dependencies.log.terms[indexByTermCount(termCount)];
-    if (term !== undefined) {
-      insertPacket(term, termOffset, buffer, offset, length);
-    }
   }
 
   #onHeartbeat(datagram: ReceivedDatagram, position: number): void {

@@ -57,7 +57,8 @@ export interface DispatchedImage<Datagram> {
   readonly streamId: number;
   readonly sessionId: number;
   readonly isEndOfStream: boolean;
-  insertPacket(datagram: Datagram): void;
+  /** @param isWhole whether `takesWhole` has just accepted the datagram, so that its frames are already validated. */
+  insertPacket(datagram: Datagram, isWhole?: boolean): void;
   /** Whether these datagrams may be passed to `insertPacket` as one packet. */
   takesWhole(datagram: Datagram): boolean;
   /** Called for each SETUP. Its transport may be new to the image, and the sender may have moved. */

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What admission remembers about each caller and each session. */
-import type { Arrival } from './arrival.ts';
 import { CallerAccount, SessionAccount } from './turns.ts';
 
 /** Each byte of an invalid request in the log adds this many bytes to the debt of its caller. */
@@ -60,8 +59,6 @@ export class Session extends SessionAccount {
   validation: 'none' | 'early' | 'doubtful' | 'pending' | 'accepted' | 'rejected' = 'none';
   /** The query that asks the service about the message, while a validation is pending. */
   validationQueryId = 0;
-  /** A copy of the message, if it is a long command. See `Validation.keep`. */
-  longCommand: Arrival | undefined;
   /**
    * If the message is a batch that is being split: the number of calls that remain, and the offset of the first
    * remaining call.

@@ -8,8 +8,7 @@
  * into each commit. Such a command therefore gets an early validation first. That does not wait, so it sees an older
  * state. It can accept the command, but only the ordinary validation can refuse it.
  */
-import { AtomicBuffer, mayBeLongCommand } from '@aeron/core/internal';
-import { copyOf } from '../../protocol/copy-of.ts';
+import { mayBeLongCommand } from '@aeron/core/internal';
 import type { ServiceLink } from '../base/service-link.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
 import type { Session } from './admission-accounts.ts';
@@ -33,27 +32,6 @@ export class Validation {
   /** Whether the service validates messages, and queries can reach it without the log. */
   get isPossible(): boolean {
     return this.#serviceLink.traits.validates && this.#queries.isPossible;
-  }
-
-  /**
-   * Returns the message that admission must use in place of this delivery. A client can overwrite the unread frames of
-   * its image. So a long command is copied, and that copy is validated and appended.
-   */
-  keep(session: Session, delivered: Arrival): Arrival {
-    const kept = session.longCommand;
-    if (kept !== undefined && Buffer.compare(bytesOf(kept), bytesOf(delivered)) === 0) {
-      return kept;
-    }
-    const isLong = this.#isLongCommand(delivered);
-    if (kept === undefined && !isLong) {
-      return delivered;
-    }
-    // Any progress of admission belongs to other bytes: the client has replaced them, or their image has gone.
-    session.validation = 'none';
-    session.restCount = 0;
-    const copy = { ...delivered, buffer: new AtomicBuffer(copyOf(bytesOf(delivered))), offset: 0 };
-    session.longCommand = isLong ? copy : undefined;
-    return copy;
   }
 
   /**
@@ -121,8 +99,4 @@ export class Validation {
       this.#fairness.onAdmitted(session, load, 'queries', queryId, true);
     }
   }
-}
-
-function bytesOf({ buffer, offset, length }: Arrival): Uint8Array {
-  return buffer.subarray(offset, length);
 }

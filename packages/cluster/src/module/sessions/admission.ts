@@ -18,7 +18,6 @@ import { newSessionRun } from '../../protocol/session-batch.ts';
 import { SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
 import type { CostListener, ServiceLink } from '../base/service-link.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
-import type { Session } from './admission-accounts.ts';
 import { Fairness } from './admission-fairness.ts';
 import { FullDiskAdmission } from './admission-full-disk.ts';
 import { Validation } from './admission-validation.ts';
@@ -81,14 +80,6 @@ export class Admission implements CostListener, DiversionListener {
     if (session === undefined) {
       return appendToLog(this.#dependencies, arrival.clusterSessionId, arrival) !== undefined;
     }
-    const isTaken = this.#offerOfSession(session, this.#validation.keep(session, arrival));
-    if (isTaken) {
-      session.longCommand = undefined;
-    }
-    return isTaken;
-  }
-
-  #offerOfSession(session: Session, arrival: Arrival): boolean {
     if (session.validation === 'none' && session.restCount === 0) {
       session.isAtFullDisk = this.isDiskFull;
     }
@@ -184,6 +175,9 @@ export class Admission implements CostListener, DiversionListener {
     if (session === undefined) {
       return send() !== undefined;
     }
+    // A query that was held back as a message may bypass the log later. Its progress must not pass to the next message.
+    session.validation = 'none';
+    session.restCount = 0;
     const { turns } = this.#fairness;
     const load = { callCount: 1, pricedNs: priceAt(this.#serviceLink, buffer.bytes, offset, offset + length), length };
     const queryId = turns.mayAdmit(session, load) ? send() : undefined;

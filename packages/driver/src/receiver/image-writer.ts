@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The only writer of frames into the terms of an image. It writes a frame only where nothing was written before, so a
+ * validated frame never changes. See docs/internals/transport.md#immutable-frames. Runs in the receiver.
+ *
+ * @hot
+ * @source aeron-client/TermRebuilder
+ */
+import {
+  alignFrame,
+  computePosition,
+  DATA_HEADER_FRAME_LENGTH_OFFSET,
+  fillGap,
+  indexByTerm,
+  indexByTermCount,
+  insertFrames,
+} from '@aeron/codecs/internal';
+import { type AtomicBuffer, Int64Cell } from '@aeron/core/internal';
+import type { MappedLog } from '../resources/mapped-log.ts';
+import type { ReceiverImageSpec } from '../shared/agent-commands.ts';
+import { MissingRanges } from './missing-ranges.ts';
+import type { ReceivedDatagram } from './received-datagram.ts';
+
+export class ImageWriter {
+  /** The position of the last status message. Nothing is written below it. */
+  readonly floor = new Int64Cell();
+  readonly #log: MappedLog;
+  readonly #termLength: number;
+  readonly #initialTermId: number;
+  readonly #missing: MissingRanges;
+  readonly #position = new Int64Cell();
+
+  constructor(log: MappedLog, { activeTermId, termOffset, termLength, initialTermId }: ReceiverImageSpec) {
+    this.#log = log;
+    this.#termLength = termLength;
+    this.#initialTermId = initialTermId;
+    this.floor.value = computePosition(activeTermId, termOffset, termLength, initialTermId);
+    this.#missing = new MissingRanges(this.floor.value);
+  }
+
+  /**
+   * Inserts the frames of a validated packet that overlap nothing.
+   *
+   * @param covered the number of term bytes that the packet covers, including padding that does not travel.
+   */
+  insert(datagram: ReceivedDatagram, termCount: number, termOffset: number, covered: number): void {
+    const term = this.#log.terms[indexByTermCount(termCount)];
+    if (term === undefined) {
+      return;
+    }
+    this.#position.value = termCount * this.#termLength + termOffset;
+    if (this.#missing.tryAppend(this.#position, covered)) {
+      insertFrames(term, termOffset, datagram.buffer, datagram.offset, datagram.length);
+    } else {
+      this.#insertOutOfOrder(term, termOffset, datagram, covered);
+    }
+  }
+
+  /** Fills a gap of an unreliable stream with padding. @returns false if part of it has arrived in the meantime. */
+  tryPad(termId: number, termOffset: number, length: number): boolean {
+    const { terms, metadata } = this.#log;
+    const term = terms[indexByTerm(this.#initialTermId, termId)];
+    this.#position.value = ((termId - this.#initialTermId) | 0) * this.#termLength + termOffset;
+    this.#missing.forgetBelow(this.floor);
+    if (term === undefined || !this.#missing.tryFill(this.#position, length)) {
+      return false;
+    }
+    fillGap(metadata, term, termId, termOffset, length);
+    return true;
+  }
+
+  #insertOutOfOrder(term: AtomicBuffer, termOffset: number, datagram: ReceivedDatagram, covered: number): void {
+    const { buffer, offset, length } = datagram;
+    const missing = this.#missing;
+    const position = this.#position;
+    missing.forgetBelow(this.floor);
+    if (missing.tryFill(position, covered)) {
+      insertFrames(term, termOffset, buffer, offset, length);
+    } else if (missing.overlaps(position, covered)) {
+      // A retransmission, or the packet of another destination, can be cut at other frame boundaries than the original.
+      for (let at = 0; at < length; ) {
+        const alignedLength = alignFrame(buffer.view.getInt32(offset + at + DATA_HEADER_FRAME_LENGTH_OFFSET, true));
+        if (missing.tryFill(position, alignedLength)) {
+          insertFrames(term, termOffset + at, buffer, offset + at, Math.min(alignedLength, length - at));
+        }
+        position.value += alignedLength;
+        at += alignedLength;
+      }
+    }
+  }
+}

@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Each byte of an image's term is written at most once, whatever valid datagrams arrive in whatever order. */
+import { alignFrame, FrameType } from '@aeron/codecs/internal';
+import { AtomicBuffer, type DatagramSocket } from '@aeron/core/internal';
+import fc from 'fast-check';
+import { FuzzSocket } from '../testing/datagram-fuzz.ts';
+import {
+  dataFrame,
+  MS,
+  padFrame,
+  payloadOf,
+  ReceiverHarness,
+  SENDER_ADDRESS,
+  SENDER_PORT,
+  SESSION_ID,
+  STREAM_ID,
+  TERM_LENGTH,
+  termIdOf,
+} from '../testing/receiver-harness.ts';
+
+/** The streams start shortly before the end of a term, far beyond 2^32. */
+const START = 100_000 * TERM_LENGTH - 1024;
+const SPAN = 4096;
+
+type Poll = Parameters<DatagramSocket['poll']>;
+
+/** Delivers several datagrams at once, as a socket with receive offload does. */
+class OffloadSocket extends FuzzSocket {
+  readonly batches: Uint8Array[][] = [];
+  takenCount = 0;
+
+  override poll(...[handler, context, , onRun]: Poll): number {
+    const datagrams = this.batches.shift() ?? [];
+    const bytes = Uint8Array.from(Buffer.concat(datagrams));
+    const segmentLength = datagrams[0]?.length ?? 0;
+    const isRun = datagrams.length > 1 && datagrams.every(({ length }) => length === segmentLength);
+    if (isRun && onRun?.(bytes, 0, bytes.length, SENDER_ADDRESS, SENDER_PORT, context, segmentLength)) {
+      this.takenCount++;
+      return bytes.length;
+    }
+    let offset = 0;
+    for (const { length } of datagrams) {
+      handler(bytes, offset, length, SENDER_ADDRESS, SENDER_PORT, context);
+      offset += length;
+    }
+    return bytes.length;
+  }
+}
+
+class Scene {
+  readonly harness = new ReceiverHarness();
+  readonly socket = new OffloadSocket();
+
+  constructor(isReliable = true) {
+    const { harness, socket } = this;
+    harness.platform.datagrams.open = () => socket;
+    harness.imageOptions = { isReliable };
+    harness.open();
+    harness.addInterest();
+    harness.run(1 * MS);
+    harness.peer.send = (bytes) => void socket.batches.push([bytes]);
+    harness.peer.setup({ activeTermId: termIdOf(START), termOffset: START % TERM_LENGTH });
+    harness.run(5 * MS);
+  }
+
+  send(...datagrams: Uint8Array[]): void {
+    this.socket.batches.push(datagrams);
+    while (this.socket.batches.length > 0) {
+      this.harness.run(100_000);
+    }
+  }
+
+  /** Reports a gap, as the conductor does. */
+  reportGap(position: number, length: number): void {
+    const offset = position % TERM_LENGTH;
+    this.harness.image.state.scheduleLoss(termIdOf(position), offset, Math.min(length, TERM_LENGTH - offset));
+    this.harness.run(5 * MS);
+  }
+
+  /** A copy of the log from `START` on. */
+  bytes(): Buffer {
+    const { terms } = this.harness.image.log;
+    const termCount = Math.floor(START / TERM_LENGTH);
+    const [first, second] = [terms[termCount % 3], terms[(termCount + 1) % 3]] as [AtomicBuffer, AtomicBuffer];
+    return Buffer.concat([first.bytes.subarray(START % TERM_LENGTH), second.bytes.subarray(0, 2 * SPAN)]);
+  }
+}
+
+const frameSpec = fc.record({
+  length: fc.oneof(fc.constantFrom(32, 64, 128), fc.integer({ min: 32, max: 300 })),
+  isPadding: fc.constantFrom(false, false, false, true),
+  hasZeros: fc.boolean(),
+  foreignIdOffset: fc.constantFrom(0, 0, 12, 16, 20),
+});
+type FrameSpec = typeof frameSpec extends fc.Arbitrary<infer Spec> ? Spec : never;
+
+/** A datagram that is valid on its own, unless it crosses the end of the term. */
+function datagramOf(start: number, specs: readonly FrameSpec[]): Uint8Array {
+  let position = start;
+  const frames = specs.map(({ length, isPadding, hasZeros, foreignIdOffset }, index) => {
+    // No byte of a payload is below 0x80, so it is no valid frame length.
+    const payload = payloadOf(length - 32, start % 251).map((byte) => (hasZeros ? 0 : byte | 0x80));
+    const frame = dataFrame(position, payload);
+    const buffer = new AtomicBuffer(frame);
+    buffer.putUint16(6, isPadding ? FrameType.PAD : FrameType.DATA);
+    if (index > 0 && foreignIdOffset > 0) {
+      buffer.putInt32(foreignIdOffset, 666);
+    }
+    position += frame.length;
+    return isPadding && index === specs.length - 1 ? frame.subarray(0, 32) : frame;
+  });
+  return Buffer.concat(frames);
+}
+
+/** Checks that the log consists of disjoint, valid frames and zeros. @returns the frames, by their offsets. */
+function framesOf(log: Buffer): Map<number, string> {
+  const frames = new Map<number, string>();
+  for (let at = 0; at < log.length; ) {
+    const length = log.readInt32LE(at);
+    const end = at + Math.max(alignFrame(length), 32);
+    if (length === 0) {
+      if (log.subarray(at, end).some((byte) => byte !== 0)) {
+        throw new Error(`bytes outside of a frame: offset=${at}`);
+      }
+    } else {
+      const header = [8, 12, 16, 20].map((offset) => log.readInt32LE(at + offset));
+      expect(header).toEqual([(START + at) % TERM_LENGTH, SESSION_ID, STREAM_ID, termIdOf(START + at)]);
+      expect(length >= 32 && length <= SPAN).toBe(true);
+      frames.set(at, log.toString('hex', at, end));
+    }
+    at = end;
+  }
+  return frames;
+}
+
+it.each([true, false])('readers see only validated frames that never change: reliable=%s', (isReliable) => {
+  const step = fc.record({
+    slot: fc.integer({ min: 0, max: 48 }),
+    specs: fc.array(frameSpec, { minLength: 1, maxLength: 4 }),
+    kind: fc.constantFrom('single', 'single', 'single', 'offload', 'offload at the end', 'gap'),
+  });
+  let takenCount = 0;
+  fc.assert(
+    fc.property(fc.array(step, { minLength: 2, maxLength: 12 }), (steps) => {
+      const scene = new Scene(isReliable);
+      let before = new Map<number, string>();
+      for (const { slot, specs, kind } of steps) {
+        const highest = scene.harness.image.hwmPosition.get();
+        const position = kind === 'offload at the end' && highest < START + SPAN ? highest : START + 32 * slot;
+        const first = datagramOf(position, specs);
+        if (kind === 'gap') {
+          scene.reportGap(position, first.length);
+        } else {
+          scene.send(first, ...(kind === 'single' ? [] : [datagramOf(position + first.length, specs)]));
+        }
+        const after = framesOf(scene.bytes());
+        expect([...before].filter(([at, frame]) => after.get(at) !== frame)).toEqual([]);
+        before = after;
+      }
+      takenCount += scene.socket.takenCount;
+    }),
+    { numRuns: 100 },
+  );
+  expect(takenCount).toBeGreaterThan(0);
+});
+
+it('fills the gaps from retransmissions that are cut at other frame boundaries', () => {
+  const lengths = fc.array(fc.integer({ min: 0, max: 100 }), { minLength: 2, maxLength: 16 });
+  const packets = fc.array(fc.tuple(fc.nat(15), fc.integer({ min: 1, max: 6 })), { maxLength: 12 });
+  fc.assert(
+    fc.property(lengths, packets, (payloadLengths, ranges) => {
+      const scene = new Scene();
+      scene.send(padFrame(START, 1024));
+      let position = START + 1024;
+      const frames = payloadLengths.map((length, index) => {
+        const frame = dataFrame(position, payloadOf(length, index));
+        position += frame.length;
+        return frame;
+      });
+      const sent = new Set<Uint8Array>();
+      for (const [first, count] of [...ranges, [0, frames.length] as const]) {
+        const packet = frames.slice(first % frames.length).slice(0, count);
+        scene.send(Buffer.concat(packet));
+        for (const frame of packet) {
+          sent.add(frame);
+        }
+        const expected = Buffer.concat(frames.map((frame) => (sent.has(frame) ? frame : frame.map(() => 0))));
+        expect(scene.bytes().toString('hex', 1024, 1024 + expected.length)).toBe(expected.toString('hex'));
+      }
+    }),
+    { numRuns: 60 },
+  );
+});
+
+it('does not turn the payload of an earlier datagram into a frame header', () => {
+  const scene = new Scene();
+  const forged = dataFrame(START + 64, new Uint8Array(0));
+  new AtomicBuffer(forged).putInt32(0, TERM_LENGTH / 2);
+  const first = dataFrame(START + 32, Buffer.concat([forged, new Uint8Array(96)]));
+  scene.send(first);
+  scene.send(dataFrame(START, new Uint8Array(32)));
+  expect([...framesOf(scene.bytes())]).toEqual([[32, Buffer.from(first).toString('hex')]]);
+});

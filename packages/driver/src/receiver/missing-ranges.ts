@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Records which parts of an image have not been written yet, so that each byte is written at most once. The term can't
+ * tell: a payload may contain zeros, and padding consists of them. See docs/internals/transport.md#immutable-frames.
+ * Runs in the receiver.
+ *
+ *     ████████░░░░░██████░░░████░░░░░░░░░░░░▶ position
+ *             └gap┘      └gap┘  └ end
+ *
+ * @hot
+ */
+import type { Int64Cell } from '@aeron/core/internal';
+
+/**
+ * Bounds the memory and the time that one image can cost. At the limit, a packet that would add a gap is dropped and
+ * requested again later. A retransmission starts at the start of a gap, so it always fits.
+ */
+export const MAX_GAP_COUNT = 4096;
+const INITIAL_GAP_COUNT = 8;
+const NO_GAPS = new Float64Array(0);
+
+/** Positions are passed in cells, because passing a number of that size to a function can allocate. */
+export class MissingRanges {
+  /** Everything from this position on is missing. */
+  #end = 0;
+  /** The start and the end of each gap below `#end`, in stream order. Gaps are never empty and never touch. */
+  #bounds = NO_GAPS;
+  #count = 0;
+
+  constructor(joinPosition: number) {
+    this.#end = joinPosition;
+  }
+
+  /** Like `tryFill`, but only for a range that directly follows everything that was written. */
+  tryAppend(position: Int64Cell, length: number): boolean {
+    if (position.value !== this.#end) {
+      return false;
+    }
+    this.#end += length;
+    return true;
+  }
+
+  /** Marks a range as written if all of it is missing. @returns whether the caller may write it. */
+  tryFill(position: Int64Cell, length: number): boolean {
+    const start = position.value;
+    const end = start + length;
+    if (start >= this.#end) {
+      if (start > this.#end) {
+        if (!this.#tryInsertGap(this.#count)) {
+          return false;
+        }
+        this.#bounds[2 * this.#count - 2] = this.#end;
+        this.#bounds[2 * this.#count - 1] = start;
+      }
+      this.#end = end;
+      return true;
+    }
+    const index = this.#firstGapEndingAfter(position);
+    if (index === this.#count) {
+      return false;
+    }
+    const gapStart = this.#bounds[2 * index] as number;
+    const gapEnd = this.#bounds[2 * index + 1] as number;
+    if (start < gapStart || end > gapEnd) {
+      return false;
+    }
+    if (start === gapStart && end === gapEnd) {
+      this.#removeGaps(index, 1);
+    } else if (start === gapStart) {
+      this.#bounds[2 * index] = end;
+    } else if (end === gapEnd) {
+      this.#bounds[2 * index + 1] = start;
+    } else if (this.#tryInsertGap(index)) {
+      this.#bounds[2 * index + 1] = start;
+      this.#bounds[2 * index + 2] = end;
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  /** Whether any byte of a range is missing. */
+  overlaps(position: Int64Cell, length: number): boolean {
+    const end = position.value + length;
+    const index = this.#firstGapEndingAfter(position);
+    return end > this.#end || (index < this.#count && (this.#bounds[2 * index] as number) < end);
+  }
+
+  /** Drops the gaps that the subscribers have skipped. Nothing fills them, so they would pile up. */
+  forgetBelow(position: Int64Cell): void {
+    this.#end = Math.max(this.#end, position.value);
+    if (this.#count > 0 && (this.#bounds[0] as number) < position.value) {
+      this.#removeGaps(0, this.#firstGapEndingAfter(position));
+      this.#bounds[0] = Math.max(this.#bounds[0] as number, position.value);
+    }
+  }
+
+  #firstGapEndingAfter(position: Int64Cell): number {
+    let low = 0;
+    let high = this.#count;
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((this.#bounds[2 * middle + 1] as number) > position.value) {
+        high = middle;
+      } else {
+        low = middle + 1;
+      }
+    }
+    return low;
+  }
+
+  /** Moves the gaps from `index` on up by one place. The place at `index` keeps its values. */
+  #tryInsertGap(index: number): boolean {
+    if (this.#count === MAX_GAP_COUNT) {
+      return false;
+    }
+    if (2 * this.#count === this.#bounds.length) {
+      this.#grow();
+    }
+    this.#bounds.copyWithin(2 * index + 2, 2 * index, 2 * this.#count);
+    this.#count++;
+    return true;
+  }
+
+  #removeGaps(index: number, count: number): void {
+    this.#bounds.copyWithin(2 * index, 2 * (index + count), 2 * this.#count);
+    this.#count -= count;
+  }
+
+  /** @cold */
+  #grow(): void {
+    const bounds = new Float64Array(2 * Math.max(2 * this.#count, INITIAL_GAP_COUNT));
+    bounds.set(this.#bounds);
+    this.#bounds = bounds;
+  }
+}
