@@ -8,7 +8,7 @@ import { Aeron } from '@aeron/client';
 import { Child } from '../support/child.ts';
 import { itUnless, NOT_LINUX, NOT_ROOT } from '../support/skips.ts';
 import { onStage, stopDriver } from '../support/stage.ts';
-import { SHORT_TIMEOUT_MS, SHORT_TIMEOUTS } from '../support/timeouts.ts';
+import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import { runTool } from '../support/tools.ts';
 import { UNPRIVILEGED, whyNoPermissions } from '../support/unprivileged.ts';
 import { until } from '../support/until.ts';
@@ -114,9 +114,15 @@ describe('programs', () => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory, SHORT_TIMEOUTS.client);
       const text = `${connected(directory, "keepAliveIntervalNs: '200ms'")}
-const end = Date.now() + ${SHORT_TIMEOUT_MS + 500};
-while (Date.now() < end);
-await new Promise((resolve) => aeron.on('close', resolve));
+const subscription = await aeron.addSubscription('aeron:ipc', 1);
+const counters = aeron.countersReader;
+const isKnown = () => {
+  let found = false;
+  counters.forEach((_value, id) => { found ||= counters.getCounterLabel(id).startsWith('client-heartbeat'); });
+  return found;
+};
+while (isKnown());
+for await (const message of subscription);
 `;
       const { stderr } = await program(stage.folder, text).ended;
       expect(stderr).toMatch(/ConductorServiceTimeoutError: service interval exceeded: timeout=3s interval=\d+ms: /);

@@ -26,7 +26,7 @@ export const ERROR_CODES = /* @__PURE__ */ widenTexts({
   },
   CONDUCTOR_SERVICE_TIMEOUT: {
     category: 'FATAL',
-    doc: 'The client did not run for longer than the liveness timeout: the event loop was blocked, or the process was suspended.',
+    doc: 'The driver removed the client, which did not run within the liveness timeout: the event loop was blocked, or the process was suspended.',
   },
   IMAGE_LOST: {
     category: 'ERROR',

@@ -374,11 +374,35 @@ describe('liveness', () => {
     expect(harness.errors).toMatchObject([{ code: 'CLIENT_TIMEOUT', category: 'FATAL' }]);
   });
 
-  it('closes the client when it was not serviced for longer than the liveness timeout', () => {
+  /** Returns a client that has a heartbeat counter, and has not run for this long. Neither has its driver. */
+  function pausedClient(pauseMs: number) {
     const harness = ClientHarness.open({ useConductorAgentInvoker: true });
     const invoker = harness.aeron.conductorAgentInvoker;
+    const counterId = harness.driver.addHeartbeatCounter(harness.aeron.clientId);
+    harness.driver.world.step(600_000_000);
     invoker?.invoke();
-    harness.driver.world.step(10_100_000_000);
+    harness.driver.world.step(pauseMs * 1_000_000);
+    return { harness, invoker, counterId };
+  }
+
+  it.each([9900, 15_000, 3_600_000])('survives a system sleep of %d ms, even if it wakes before its driver', (ms) => {
+    const { harness, invoker, counterId } = pausedClient(ms);
+    invoker?.invoke();
+    expect(harness.driver.counters.getCounterValue(counterId)).toBe(harness.driver.platform.clock.epochMs());
+    harness.driver.world.step(1_000_000_000);
+    invoker?.invoke();
+    expect(harness.errors).toEqual([]);
+    // A driver that does not wake up is still noticed.
+    for (let second = 0; second < 5; second++) {
+      harness.driver.world.step(1_000_000_000);
+      invoker?.invoke();
+    }
+    expect(harness.errors).toMatchObject([{ code: 'DRIVER_TIMEOUT' }]);
+  });
+
+  it('closes the client when the driver has removed it during a pause', () => {
+    const { harness, invoker, counterId } = pausedClient(10_100);
+    harness.driver.counters.free(counterId);
     harness.driver.heartbeat();
     invoker?.invoke();
     expect(harness.errors).toMatchObject([{ code: 'CONDUCTOR_SERVICE_TIMEOUT' }]);

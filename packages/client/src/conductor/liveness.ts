@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Makes three checks: whether the driver's heartbeat is recent, whether the driver still knows this client, and whether
- * the conductor was called often enough. If a check fails, the client must close.
+ * Checks whether the driver's heartbeat is recent, and whether the driver still knows this client. If a check fails,
+ * the client must close. A pause alone is no failure, because the driver pauses too when the machine sleeps.
  *
  * The driver creates the client's heartbeat counter together with the client's first resource. Until then the client
  * can't write a heartbeat.
@@ -71,11 +71,11 @@ export class Liveness {
 
   /**
    * Notes that the conductor has been called.
-   * @throws ConductorServiceTimeoutError if the last call is so long ago that the driver may have removed this client.
+   * @throws ConductorServiceTimeoutError if the driver has removed this client during a long pause.
    */
   onService(nowNs: number): void {
     const intervalNs = nowNs - this.#lastServiceNs;
-    if (intervalNs > this.#livenessTimeoutNs && !this.#isInDriverProcess()) {
+    if (intervalNs > this.#livenessTimeoutNs && this.#isRemoved()) {
       throw new ConductorServiceTimeoutError(
         joinMessages([
           withFields`service interval exceeded: timeout=${formatDurationNs(this.#livenessTimeoutNs)}`,
@@ -83,6 +83,8 @@ export class Liveness {
         ]),
       );
     }
+    // After a sleep, the client may run before the driver does. So one pause uses at most half of the driver timeout.
+    this.#driverHeartbeatNs += Math.max(0, intervalNs - (this.#config.settings.driverTimeoutMs * NS_PER_MS) / 2);
     this.#lastServiceNs = nowNs;
   }
 
@@ -122,14 +124,10 @@ export class Liveness {
     }
   }
 
-  /**
-   * Whether the client runs in the driver's process. Such a client can't time out. The driver knows the client's thread
-   * from the client's first resource on, and keeps the client as long as that thread exists. Before the first resource,
-   * the driver has nothing to remove.
-   */
-  #isInDriverProcess(): boolean {
-    const { pid, pidNamespace, threadId } = this.#config.platform.host;
-    return this.#cnc.pid === pid && this.#cnc.pidNamespace === pidNamespace && threadId !== 0;
+  /** Before the client's first resource, the driver has nothing to remove. */
+  #isRemoved(): boolean {
+    const heartbeat = this.#heartbeat;
+    return heartbeat !== undefined && !isHeartbeatActive(this.#counters, heartbeat.id, this.#proxy.clientId);
   }
 
   /**
@@ -161,7 +159,7 @@ export class Liveness {
     const { clientId } = this.#proxy;
     const heartbeat = this.#heartbeat;
     if (heartbeat !== undefined) {
-      if (!isHeartbeatActive(this.#counters, heartbeat.id, clientId)) {
+      if (this.#isRemoved()) {
         throw new ClientTimeoutError(
           joinMessages([
             withFields`unexpected close of heartbeat timestamp counter: counterId=${heartbeat.id}: the driver has removed this client:`,
