@@ -129,6 +129,7 @@ export * from './mark-file/mark-file.ts';
 export * from './mark-file/mark-file-header.ts';
 export { DELETION_PAUSE_MS, LARGE_STEP_MS } from './platform/clock-steps.ts';
 export * from './platform/durable-files.ts';
+export * from './platform/file-names.ts';
 export * from './platform/newer-files.ts';
 export * from './platform/node/configured-module.ts';
 export { DATAGRAM_TRANSPORTS } from './platform/node/datagram/choose-transport.ts';

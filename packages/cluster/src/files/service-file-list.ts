@@ -9,7 +9,15 @@
  *                              reported         where other members have found damage in these files
  */
 import { DAMAGE_REPORTS_NAME } from '@aeron/archive/internal';
-import { AeronError, type Files, FORMATS, refuseNewer, type Task, withFields } from '@aeron/core/internal';
+import {
+  AeronError,
+  escapeCapitals,
+  type Files,
+  FORMATS,
+  refuseNewer,
+  type Task,
+  withFields,
+} from '@aeron/core/internal';
 import { type ByteRange, rangesText } from './byte-ranges.ts';
 import { type FoundDamage, findDamage, readerOfPath, type Stretch, stretchesOutside } from './file-block-reader.ts';
 import { type FilePrefix, NO_PREFIX } from './file-blocks.ts';
@@ -64,7 +72,7 @@ export function serviceFilesDirectory(clusterDirectory: string, serviceId: numbe
  * because some file systems ignore case.
  */
 export function storedName(name: string, kind: FileKind = 'dat'): string {
-  return `${name.replace(/[A-Z]/g, (letter) => `+${letter.toLowerCase()}`)}.${kind}`;
+  return `${escapeCapitals(name)}.${kind}`;
 }
 
 export function filePath(directory: string, name: string, kind: FileKind = 'dat'): string {

@@ -6,6 +6,7 @@ import {
   ConfigurationError,
   decodeVersionedJson,
   encodeVersionedJson,
+  escapeCapitals,
   type FileSync,
   type Files,
   FORMATS,
@@ -48,6 +49,11 @@ const CHECKPOINT = storedForm<Checkpoint>({
   fingerprint: ['fingerprint', { sessionId: 'sessionId', spans: 'spans' }],
 });
 
+function fileNameOf(name: string): string {
+  // The escapes are lowercased first, so that only the name's own capital letters grow.
+  return escapeCapitals(encodeURIComponent(name).replace(/%../g, (code) => code.toLowerCase()));
+}
+
 /** The two files of a consumer's name: its checkpoint, which is replaced as a whole, and its lock. */
 export class CheckpointFile {
   readonly path: string;
@@ -63,7 +69,7 @@ export class CheckpointFile {
     this.#files = files;
     this.#name = name;
     this.#directory = files.canonical(directory);
-    this.path = `${this.#directory}/${encodeURIComponent(name)}.checkpoint`;
+    this.path = `${this.#directory}/${fileNameOf(name)}.checkpoint`;
   }
 
   /**

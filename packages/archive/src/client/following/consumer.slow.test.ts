@@ -126,6 +126,17 @@ describe('a named consumer', () => {
     expect(await consume(1)).toEqual(['order 2']);
   });
 
+  it('gives each name its own files, also where file names ignore case', async () => {
+    await open();
+    await publish(await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID)), 'order 1');
+    const names = ['sales', 'Sales', 'SALES', '+sales', '%2bsales', 'é', 'É', 'e\u0301'];
+    for (const name of names) {
+      expect(await consume(1, { name, checkpoints: '/consumers' })).toEqual(['order 1']);
+    }
+    const fileNames = stage.platform().files.list('/consumers');
+    expect(new Set(fileNames.map((name) => name.toLowerCase().normalize())).size).toBe(2 * names.length);
+  });
+
   it('ends with advice that works when retention has passed it', async () => {
     await open();
     const recorded = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
