@@ -4,16 +4,13 @@
 import { readFileSync } from 'node:fs';
 import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core';
 
-// `node10` knows no `exports`: it can't see entries other than the main one, in any package that has them.
-const IGNORED = (problem) => problem.resolutionKind === 'node10' && problem.entrypoint !== '.';
-
 const [tarball] = process.argv.slice(2);
 const result = await checkPackage(createPackageFromTarballData(new Uint8Array(readFileSync(tarball))));
 if (result.types === false) {
   console.log('no types at all');
   process.exitCode = 1;
 } else {
-  const problems = result.problems.filter((problem) => !IGNORED(problem));
+  const { problems } = result;
   for (const problem of problems) {
     console.log(JSON.stringify(problem));
   }

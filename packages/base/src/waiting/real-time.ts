@@ -23,6 +23,12 @@ function bound<Name extends keyof typeof globalThis>(owner: typeof globalThis, n
   return unfaked(name, owner[name])?.bind(globalThis);
 }
 
+/** A scheduled callback of `setImmediate`. */
+export interface Immediate {
+  ref(): this;
+  unref(): this;
+}
+
 export const realTime = {
   /** As `Date.now`. */
   epochMs: unfaked('Date', Date).now,
@@ -34,9 +40,9 @@ export const realTime = {
   clearTimeout: bound(timers, 'clearTimeout'),
   setInterval: bound(timers, 'setInterval'),
   clearInterval: bound(timers, 'clearInterval'),
-  /** A browser has none. */
-  setImmediate: bound(timers, 'setImmediate'),
-  clearImmediate: bound(timers, 'clearImmediate'),
+  /** A browser has none, so its type does not refer to Node's. */
+  setImmediate: bound(timers, 'setImmediate') as (callback: () => void) => Immediate,
+  clearImmediate: bound(timers, 'clearImmediate') as (immediate: Immediate | undefined) => void,
   queueMicrotask: bound(globalThis, 'queueMicrotask'),
 
   sleep(durationMs: number, keepsProcessAlive = true): Promise<void> {

@@ -43,7 +43,8 @@ export class MessageRun {
    * @param length the length of the handler's message, at least the length of the prefix.
    * @returns the number of messages in the run, without the handler's.
    */
-  scan({ buffer, offset, runLimitOffset }: Header, length: number, maxCount = MAX_RUN_COUNT): number {
+  scan(header: Header, length: number, maxCount = MAX_RUN_COUNT): number {
+    const { buffer, offset, runLimitOffset } = header;
     const { int32: words, bigInt64: longs, capacity } = buffer;
     const first = offset >> 2;
     const prefixStart = (offset + DATA_HEADER_BLOCK_LENGTH) >> 3;

@@ -97,7 +97,7 @@ export class Timeline {
     );
     for (;;) {
       // All promises that can settle do so before time moves. This makes a run repeatable.
-      await new Promise((resolve) => realTime.setImmediate(resolve));
+      await new Promise<void>((resolve) => realTime.setImmediate(resolve));
       if (this.#failure !== undefined) {
         throw this.#failure.error;
       }
