@@ -52,7 +52,7 @@ export class NextSegment {
     return this.#file.linkCount() === 0;
   }
 
-  /** Reserves up to `length` bytes in total. Stops if the disk has no room, or takes too long. */
+  /** Reserves up to `length` bytes in total. Stops if the disk has no room, takes too long, or can't reserve. */
   reserve(length: number, segmentFileLength: number): void {
     const end = Math.min(length, segmentFileLength);
     for (let steps = STEPS_PER_CALL; steps > 0 && this.#isReserving && this.#reservedLength < end; steps--) {
@@ -62,6 +62,12 @@ export class NextSegment {
         }
         const startNs = this.#clock.nanoTime();
         this.#file.allocate(Math.min(this.#reservedLength + STEP_LENGTH, segmentFileLength), this.#reservedLength);
+        if (this.#reservedLength === 0 && this.#file.nextData(0) === 0) {
+          // The system has written zeros instead. Recovery could not tell them from a page that a power failure lost.
+          this.#isReserving = false;
+          this.#file.truncate(0);
+          return;
+        }
         this.#reservedLength += STEP_LENGTH;
         this.#slowSteps = this.#clock.nanoTime() - startNs < STEP_MAX_NS ? 0 : this.#slowSteps + 1;
         this.#isReserving = this.#slowSteps < MAX_SLOW_STEPS_IN_A_ROW;

@@ -3,9 +3,10 @@
  * Reads and writes files that have bad sectors, so that only the unreadable sectors are lost. Those sectors read as
  * zeros, so the contents need checksums to show the loss.
  */
+
 import type { OpenFile } from '@aeron/core/internal';
 import { SECTOR_LENGTH } from './commit-file.ts';
-import { PAGE_LENGTH } from './recording-end.ts';
+import { PAGE_LENGTH } from './frame-cursor.ts';
 
 export function rethrowUnlessBadSector(error: unknown): void {
   if ((error as { readonly code?: unknown }).code !== 'EIO') {

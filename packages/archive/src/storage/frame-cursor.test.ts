@@ -2,9 +2,9 @@
 import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { StorageStage } from '../testing/storage-stage.ts';
 import { TEST_TERM_LENGTH } from '../testing/test-stream.ts';
-import { FrameCursor } from './frame-cursor.ts';
+import { FrameCursor, PAGE_LENGTH } from './frame-cursor.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
-import { findIntactEnd, inspectPlain, PAGE_LENGTH } from './recording-end.ts';
+import { findIntactEnd, inspectPlain } from './recording-end.ts';
 import { copyRange, SegmentStore } from './segment-store.ts';
 
 const RECORDING = {

@@ -16,6 +16,9 @@ import type { RecordingDescriptor } from './recording-descriptor.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { SegmentReader } from './segment-store.ts';
 
+/** A write can be interrupted only between pages of this many bytes. */
+export const PAGE_LENGTH = 4096;
+
 const READ_LENGTH = 1024 * 1024;
 
 /** Info about a recording that its frames must agree with. */
@@ -53,6 +56,8 @@ export class FrameCursor {
    * Otherwise it lists a segment's holes once, which is safer: on ext4, a read can make a lost page look written.
    */
   mayGrow = false;
+  /** Set this after a power failure. `isWritten` is then true only if the file system's holes are exact. */
+  mayHaveMissingBlocks = false;
   readonly #info: FrameInfo;
   readonly #verifier: FrameVerifier;
   readonly #reader: SegmentReader;
@@ -103,6 +108,22 @@ export class FrameCursor {
     return true;
   }
 
+  /**
+   * Whether the frame reaches into a page of zeros, which is how a lost page reads. A page that also holds a frame
+   * header was written, so zeros at the end of a message count only if no frame follows in that page.
+   */
+  hasZeroPage(): boolean {
+    const firstPage = PAGE_LENGTH - (this.fileOffset % PAGE_LENGTH);
+    for (let start = firstPage; start < this.frameLength; start += PAGE_LENGTH) {
+      this.#load(start + PAGE_LENGTH);
+      const end = Math.min(this.offset + start + PAGE_LENGTH, this.#bufferLength);
+      if (this.buffer.bytes.subarray(this.offset + start, end).every((byte) => byte === 0)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   close(): void {
     this.#reader.close();
   }
@@ -120,7 +141,7 @@ export class FrameCursor {
         this.readsAhead ? READ_LENGTH : length,
         (hole ?? Number.MAX_SAFE_INTEGER) - this.position,
       );
-      this.#knowsHoles = hole !== undefined;
+      this.#knowsHoles = hole !== undefined && (!this.mayHaveMissingBlocks || this.#reader.areHolesExact);
       this.#bufferPosition = this.position;
       this.#bufferLength = 0; // empty the buffer first, in case the read throws
       this.#bufferLength = this.#reader.read(this.position, this.buffer.bytes, 0, readLength);

@@ -17,9 +17,6 @@ import { FAILED_SYNC_BOOT, type RecoveryMark } from './recovery-mark.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.ts';
 
-/** A write can be interrupted only between pages of this many bytes. */
-export const PAGE_LENGTH = 4096;
-
 /** The number of epochs after the last known epoch whose frames recovery still recognises. */
 export const LATER_EPOCHS = 4096;
 
@@ -209,6 +206,7 @@ export function findIntactEnd(
 ): IntactEnd & { readonly frameEnd: number } {
   frameBuffer ??= createFrameBuffer();
   const frame = new FrameCursor(store, recording, Math.max(recording.startPosition, from), frameBuffer);
+  frame.mayHaveMissingBlocks = mayHaveMissingBlocks;
   let doubtfulPosition: number | undefined;
   try {
     while (!(mayHaveMissingBlocks && doubtfulPosition !== undefined) && frame.next() && frame.isWritten !== false) {
@@ -232,17 +230,6 @@ function isDoubtful(frame: FrameCursor, checksum: Checksum | undefined): boolean
     return false;
   }
   return checksum === undefined
-    ? frame.isWritten === undefined && hasZeroPage(frame)
+    ? frame.isWritten === undefined && frame.hasZeroPage()
     : !hasValidChecksum(checksum, frame.buffer, frame.offset, alignFrame(frame.frameLength));
-}
-
-/** Whether the frame's bytes in some page are all zeros. The page that holds the frame's header is not checked. */
-function hasZeroPage({ buffer, offset, frameLength, fileOffset }: FrameCursor): boolean {
-  const end = offset + frameLength;
-  for (let start = offset + PAGE_LENGTH - (fileOffset % PAGE_LENGTH); start < end; start += PAGE_LENGTH) {
-    if (buffer.bytes.subarray(start, Math.min(start + PAGE_LENGTH, end)).every((byte) => byte === 0)) {
-      return true;
-    }
-  }
-  return false;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Files, Platform } from '@aeron/core/internal';
+import type { Files, OpenFile, Platform } from '@aeron/core/internal';
 import { SeededRandom, SimulatedWorld } from '@aeron/core/internal-testing';
 import { StorageStage } from '../testing/storage-stage.ts';
 import { type SentFrame, TEST_TERM_LENGTH } from '../testing/test-stream.ts';
@@ -83,15 +83,48 @@ function cutFile(name: string, content: Uint8Array, length: number): void {
   file.close();
 }
 
-/** A file system that keeps no account of holes. */
-function withoutHoles(files: Files): Files {
-  const open: Files['open'] = (path, mode) => {
-    const file = files.open(path, mode);
-    file.nextHole = () => undefined;
-    return file;
-  };
+/** A file system whose open files have these members instead of their own. */
+function withOpenFiles(files: Files, members: Partial<OpenFile>): Files {
+  const open: Files['open'] = (path, mode) => Object.assign(files.open(path, mode), members);
   return new Proxy(files, { get: (target, name) => (name === 'open' ? open : Reflect.get(target, name).bind(target)) });
 }
+
+describe('after a power failure on a system without posix_fallocate', () => {
+  function record(...messages: Uint8Array[]): number[] {
+    const stage = new StorageStage(platform, DIRECTORY);
+    const stream = stage.newStream({ logFile: '/dev/shm/log', sessionId: RECORDING.sessionId, mtuLength: 16_384 });
+    stage.record(stream, catalog.add(RECORDING));
+    const positions = messages.map((message) => {
+      stream.offerBytes(message);
+      return stream.position;
+    });
+    stage.settle();
+    catalog.setDurablePosition(0, 0);
+    platform = { ...platform, files: withOpenFiles(platform.files, { areHolesExact: false }) };
+    return positions;
+  }
+
+  it.each([
+    [1, 0],
+    [2, 0],
+    [3, 1],
+    [5, 2],
+  ])('a recording is cut before the message that lost page %i, although it is no hole', (page, keptCount) => {
+    const message = new Uint8Array(8192).fill(7);
+    const positions = [0, ...record(message, message, message)];
+    const file = platform.files.open(`${DIRECTORY}/0-0.rec`, 'read-write');
+    file.write(page * PAGE_LENGTH, new Uint8Array(PAGE_LENGTH), 0, PAGE_LENGTH);
+    file.close();
+    recover('the next boot');
+    expect(catalog.find(0)?.stopPosition).toBe(positions[keptCount]);
+  });
+
+  it('messages of zeros are kept if a frame follows in their last page', () => {
+    const positions = record(...Array.from({ length: 20 }, () => new Uint8Array(1376)), Uint8Array.of(1));
+    recover('the next boot');
+    expect(catalog.find(0)?.stopPosition).toBe(positions.at(-1));
+  });
+});
 
 describe('after a crash of the archive', () => {
   it('a recording ends behind its last frame', () => {
@@ -115,7 +148,8 @@ describe('after a crash of the archive', () => {
   ])('a last frame that was cut off is dropped, if the file system %s what was written', (how, blockLength, step) => {
     const last = recordAndDie(30_000).at(-1) as SentFrame;
     const content = platform.files.read(`${DIRECTORY}/0-0.rec`).slice();
-    platform = how === 'tells' ? platform : { ...platform, files: withoutHoles(platform.files) };
+    platform =
+      how === 'tells' ? platform : { ...platform, files: withOpenFiles(platform.files, { nextHole: () => undefined }) };
     for (let cut = last.position; cut <= endOf(last); cut += step) {
       cutFile('0-0.rec', content, cut);
       catalog.update(0, { stopPosition: -1, stopTimestamp: -1 });

@@ -249,6 +249,11 @@ export class SegmentReader {
     return offset === undefined ? undefined : this.#basePosition + offset;
   }
 
+  /** See `OpenFile.areHolesExact`. */
+  get areHolesExact(): boolean {
+    return this.#file?.areHolesExact === true;
+  }
+
   /**
    * Like `nextHole`, but answers from a list that the first call for a segment makes, so that later reads can't hide a
    * hole; see `dataRanges`. The position must not decrease between calls.

@@ -160,13 +160,14 @@ export class DevCluster {
 
 /**
  * Chooses the directory of a node's media driver, in shared memory if there is room. Log buffers on a disk are slow,
- * because writing their pages back delays the syncs of the log.
+ * because writing their pages back delays the syncs of the log. Without shared memory, the directory is beside the
+ * default one, where aeron-view looks for drivers.
  */
 function driverDirectory(id: number, { directory, nodeCount }: DevClusterOptions): string {
   const { files, host } = nodePlatform();
   const base = defaultAeronDirectory(host);
   const hasRoom =
-    base.startsWith(SHARED_MEMORY) && files.usableSpace(SHARED_MEMORY) >= nodeCount * SHARED_LENGTH_PER_NODE;
+    !base.startsWith(SHARED_MEMORY) || files.usableSpace(SHARED_MEMORY) >= nodeCount * SHARED_LENGTH_PER_NODE;
   const name = createHash('sha256').update(directory).digest('hex').slice(0, 8);
   return hasRoom ? `${base}-dev-${name}-${id}` : `${directory}/node${id}/driver`;
 }

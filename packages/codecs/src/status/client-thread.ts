@@ -26,7 +26,7 @@ export function putClientThread(
   const offset = counterOffset(heartbeatCounterId) + COUNTER_REFERENCE_ID_OFFSET;
   // Store the id atomically, because the driver may read it at any time. If the driver saw only a part of the id, it
   // would look for a thread that does not exist.
-  counters.valuesBuffer.putBigInt64Release(offset, threadId === 0 ? 0n : referenceId);
+  counters.valuesBuffer.putBigInt64Release(offset, referenceId);
 }
 
 /**

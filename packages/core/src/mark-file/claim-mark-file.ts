@@ -21,7 +21,7 @@ import type { MappedFile, OpenFile, Platform } from '../platform/platform.ts';
 import { NS_PER_MS } from '../platform/time-units.ts';
 import { replaceIfUnreadable } from '../platform/unreadable-files.ts';
 import { deleteUnfinished, MarkFile } from './mark-file.ts';
-import { MarkFileHeader, type MarkFileLayout, MESSAGE_HEADER_LENGTH } from './mark-file-header.ts';
+import { lockScopeOf, MarkFileHeader, type MarkFileLayout, MESSAGE_HEADER_LENGTH } from './mark-file-header.ts';
 
 const DEFAULT_LIVENESS_TIMEOUT_MS = 10_000;
 /** The minimum room for the error log in the file. With less room, errors are recorded in process memory. */
@@ -193,7 +193,7 @@ function writeOwner(
   if (oldLayout !== undefined) {
     clearFields(buffer, layout);
   }
-  header.putOwner(host.pid, nowMs, isLocked ? host.bootId : undefined);
+  header.putOwner(host.pid, nowMs, isLocked ? lockScopeOf(host) : undefined);
   return header;
 }
 
@@ -247,7 +247,7 @@ export async function awaitClaim(
 ): Promise<void> {
   const { header, path, isLocked, livenessTimeoutMs, logger, signal } = options;
   const seenMs = header.activityTimestampMs;
-  const hasCrashed = isLocked && header.isLockMarked(host.bootId);
+  const hasCrashed = isLocked && header.isLockMarked(lockScopeOf(host));
   const endNs = clock.nanoTime() + livenessTimeoutMs * NS_PER_MS;
   if (!hasCrashed && !header.isFree(clock.epochMs(), livenessTimeoutMs)) {
     logger.log('LAST_RUN', withFields`waiting to see whether the last owner is alive: path=${path} pid=${header.pid}`);
@@ -362,7 +362,7 @@ export function lockUnusedMarkFile(
     const mapped = mapper.map(path, { access: 'read-only' });
     const content = new AtomicBuffer(mapped.memory, mapped.memoryOffset, mapped.length);
     const header = new MarkFileHeader(content, layoutOf(content));
-    const hasCrashed = lock === 'locked' && header.isLockMarked(host.bootId);
+    const hasCrashed = lock === 'locked' && header.isLockMarked(lockScopeOf(host));
     isRunning = lock === 'busy' || !(hasCrashed || header.isFree(clock.epochMs(), LIVENESS_TIMEOUT_MS));
     mapped.unmap();
   } finally {

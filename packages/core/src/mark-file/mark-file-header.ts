@@ -6,8 +6,10 @@
  * bytes of the header. If the header has that mark but the lock is free, the owner's process has ended. A restart then
  * need not wait until the timestamp is old.
  */
+
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { INT64_MAX_AS_NUMBER } from '../buffer/int64.ts';
+import type { Host } from '../platform/platform.ts';
 
 /**
  * The byte offsets of the fields in a mark file. Take the offsets from the generated codecs. The offset of a 64-bit
@@ -87,25 +89,24 @@ export class MarkFileHeader {
     return this.activityTimestampMs === expectedMs && Atomics.compareExchange(bigInt64, index, exact, claim) === exact;
   }
 
-  putOwner(pid: number, nowMs: number, bootId: string | undefined): void {
+  /** @param lockScope the result of `lockScopeOf`, or undefined if the owner holds no lock. */
+  putOwner(pid: number, nowMs: number, lockScope: string | undefined): void {
     const buffer = this.#buffer;
     buffer.putInt64(this.#layout.lockMark, 0);
     buffer.putInt64(this.#layout.pid, pid);
     buffer.putInt64(this.#layout.startTimestamp, nowMs);
-    if (bootId !== undefined) {
-      buffer.putInt64(this.#layout.lockMark, this.#lockMark(bootId));
+    if (lockScope !== undefined) {
+      buffer.putInt64(this.#layout.lockMark, this.#lockMark(lockScope));
     }
   }
 
   /**
-   * Whether the owner that the header names has locked the file since this machine booted. If another implementation
+   * Whether the owner that the header names has locked the file within this lock scope. If another implementation
    * claims the file, it changes the owner's fields, and the stored mark no longer matches them.
    */
-  isLockMarked(bootId: string | undefined): boolean {
+  isLockMarked(lockScope: string): boolean {
     return (
-      bootId !== undefined &&
-      !this.isStartingElsewhere &&
-      this.#buffer.getInt64Volatile(this.#layout.lockMark) === this.#lockMark(bootId)
+      !this.isStartingElsewhere && this.#buffer.getInt64Volatile(this.#layout.lockMark) === this.#lockMark(lockScope)
     );
   }
 
@@ -121,12 +122,20 @@ export class MarkFileHeader {
     this.putActive(CLOSED);
   }
 
-  /** Computes the lock mark: a hash of the boot id, the owner's process id and its start time, from 1 to 2^52. */
-  #lockMark(bootId: string): number {
+  /** Computes the lock mark: a hash of the lock scope, the owner's process id and its start time, from 1 to 2^52. */
+  #lockMark(lockScope: string): number {
     const startMs = this.#buffer.getInt64Volatile(this.#layout.startTimestamp);
-    const text = `${bootId} ${this.pid} ${startMs}`;
+    const text = `${lockScope} ${this.pid} ${startMs}`;
     return hash(text, 0x811c9dc5) * 2 ** 20 + (hash(text, 0x01000193) >>> 12) + 1;
   }
+}
+
+/**
+ * Names the kernel whose file locks this process sees, because a network file system may not share locks between
+ * machines. Containers share the boot id of their kernel. Without a boot id, the host name stands for the machine.
+ */
+export function lockScopeOf({ bootId, hostName }: Pick<Host, 'bootId' | 'hostName'>): string {
+  return bootId ?? `host ${hostName}`;
 }
 
 /** FNV-1a. @returns 0 to 2^32 - 1. */

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Child } from '../../../../tests/support/child.ts';
-import { itUnless, NOT_LINUX } from '../../../../tests/support/skips.ts';
+import { itUnless, NOT_POSIX } from '../../../../tests/support/skips.ts';
 import { until } from '../../../../tests/support/until.ts';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { DistinctErrorLog, readErrorLog } from '../counters/distinct-error-log.ts';
@@ -16,7 +16,7 @@ import { testLogger } from '../testing/test-logger.ts';
 import { claimMarkFile, type MarkFileOptions, startWithMarkFile } from './claim-mark-file.ts';
 import type { MarkFile } from './mark-file.ts';
 import { findMarkDirectory, updateMarkFileLink } from './mark-file.ts';
-import { MarkFileHeader, type MarkFileLayout } from './mark-file-header.ts';
+import { lockScopeOf, MarkFileHeader, type MarkFileLayout } from './mark-file-header.ts';
 
 /** The layout of an archive's mark file. */
 const LAYOUT: MarkFileLayout = {
@@ -409,13 +409,13 @@ describe.each(DISKS)('a mark file on a %s disk', (name, makeDisk) => {
     const markFile = await claimMarkFile(platform, optionsIn(directory));
     await expect(claimMarkFile(platform, optionsIn(directory))).rejects.toMatchObject({ code: 'ACTIVE_MARK_FILE' });
     const header = new MarkFileHeader(markFile.buffer, LAYOUT);
-    expect(header.isLockMarked(platform.host.bootId)).toBe(platform.host.bootId !== undefined);
+    expect(header.isLockMarked(lockScopeOf(platform.host))).toBe(true);
     markFile.close();
     expect(codeOf(() => platform.files.read(markFile.path))).toBeUndefined();
   });
 });
 
-const ownsLocks = itUnless(NOT_LINUX);
+const ownsLocks = itUnless(NOT_POSIX);
 
 ownsLocks('a mark file can be claimed at once after its owner was killed with SIGKILL', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'aeron-mark-'));

@@ -63,6 +63,11 @@ export interface OpenFile {
   /** As `nextHole`, for the next part that was written. */
   nextData(position: number): number | undefined;
   /**
+   * Whether every write that a power failure has lost is a hole afterwards. This is not certain on systems without
+   * `posix_fallocate`, whose file systems may fill a gap with zeros.
+   */
+  readonly areHolesExact: boolean;
+  /**
    * Asks the operating system to forget the file's cached pages, except those that it has yet to write. On ext4,
    * reserved space counts as a hole only while it is not cached. Does nothing where there is no such call.
    */
@@ -79,7 +84,8 @@ export interface OpenFile {
   /**
    * Reserves disk space for the first `length` bytes, so that writing them later can't fail with ENOSPC. A shorter file
    * is extended with zeros, a longer one keeps its length. If it fails, the length is as before. Where the file system
-   * can't reserve space in an existing part of the file, only the new part is covered.
+   * can't reserve space in an existing part of the file, only the new part is covered. That part is then written with
+   * zeros, so it is no hole.
    *
    * @param reservedLength the bytes at the start that an earlier call has reserved. Skipping them saves time.
    */
@@ -507,7 +513,7 @@ export interface Host {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Length of a memory page in bytes. */
   readonly pageSize: number;
-  /** Id of the calling thread, for `isProcessAlive`. 0 if the platform has no such id. */
+  /** Id of the calling thread, for `isProcessAlive` and `isOwnThread`. It fits into 32 bits. */
   readonly threadId: number;
   /** Id of the PID namespace in which `pid` and `threadId` are valid. 0 if the platform has none. */
   readonly pidNamespace: number;
@@ -518,9 +524,12 @@ export interface Host {
    * the cgroup or the machine.
    */
   readonly heapBytes: number;
-  /** Whether a process or thread with this id exists. */
+  /** Whether a process or thread with this id exists. Without `/proc`, it is true for every id of a worker thread. */
   isProcessAlive(id: number): boolean;
-  /** Whether this is the `threadId` of a running thread of this process. */
+  /**
+   * Whether this is the `threadId` of a running thread of this process. Without `/proc`, only the main thread and
+   * the threads of `Threads.spawn` are known.
+   */
   isOwnThread(id: number): boolean;
   /** Whether the process accepts a debugger. */
   isDebugged(): boolean;

@@ -26,7 +26,7 @@ import {
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveConfig } from '../../config/archive-config.ts';
 import { ARCHIVE_FILES_VERSION } from '../../storage/catalog-layout.ts';
-import { PAGE_LENGTH } from '../../storage/recording-end.ts';
+import { PAGE_LENGTH } from '../../storage/frame-cursor.ts';
 
 export const MARK_FILE_NAME = 'archive-mark.dat';
 /**

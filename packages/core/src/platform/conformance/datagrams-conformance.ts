@@ -8,6 +8,8 @@ import { codeOf, eventually, type MakeSubject, pattern, type Subject, withSubjec
 
 const LOOPBACK: SocketAddress = { family: 'IPv4', address: '127.0.0.1', port: 0 };
 const LOOPBACK_IPV6: SocketAddress = { family: 'IPv6', address: '::1', port: 0 };
+/** macOS rejects a datagram that is longer than the send buffer, which is 9,216 bytes by default. */
+const LONG_SENDER = { bind: LOOPBACK, sendBufferLength: 262_144 };
 /** Address of another machine. */
 const ELSEWHERE: SocketAddress = { family: 'IPv4', address: '10.255.0.1', port: 40123 };
 const MANY = 1000;
@@ -170,7 +172,7 @@ function exchanging(make: MakeSubject): void {
   });
 
   test('datagrams of any length up to the maximum arrive unchanged', async (subject) => {
-    const sender = await openSocket(subject, { bind: LOOPBACK });
+    const sender = await openSocket(subject, LONG_SENDER);
     const receiver = await openSocket(subject, { bind: LOOPBACK });
     for (const length of [0, 1, 31, 1408, 8192, 65507]) {
       await send(subject, sender, pattern(length, length), addressOf(receiver));
@@ -300,7 +302,7 @@ function sendingRuns(make: MakeSubject): void {
   const test = withSubject(make);
 
   test('a run arrives as separate datagrams', async (subject) => {
-    const sender = await openSocket(subject, { bind: LOOPBACK });
+    const sender = await openSocket(subject, LONG_SENDER);
     for (const isBulkReceiver of [false, true]) {
       const receiver = await openSocket(subject, { bind: LOOPBACK, isBulkReceiver, receiveBufferLength: 1048576 });
       for (const lengths of RUNS) {

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { itUnless, NOT_POSIX } from '../../../../../tests/support/skips.ts';
+import { itUnless, NOT_LINUX } from '../../../../../tests/support/skips.ts';
 import { NodeFiles } from '../node/files.ts';
 import type { FileMode, Files } from '../platform.ts';
 import { SimulatedWorld } from '../sim/simulated-world.ts';
@@ -81,10 +81,8 @@ function outcome(run: () => unknown): unknown {
   }
 }
 
-// The simulated disk follows POSIX. Windows has other error codes, such as ENOENT for a path below a file.
-const itOnPosix = itUnless(NOT_POSIX);
-
-itOnPosix('gives the same results and the same error codes as the operating system', () => {
+// The simulated disk follows Linux. POSIX leaves open which code a call gets that is wrong in two ways.
+itUnless(NOT_LINUX)('gives the same results and the same error codes as the operating system', () => {
   const real = new NodeFiles();
   fc.assert(
     fc.property(fc.array(call, { maxLength: 40 }), (calls) => {

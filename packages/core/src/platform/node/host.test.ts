@@ -6,6 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { itUnless, NOT_LINUX } from '../../../../../tests/support/skips.ts';
 import { NodeHost } from './host.ts';
+import { NodeThreads } from './threads.ts';
 
 const calls = new Int32Array(new SharedArrayBuffer(4));
 
@@ -40,4 +41,27 @@ describe('NodeHost in a worker thread', () => {
     }
     expect(host.isProcessAlive(threadId)).toBe(false);
   });
+});
+
+describe('the ids of threads without /proc', () => {
+  const fixture = (name: string): string => join(__dirname, 'fixtures', name);
+
+  it('tell a busy thread of this process from a terminated one, and from the children of that', async () => {
+    const host = new NodeHost();
+    const data = { module: fixture('busy-thread.ts'), entry: fixture('typescript-thread.mjs'), depth: 1 };
+    const thread = new NodeThreads().spawn('busy', data.entry, data);
+    const ids = await new Promise<number[]>((resolve) => thread.onMessage((message) => resolve(message as number[])));
+    expect(ids.map((id) => host.isOwnThread(id))).toEqual([true, true]);
+    await thread.terminate();
+    await thread.exited;
+    expect(ids.map((id) => host.isOwnThread(id))).toEqual([false, false]);
+    // Another process can't tell, so it must not remove the thread's clients before their heartbeats time out.
+    expect(ids.map((id) => host.isProcessAlive(id))).toEqual([true, true]);
+  });
+});
+
+it('has the same boot id each time, on Linux and macOS', () => {
+  const pattern = ['linux', 'darwin'].includes(process.platform) ? /^[\da-f-]{36}$/i : /^undefined$/;
+  expect(String(new NodeHost().bootId)).toMatch(pattern);
+  expect(new NodeHost().bootId).toBe(new NodeHost().bootId);
 });

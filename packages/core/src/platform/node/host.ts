@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Properties of this process and its machine. */
+
 import { randomBytes } from 'node:crypto';
 import * as fs from 'node:fs';
 import * as os from 'node:os';
@@ -7,10 +8,12 @@ import { getHeapStatistics } from 'node:v8';
 import { getEnvironmentData, isMainThread, resourceLimits, setEnvironmentData } from 'node:worker_threads';
 import { consoleLogger, errorRecord, passRecord, realTime, toError } from '@aeron/base/internal';
 import type { Host, ThreadWatch } from '../platform.ts';
+import { bootId } from './boot-id.ts';
 import { cgroupMemory } from './cgroup.ts';
 import { loadOptionalModule } from './native/bind-koffi.ts';
 import { canFreePages, pageSize } from './native/native-memory.ts';
 import { isBunOrDeno } from './native/runtime.ts';
+import { isRunningThread, isWorkerId, portableThreadId } from './thread-ids.ts';
 import { NodeThreadWatch } from './thread-watch.ts';
 import { runWithin } from './time-limit.ts';
 
@@ -63,6 +66,9 @@ export class NodeHost implements Host {
     if (!Number.isInteger(id) || id <= 0) {
       return false; // `kill` takes 0 and negative ids for process groups
     }
+    if (isWorkerId(id)) {
+      return true; // only the worker's own process could tell
+    }
     try {
       process.kill(id, 0);
       return true;
@@ -72,7 +78,7 @@ export class NodeHost implements Host {
   }
 
   isOwnThread(id: number): boolean {
-    return id === this.pid || (process.platform === 'linux' && fs.existsSync(`/proc/self/task/${id}`));
+    return isRunningThread(id) || (process.platform === 'linux' && fs.existsSync(`/proc/self/task/${id}`));
   }
 
   isDebugged(): boolean {
@@ -157,12 +163,9 @@ function runExitCallbacks(): void {
   }
 }
 
-/**
- * On Linux each thread has an id that can be used like a process id. On other platforms only the main thread has one.
- */
+/** On Linux each thread has an id that can be used like a process id. */
 function threadId(): number {
-  const id = linkedNumber('/proc/thread-self', /\/(\d+)$/);
-  return id === 0 && isMainThread ? process.pid : id;
+  return linkedNumber('/proc/thread-self', /\/(\d+)$/) || portableThreadId();
 }
 
 /** Extracts a number from the target of a symbolic link; 0 if there is no such link. */
@@ -171,14 +174,6 @@ function linkedNumber(path: string, pattern: RegExp): number {
     return Number(pattern.exec(fs.readlinkSync(path))?.[1] ?? 0);
   } catch {
     return 0;
-  }
-}
-
-function bootId(): string | undefined {
-  try {
-    return fs.readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim();
-  } catch {
-    return undefined; // not Linux, or /proc is not mounted
   }
 }
 

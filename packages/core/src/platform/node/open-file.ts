@@ -4,7 +4,7 @@ import * as fs from 'node:fs';
 import type { FileSync, OpenFile } from '../platform.ts';
 import type { BackgroundSyncs } from './background-syncs.ts';
 import { tryLock } from './file-lock.ts';
-import { reserveSpace } from './mapping/reserve-space.ts';
+import { hasFallocate, reserveSpace } from './mapping/reserve-space.ts';
 import { bindKoffi, boundOnce } from './native/bind-koffi.ts';
 import { MemoryAddresses } from './native/memory-addresses.ts';
 import { blockingSync } from './thread-watch.ts';
@@ -36,6 +36,10 @@ export class NodeOpenFile implements OpenFile {
 
   nextData(position: number): number | undefined {
     return seekInFile(this.#descriptor, position, 'data');
+  }
+
+  get areHolesExact(): boolean {
+    return hasFallocate();
   }
 
   dropCache(): void {

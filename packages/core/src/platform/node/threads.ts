@@ -11,6 +11,7 @@ import { heapOptionMiB, isDebugged } from './host.ts';
 import { bindAllNow } from './native/bind-koffi.ts';
 import { hasLinks, installedUrl } from './native/installed-file.ts';
 import { isBunOrDeno } from './native/runtime.ts';
+import { trackWorker } from './thread-ids.ts';
 
 class NodeThread implements ThreadHandle {
   readonly name: string;
@@ -29,6 +30,7 @@ class NodeThread implements ThreadHandle {
     // `Reflect.construct` hides this call from Turbopack, which treats the argument of `new Worker` as a pattern of
     // files to bundle, and fails on this argument.
     this.#worker = Reflect.construct(Worker, [entryOf(module), { name, workerData: data, resourceLimits }]);
+    trackWorker(this.#worker);
     this.#worker.once('online', restoreHeapOption).once('exit', restoreHeapOption);
     this.exited = new Promise((resolve) => {
       this.#worker.once('exit', resolve);

@@ -191,6 +191,7 @@ export class SimulatedFiles implements Files {
 }
 
 class SimulatedOpenFile implements OpenFile {
+  readonly areHolesExact = true;
   readonly path: string;
   readonly #process: SimulatedProcess;
   readonly #inode: Inode;

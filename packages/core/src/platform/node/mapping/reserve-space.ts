@@ -28,6 +28,13 @@ export function reserveSpace(path: string, descriptor: number, length: number, s
   }
 }
 
+/** Whether the system can reserve space without writing to it. */
+export function hasFallocate(): boolean {
+  const native = nativeMemory();
+  // Where the function exists, it rejects the invalid descriptor.
+  return !(native instanceof Error) && native.reserve(-1, 0, 1) !== 'unsupported';
+}
+
 function writeZeros(descriptor: number, start: number, end: number): void {
   const zeros = new Uint8Array(Math.min(Math.max(end - start, 0), ZEROS_LENGTH));
   for (let position = start; position < end; ) {

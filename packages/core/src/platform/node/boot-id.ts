@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Identifies the present boot of the machine. */
+import { readFileSync } from 'node:fs';
+import { bindKoffi, boundOnce } from './native/bind-koffi.ts';
+
+interface Koffi {
+  load(path: null): { func(definition: string): (...values: unknown[]) => number };
+}
+
+/** Room for a UUID and its terminating zero. */
+const TEXT_LENGTH = 64;
+
+const boundSysctl = boundOnce(() =>
+  process.platform === 'darwin'
+    ? bindKoffi((koffi: Koffi) =>
+        koffi.load(null).func('int sysctlbyname(const char *, void *, void *, void *, size_t)'),
+      )
+    : new Error('only macOS has kern.bootsessionuuid'),
+);
+
+/** Implements `Host.bootId`, on Linux and macOS. */
+export function bootId(): string | undefined {
+  const sysctl = boundSysctl();
+  if (typeof sysctl === 'function') {
+    const text = Buffer.alloc(TEXT_LENGTH);
+    const status = sysctl('kern.bootsessionuuid', text, BigUint64Array.of(BigInt(TEXT_LENGTH - 1)), null, 0);
+    return status === 0 && text[0] !== 0 ? text.toString('latin1', 0, text.indexOf(0)) : undefined;
+  }
+  try {
+    return readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim();
+  } catch {
+    return undefined; // not Linux, or /proc is not mounted
+  }
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Thread ids for systems without `/proc`, where Node can't name the operating system's threads. A driver needs them to
+ * tell a busy thread of its own process from one that was terminated.
+ *
+ * The threads of a process share a table of the running workers that `NodeThreads` has spawned. The parent updates it,
+ * because a terminated thread can't. Other processes know nothing of these ids, and rely on heartbeats.
+ */
+import { randomInt } from 'node:crypto';
+import { getEnvironmentData, isMainThread, setEnvironmentData, threadId, type Worker } from 'node:worker_threads';
+
+const TABLE_KEY = 'aeron.threads';
+/** No process has such an id. */
+const FIRST_ID = 2 ** 31;
+/** Word 0 holds a random base, so that the ids of two processes differ. Pairs of a thread and its parent follow. */
+const BASE = 0;
+const MAX_THREADS = 512;
+const FREE = 0;
+
+const table = sharedTable();
+
+function sharedTable(): Uint32Array {
+  const inherited = getEnvironmentData(TABLE_KEY) as unknown as SharedArrayBuffer | undefined;
+  const words = new Uint32Array(inherited ?? new SharedArrayBuffer((1 + 2 * MAX_THREADS) * 4));
+  if (inherited === undefined) {
+    words[BASE] = FIRST_ID + randomInt(2 ** 30);
+    // The cast is needed because `setEnvironmentData` accepts any cloneable value, although its type does not say so.
+    setEnvironmentData(TABLE_KEY, words.buffer as unknown as number);
+  }
+  return words;
+}
+
+/** The id of the calling thread. The main thread has the id of its process. */
+export function portableThreadId(): number {
+  return isMainThread ? process.pid : (table[BASE] as number) + threadId;
+}
+
+/** Whether this is the id of a worker thread, of any process. The operating system does not know such an id. */
+export function isWorkerId(id: number): boolean {
+  return id >= FIRST_ID;
+}
+
+/** Lists a child of the calling thread until it exits. If the table is full, the child relies on its heartbeats. */
+export function trackWorker(worker: Worker): void {
+  const id = (table[BASE] as number) + worker.threadId;
+  for (let index = 1; index < table.length; index += 2) {
+    if (Atomics.compareExchange(table, index, FREE, id) === FREE) {
+      Atomics.store(table, index + 1, portableThreadId());
+      worker.once('exit', () => {
+        Atomics.store(table, index + 1, FREE);
+        Atomics.store(table, index, FREE);
+      });
+      return;
+    }
+  }
+}
+
+/** Whether this is the main thread of this process, or a tracked worker that is still running. */
+export function isRunningThread(id: number): boolean {
+  for (let index = 1; isWorkerId(id) && index < table.length; index += 2) {
+    if (Atomics.load(table, index) === id) {
+      // A terminated parent takes its children with it, and can't remove them from the table.
+      return isRunningThread(Atomics.load(table, index + 1));
+    }
+  }
+  return id === process.pid;
+}
