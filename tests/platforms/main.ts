@@ -3,6 +3,7 @@
  * Runs the packed packages on other platforms: `npm run script -- tests/platforms/main.ts [name …]`. Needs Linux and
  * root. The projects stay in a folder of the system's temporary directory if something fails.
  */
+
 import { spawnSync } from 'node:child_process';
 import {
   chmodSync,
@@ -20,11 +21,14 @@ import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
 import { bundleSuitePrograms } from '../support/clients/bundles.ts';
-import { PLATFORMS, type Platform, type Trial } from './platforms.ts';
+import { MAC_USER, prepareMacEmulation } from './macos/emulation.ts';
+import { MAC_SOURCES, PLATFORMS, type Platform, type Trial } from './platforms.ts';
 
 /** The cluster demo takes five minutes under QEMU on a busy machine. */
 const LIMIT_MS = 15 * 60_000;
 const CONFORMANCE = 'conformance.cjs';
+const CLONE = 'clone';
+const NPM = process.env['npm_execpath'] ?? 'npm';
 const NPM_QUIET = ['--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline'];
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'aeron-platforms-'));
@@ -33,6 +37,7 @@ const environment = {
   ...process.env,
   PATH: `${join(tools, '.bin')}${delimiter}${process.env['PATH']}`,
   WINEPREFIX: join(folder, 'wine'),
+  MAC_FOLDER: join(folder, 'mac'),
   NO_COLOR: '1',
   WINEDEBUG: '-all',
 };
@@ -41,6 +46,7 @@ const environment = {
 const PROGRAMS: Readonly<Record<Trial, readonly (readonly string[])[]>> = {
   conformance: [[CONFORMANCE]],
   clock: [['clock.mjs']],
+  clone: ['start', 'test'].map((script) => [NPM, '--prefix', CLONE, script]),
   transport: [['transport.mjs']],
   archive: [['archive.mjs']],
   cluster: [['cluster.mjs']],
@@ -76,7 +82,7 @@ function tryPlatform(platform: Platform): boolean[] {
       const startMs = Date.now();
       const command = [...platform.command(tools), ...(args[0] === CONFORMANCE ? testOptions(platform) : []), ...args];
       const problem = run(project, command, emulation(platform, project));
-      const name = `${platform.name} ${args[0]} (${Math.round((Date.now() - startMs) / 1000)} s)`;
+      const name = `${platform.name} ${args[0] === NPM ? `npm ${args.at(-1)}` : args[0]} (${Math.round((Date.now() - startMs) / 1000)} s)`;
       console.log(problem === undefined ? `ok     ${name}` : `FAILED ${name}: ${problem}`);
       return problem === undefined;
     });
@@ -104,8 +110,11 @@ function install(platform: Platform, project: string): void {
       ...platform.tools,
     ]);
   }
+  if (platform.name === 'macos') {
+    prepareMacEmulation(MAC_SOURCES, environment.MAC_FOLDER);
+  }
   const [program = ''] = platform.command(tools);
-  if (spawnSync(program, ['--version']).error !== undefined) {
+  if (spawnSync(program, ['--version'], { env: environment }).error !== undefined) {
     throw new Error(`${program} is missing: install ${platform.needs}`);
   }
   if (target?.os === 'win32') {
@@ -125,6 +134,14 @@ function install(platform: Platform, project: string): void {
     const others = Object.entries(dependencies).filter(([name]) => !name.startsWith('@aeron/'));
     must(project, ['npm', 'install', ...NPM_QUIET, ...others.map((each) => each.join('@'))], machine);
     cpSync(join(root, 'samples', 'dist'), join(project, 'samples'), { recursive: true });
+  }
+  if (trials.includes('clone')) {
+    // The emulated Mac has no network, so the clone gets our dependencies. It builds for itself.
+    must(project, ['git', 'clone', '--quiet', root, CLONE]);
+    const copy =
+      'find . -maxdepth 3 -name .build -prune -o -name node_modules -prune -exec cp -a --parents {} "$0" \\;';
+    must(root, ['sh', '-c', copy, join(project, CLONE)]);
+    must(project, ['chown', '-R', MAC_USER, CLONE]);
   }
   if (trials.includes('thin')) {
     bundleSuitePrograms(project);

@@ -2,10 +2,12 @@
 /**
  * The places other than Node on this machine in which the packed packages must work, and how to run a program there.
  */
+
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 
 /** What is run on a platform. */
-export type Trial = 'transport' | 'archive' | 'cluster' | 'demos' | 'thin' | 'conformance' | 'clock';
+export type Trial = 'transport' | 'archive' | 'cluster' | 'demos' | 'thin' | 'conformance' | 'clock' | 'clone';
 
 export interface Platform {
   readonly name: string;
@@ -23,6 +25,8 @@ export interface Platform {
   command(tools: string): readonly string[];
 }
 
+export const MAC_SOURCES = fileURLToPath(new URL('./macos', import.meta.url));
+
 const EXAMPLES = ['transport', 'archive', 'cluster'] as const;
 const NODE = process.execPath;
 /** What Docker gives a container by default, for a user without a name. */
@@ -37,9 +41,10 @@ export const PLATFORMS: readonly Platform[] = [
     command: () => ['unshare', '--mount', 'sh', '-c', CONTAINER, 'container', NODE],
   },
   {
-    name: 'portable',
-    trials: ['conformance', ...EXAMPLES, 'demos'],
-    command: () => ['env', 'NODE_OPTIONS=--require ./not-linux.cjs', NODE],
+    name: 'macos',
+    trials: [...EXAMPLES, 'demos', 'clone'],
+    needs: 'gcc iproute2 util-linux',
+    command: () => [join(MAC_SOURCES, 'as-mac.sh'), NODE],
   },
   { name: 'pnpm', trials: [...EXAMPLES, 'thin'], tools: ['pnpm@10'], usesPnpm: true, command: () => [NODE] },
   {

@@ -6,7 +6,7 @@
  */
 import { Child } from '../support/child.ts';
 import { Loopback, type LoopbackNode } from '../support/loopback.ts';
-import { describeUnless, NOT_POSIX } from '../support/skips.ts';
+import { describeUnless, itUnless, NOT_LINUX, NOT_POSIX } from '../support/skips.ts';
 import { until } from '../support/until.ts';
 
 jest.setTimeout(10 * 60_000);
@@ -38,6 +38,18 @@ function startSubscriber(streamId: number, end: string): Child {
   return new Child('-e', [program], { execArgv: ['--input-type=module'], cwd: __dirname, stderr: 'ignore' });
 }
 
+async function expectDisconnect(name: string, end: string): Promise<void> {
+  const streamId = name.length;
+  const publication = await node.aeron.addPublication(CHANNEL, streamId);
+  const child = startSubscriber(streamId, end);
+  await child.untilPrinted(/ready/);
+  await until(() => publication.isConnected, 'the subscriber');
+  child.process.stdin?.end();
+  await until(() => !publication.isConnected, 'the end of the subscriber');
+  child.signal('SIGKILL');
+  publication.close();
+}
+
 describeUnless(NOT_POSIX)('a subscriber disconnects at once when its program ends', () => {
   it.each([
     ['by process.exit', `await eval(\`(async () => {\${subscribe}})()\`); ready(); await ended; process.exit(0);`],
@@ -61,8 +73,12 @@ describeUnless(NOT_POSIX)('a subscriber disconnects at once when its program end
       'by kill -9',
       `await eval(\`(async () => {\${subscribe}})()\`); ready(); await ended; process.kill(process.pid, 'SIGKILL');`,
     ],
-    [
-      'in a worker thread that is terminated',
+  ])('%s', expectDisconnect);
+
+  // Elsewhere, a driver can't see the threads of another process, and waits for the liveness timeout.
+  itUnless(NOT_LINUX)('in a worker thread that is terminated', () =>
+    expectDisconnect(
+      'terminated',
       `const code = \`(async () => {\${subscribe}
           const { parentPort } = await import('node:worker_threads');
           setInterval(() => {}, 1000); // an idle client does not keep its thread alive
@@ -72,16 +88,6 @@ describeUnless(NOT_POSIX)('a subscriber disconnects at once when its program end
        await ended;
        await worker.terminate();
        setInterval(() => {}, 1000);`,
-    ],
-  ])('%s', async (name, end) => {
-    const streamId = name.length;
-    const publication = await node.aeron.addPublication(CHANNEL, streamId);
-    const child = startSubscriber(streamId, end);
-    await child.untilPrinted(/ready/);
-    await until(() => publication.isConnected, 'the subscriber');
-    child.process.stdin?.end();
-    await until(() => !publication.isConnected, 'the end of the subscriber');
-    child.signal('SIGKILL');
-    publication.close();
-  });
+    ),
+  );
 });

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Emulates macOS on Linux. docs/platforms.md#macos lists what the emulation covers. */
+import { execFileSync } from 'node:child_process';
+import { copyFileSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** The owner of the files that the emulated Mac's user may change. */
+export const MAC_USER = '501:20';
+
+/**
+ * Compiles the emulation into a folder. It needs gcc.
+ *
+ * @param sources the folder of this file, which jest and tsx find in different ways.
+ * @returns the variables with which a process and its children run as on macOS. as-mac.sh sets them too, and adds the
+ * network, the directories and the user.
+ */
+export function prepareMacEmulation(sources: string, folder: string): Record<string, string> {
+  const [library, module] = [join(folder, 'darwin.so'), join(folder, 'darwin.cjs')];
+  mkdirSync(folder, { recursive: true });
+  execFileSync('gcc', ['-O2', '-shared', '-fPIC', '-o', library, join(sources, 'darwin.c'), '-ldl']);
+  copyFileSync(join(sources, 'darwin.cjs'), module);
+  return { LD_PRELOAD: library, NODE_OPTIONS: `--require ${module}` };
+}
