@@ -111,7 +111,11 @@ describe.each(MESSAGES.map((row) => [`${row.schema.name} ${row.name}`, row] as c
         // The copy ends with the message, so that a read outside it throws.
         const message = newMessage(row).wrap(new AtomicBuffer(buffer.bytes.slice(0, length)), 0);
         if (message.validate(length) === undefined) {
-          message.toObject();
+          try {
+            message.toObject();
+          } catch (error) {
+            expect([row.schema.isForUsers, error]).toMatchObject([true, { code: 'INVALID_MESSAGE' }]);
+          }
           expect(message.encodedLength).toBeLessThanOrEqual(length);
         }
         expect(message.toString()).toContain(row.name);

@@ -27,6 +27,7 @@ export type * from './sbe/layout.ts';
 export {
   decodeMessage,
   encodeMessage,
+  invalidMessage,
   type SbeEncodeOptions,
   type SbeMessageType,
   type SbeWritable,

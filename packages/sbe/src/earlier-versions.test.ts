@@ -88,10 +88,21 @@ describe('an earlier version', () => {
     expect(() => generated[`${name}Flyweight`].encode({}, { version })).toThrow(text);
   });
 
-  it('causes a warning if the blockLength may have grown with a field', () => {
+  it('causes a warning if its layout may differ', () => {
     const warnings: string[] = [];
     generateSbe(FILE, { onWarning: (warning) => warnings.push(warning) });
-    expect(warnings).toEqual([expect.stringContaining('"Full"> has a blockLength that ends with the newer field b')]);
+    expect(warnings.map((warning) => /name="(\w+)"/.exec(warning)?.[1])).toEqual(['notes', 'Moved', 'Wider', 'Full']);
+  });
+
+  it('exposes no newer flag, and no newer member of a composite', () => {
+    const wrap = (name: string, values: object) => {
+      const { [`${name}Flyweight`]: Flyweight } = generated;
+      return new Flyweight().wrap(new AtomicBuffer(Flyweight.encode(values).with(6, 1)), 0);
+    };
+    const order = wrap('Order', { ...ORDER, bits: 2n ** 40n + 1n });
+    expect([order.bits, order.toObject().bits, order.toJSON().bits]).toEqual([1n, 1n, ['old']]);
+    const { grown } = wrap('Wider', { grown: { a: 1, b: 2 } });
+    expect([grown.b, grown.toObject(), grown.toJSON()]).toEqual([undefined, { a: 1 }, { a: 1, b: null }]);
   });
 });
 
@@ -117,6 +128,23 @@ describe('encode and decode', () => {
     [undefined, 'value=undefined, expected an object'],
   ])('encode names a field that is unknown, missing or invalid: %#', (values, text) => {
     expect(() => Order.encode(values)).toThrow(text);
+  });
+
+  it.each([
+    ['an unset enum', 0, 2],
+    ['a null enum', 255, 2],
+    ['an enum value of a newer schema', 3, 3],
+    ['an enum value that is newer than the message', 2, 1],
+  ])('decode and toObject reject %s, which a flyweight still reads', (_, side, version) => {
+    const bytes: Uint8Array = Order.encode(ORDER, { version: Math.min(version, 2) });
+    bytes[6] = version;
+    bytes[8] = side;
+    const order = new Order().wrap(new AtomicBuffer(bytes), 0);
+    for (const copy of [() => Order.decode(bytes), () => order.toObject()]) {
+      expect(copy).toThrow(expect.objectContaining({ code: 'INVALID_MESSAGE' }));
+    }
+    expect([order.validate(bytes.length), order.side]).toEqual([undefined, side]);
+    expect(`${order}`).toContain(`side=${side} bits=1 leg={side=1}`);
   });
 
   it('encode refuses unknown options', () => {

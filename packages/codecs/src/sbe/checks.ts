@@ -86,7 +86,11 @@ export function checkFloat(
     refuse(owner, field, value, 'a number that fits a float');
   }
   const rounded = Math.fround(value);
-  return checkDouble(owner, field, rounded < min || rounded > max ? value : rounded, min, max, nullValue);
+  // The limits are rounded too. Otherwise a value at a limit could be written, but not read back.
+  const isOutside = rounded < Math.fround(min) || rounded > Math.fround(max);
+  return isOutside
+    ? checkDouble(owner, field, value, min, max, nullValue)
+    : checkDouble(owner, field, rounded, Math.fround(min), Math.fround(max), nullValue);
 }
 
 /** Accepts one character. @returns its code. */

@@ -5,6 +5,7 @@
  */
 import type { AtomicBuffer } from '@aeron/core/internal-portable';
 import { toHex } from '../base/flyweight.ts';
+import type { SbeLayout } from './layout.ts';
 
 export { NO_BUFFER, tooShort, tooShortFor } from '../base/flyweight.ts';
 export * from './data.ts';
@@ -49,16 +50,45 @@ export interface SbeFlyweight {
    * The length of the message in bytes, counted from where it was wrapped. So it includes the header, if there is one.
    */
   readonly encodedLength: number;
-  /** A copy of all fields, which stays valid when the buffer is used again. */
+  /**
+   * A copy of all fields, which stays valid when the buffer is used again.
+   *
+   * @throws AeronError INVALID_MESSAGE from the code of `aeron-sbe`, for a value that `encode` would reject.
+   */
   toObject(): object;
   /** Name and fields as text, or what is wrong with the message. */
   toString(): string;
 }
 
-/** Formats a wrapped message as `Name{field=value …}`. For a malformed message, the problem replaces the fields. */
-export function describeMessage(name: string, message: SbeFlyweight): string {
+/**
+ * Formats a wrapped message as `Name{field=value …}`. For a malformed message, the problem replaces the fields.
+ *
+ * @param layout is needed if `toObject` rejects invalid values, because the text must show those too.
+ */
+export function describeMessage(name: string, message: SbeFlyweight, layout?: SbeLayout): string {
   const problem = message.validate(message.buffer.capacity - message.messageStart);
-  return `${name}${problem === undefined ? formatValue(message.toObject()) : `{problem=${problem}}`}`;
+  if (problem !== undefined) {
+    return `${name}{problem=${problem}}`;
+  }
+  return `${name}${formatValue(layout === undefined ? message.toObject() : uncheckedValues(message, layout))}`;
+}
+
+function uncheckedValues(flyweight: object, { fields = [], groups = [], data = [] }: SbeLayout): object {
+  const read = <Value>(name: string): Value => Reflect.get(flyweight, name);
+  return Object.fromEntries([
+    ...fields.map(({ name, composite, isOptional }) => {
+      const value = read<{ readonly isNull: boolean } | undefined>(name);
+      if (composite === undefined || value === undefined) {
+        return [name, value];
+      }
+      return [name, isOptional === true && value.isNull ? undefined : uncheckedValues(value, composite)];
+    }),
+    ...groups.map(({ name, elements }) => [
+      name,
+      Array.from(read<Iterable<object>>(name), (element) => uncheckedValues(element, elements)),
+    ]),
+    ...data.map(({ name }) => [name, read(name)]),
+  ]);
 }
 
 function formatValue(value: unknown): string {

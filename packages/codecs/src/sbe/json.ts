@@ -134,10 +134,15 @@ export class SbeJsonReader {
   }
 
   #field(field: SbeFieldLayout, start: number): SbeJsonValue {
-    const { composite, count, as } = field;
+    const { composite, count, as, flags, newerFlags = [] } = field;
     const at = start + field.offset;
     if (composite !== undefined) {
       return this.#composite(composite, at);
+    }
+    if (flags !== undefined) {
+      const [bits = 0] = this.#values(field, start);
+      const absent = newerFlags.reduce((all, flag) => (this.#has(flag) ? all : all | flag.mask), 0n);
+      return flagNames(flags, BigInt(bits) & ~absent);
     }
     const values = this.#values(field, start).map((value) => singleJson(field, value));
     if (count === undefined || as === 'boolean') {
@@ -161,14 +166,11 @@ export class SbeJsonReader {
     const { composite, nullValue } = field;
     return composite === undefined
       ? this.#values(field, start).every((value) => value === nullValue || Object.is(value, nullValue))
-      : (composite.fields ?? []).every((member) => this.#isNull(member, start + field.offset));
+      : (composite.fields ?? []).every((member) => !this.#has(member) || this.#isNull(member, start + field.offset));
   }
 }
 
-function singleJson({ encoding, as, names = {}, flags }: SbeFieldLayout, wire: number | bigint): SbeJsonValue {
-  if (flags !== undefined) {
-    return flagNames(flags, BigInt(wire));
-  }
+function singleJson({ encoding, as, names = {} }: SbeFieldLayout, wire: number | bigint): SbeJsonValue {
   if (as === 'boolean' && (wire === 0 || wire === 1)) {
     return wire === 1;
   }

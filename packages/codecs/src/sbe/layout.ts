@@ -36,6 +36,8 @@ export interface SbeFieldLayout {
   readonly names?: Readonly<Record<string, number | bigint | string>>;
   /** The bits of a set. */
   readonly flags?: Readonly<Record<string, number | bigint>>;
+  /** The bits of the set that earlier versions lack. */
+  readonly newerFlags?: readonly { readonly mask: bigint; readonly sinceVersion: number }[];
   readonly composite?: SbeLayout;
   readonly nullValue?: number | bigint;
   /** Whether the null value is shown as null. */

@@ -138,6 +138,11 @@ export function decodeMessage<F extends SbeFlyweight>(message: F, type: SbeMessa
   return message;
 }
 
+/** Converts the error of a failed check of a received value to an AeronError with the code INVALID_MESSAGE. */
+export function invalidMessage(cause: unknown): unknown {
+  return cause instanceof RangeError ? new AeronError('INVALID_MESSAGE', cause.message, { cause }) : cause;
+}
+
 /** Wraps the bytes that a caller has passed. @throws RangeError if they are no Uint8Array. */
 export function bufferOf(owner: string, argument: string, bytes: Uint8Array): AtomicBuffer {
   if (!ArrayBuffer.isView(bytes) || bytes.BYTES_PER_ELEMENT !== 1) {

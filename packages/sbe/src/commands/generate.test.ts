@@ -186,6 +186,28 @@ it.each([
   expect(warnings).toEqual([expect.stringContaining(warning)]);
 });
 
+describe('a new group or data element', () => {
+  const group = (name: string, since = 0, inside = '') =>
+    `<group name="${name}" sinceVersion="${since}"><field name="a" type="int8"/>${inside}</group>`;
+  const data = (name: string, since = 0) => `<data name="${name}" type="text" sinceVersion="${since}"/>`;
+
+  it.each([
+    ['a group before an old group', group('added', 1) + group('old'), 1],
+    ['a group before old data', group('added', 1) + data('old'), 1],
+    ['data before old data', data('added', 1) + data('old'), 1],
+    ['data in an old group', group('old', 0, data('added', 1)), 1],
+    ['a group in an old group', group('old', 0, group('added', 1)), 1],
+    ['a last group', group('old') + group('added', 1), 0],
+    ['last data', group('old') + data('older') + data('added', 1), 0],
+    ['a last group with its own data', group('added', 1, data('inner', 1)) + data('last', 1), 0],
+  ])('causes a warning if an old reader cannot skip it: %s', (_, members, count) => {
+    const warnings: string[] = [];
+    const text = schema('', members, 1);
+    generateSbe({ path: PATH, text }, { onWarning: (warning) => warnings.push(warning) });
+    expect(warnings).toEqual(Array(count).fill(expect.stringContaining('name="added"')));
+  });
+});
+
 describe('included files', () => {
   const including = '<messageSchema id="1"><include href="types.xml"/><message name="Test" id="1"/></messageSchema>';
 

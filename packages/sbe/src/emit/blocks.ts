@@ -4,7 +4,7 @@
  * that copy to and from plain objects.
  */
 import type { Block, Data, Field, Group, Schema } from '../model/model.ts';
-import { absentCheck, clearGaps, setterGuard } from './checks.ts';
+import { absentCheck, clearGaps, receivedChecks, setterGuard } from './checks.ts';
 import { canBeLeftOut, constantAccessor, fieldAccessors, plainField } from './fields.ts';
 import { writeNull } from './nulls.ts';
 import {
@@ -120,12 +120,20 @@ function putData(data: Data, { name: owner, schema }: Scope): string {
   if (maxLength === undefined) {
     return call(encoding === 'bytes' ? 'putByteData' : 'putAsciiData', 'value');
   }
-  const subject = `'${owner}', '${name}', value, ${maxLength}`;
-  return call('putByteData', encoding === 'bytes' ? `checkBytes(${subject})` : `checkText(${subject}, '${encoding}')`);
+  return call('putByteData', checkedData(data, `'${owner}'`, 'value'));
 }
 
-/** The methods that copy all fields into a plain object and back. */
-export function objectMethods(block: Block, scope: Scope): string[][] {
+function checkedData({ name, encoding, maxLength }: Data, owner: string, value: string): string {
+  const subject = `${owner}, '${name}', ${value}, ${maxLength}`;
+  return encoding === 'bytes' ? `checkBytes(${subject})` : `checkText(${subject}, '${encoding}')`;
+}
+
+/**
+ * The methods that copy all fields into a plain object and back.
+ *
+ * @param ownChecks further statements with which `toObject` checks the block.
+ */
+export function objectMethods(block: Block, scope: Scope, ownChecks: readonly string[] = []): string[][] {
   const read = [
     ...block.fields.map(toPlain),
     ...block.groups.map(({ name }) => `${name}: Array.from(this.${name}, (element) => element.toObject()),`),
@@ -153,7 +161,17 @@ export function objectMethods(block: Block, scope: Scope): string[][] {
     }),
     ...block.data.map(({ name }) => `this.${name} = values.${name};`),
   ];
-  return plainMethods(scope.name, scope.schema, read, write);
+  const checks = [
+    ...ownChecks,
+    ...block.fields.flatMap((field) => receivedChecks(field, owner)),
+    ...block.groups.map((group) =>
+      group.sinceVersion === 0
+        ? `${elements(group)};`
+        : `if (this.actingVersion >= ${group.sinceVersion}) {\n${elements(group)};\n}`,
+    ),
+    ...block.data.map((data) => `${checkedData(data, owner, `values.${data.name}`)};`),
+  ];
+  return plainMethods(scope.name, scope.schema, { read, checks, write });
 }
 
 /** The type of the plain object that `set` takes. */
@@ -161,25 +179,37 @@ export function inputType(name: string, { isForUsers }: Schema): string {
   return isForUsers ? `SbeInput<${name}Fields>` : `${name}Fields`;
 }
 
-/** Emits the methods `toObject` and `set`, from the lines that read and write each field. */
+/**
+ * Emits the methods `toObject` and `set`, from the lines that read, check and write each field. `toObject` applies the
+ * checks of the setters, so that a service can always encode what it has accepted. The schemas of this repository's
+ * own tables have no such checks.
+ */
 export function plainMethods(
   name: string,
   schema: Schema,
-  read: readonly string[],
-  write: readonly string[],
+  { read, checks, write }: Readonly<Record<'read' | 'checks' | 'write', readonly string[]>>,
 ): string[][] {
   const type = `${name}Fields`;
+  const guarded =
+    schema.isForUsers && checks.length > 0
+      ? ['try {', ...checks, '} catch (error) {', 'throw invalidMessage(error);', '}']
+      : [];
   if (read.length === 0) {
     return [
-      body(`toObject(): ${type}`, ['return {};']),
+      body(`toObject(): ${type}`, [...guarded, 'return {};']),
       body(`set(_values: ${type}): this`, [...write, 'return this;']),
     ];
   }
+  const doc = schema.isForUsers
+    ? 'A copy, which outlives the buffer. @throws AeronError INVALID_MESSAGE for a value that `set` would reject.'
+    : 'A copy, which stays valid when the buffer is used again.';
   return [
     body(
       `toObject(): ${type}`,
-      ['return {', ...read, '};'],
-      'A copy, which stays valid when the buffer is used again.',
+      guarded.length === 0
+        ? ['return {', ...read, '};']
+        : ['const values = {', ...read, '};', ...guarded, 'return values;'],
+      doc,
     ),
     body(
       `set(values: ${inputType(name, schema)}): this`,

@@ -42,6 +42,57 @@ export function checkedValue(
 }
 
 /**
+ * Emits an expression that checks the variable `element` of an array, and evaluates to the value to write. An optional
+ * array that was left out is read as an array of null values, which may lie outside the allowed range. Such an array
+ * must be accepted, so the null value skips the range check.
+ */
+export function checkedElement(field: Field, owner: string): string {
+  const { type, absent, range } = field;
+  const checked = checkedValue(field, owner, 'element') ?? 'element';
+  if (absent === '' || type.kind !== 'array') {
+    return checked;
+  }
+  const written = `${range?.nullValue}${is64Bit(type.encoding) ? 'n' : ''}`;
+  return is64Bit(type.encoding) && !type.isBigint
+    ? `element === Number(${written}) ? ${written} : ${checked}`
+    : `Object.is(element, ${written}) ? element : ${checked}`;
+}
+
+/**
+ * Emits the statements with which `toObject` checks a field of the variable `values`. They are the checks of the
+ * field's setter. A composite checks its own members, and bytes, booleans and sets can't be out of range.
+ */
+export function receivedChecks(field: Field, owner: string): string[] {
+  const { name, type, length, absent, flags } = field;
+  const value = `values.${name}`;
+  if (type.kind === 'text') {
+    return [`checkText(${owner}, '${name}', ${value}, ${length}, '${type.encoding}');`];
+  }
+  if (type.kind === 'array') {
+    return [`for (const element of ${value}) {`, `void (${checkedElement(field, owner)});`, '}'];
+  }
+  if (flags !== undefined) {
+    return [];
+  }
+  const checked = type.kind === 'boolean' ? undefined : checkedValue(field, owner, value);
+  const checks = [...(checked === undefined ? [] : [`${checked};`]), ...newerValueChecks(field, owner, value)];
+  return absent === 'undefined' && checks.length > 0 ? [`if (${value} !== undefined) {`, ...checks, '}'] : checks;
+}
+
+/** Emits an expression for the bits of a set without the flags that are newer than the message. */
+export function withoutNewerFlags({ type, flags, newerValues = [] }: Field, bits: string): string {
+  if (flags === undefined || newerValues.length === 0) {
+    return bits;
+  }
+  const suffix = type.kind === 'bigint' ? 'n' : '';
+  const masks = newerValues.map(
+    ({ value, sinceVersion }) => `(this.actingVersion < ${sinceVersion} ? ${value}${suffix} : 0${suffix})`,
+  );
+  const masked = `(${bits} & ~(${masks.join(' | ')}))`;
+  return type.kind === 'bigint' ? masked : `(${masked} >>> 0)`;
+}
+
+/**
  * Emits the statement that throws if a member is used in a message whose version does not have that member. Emits
  * nothing if all versions have the member.
  */
@@ -70,9 +121,9 @@ export function setterGuard(member: Pick<Field, 'name' | 'sinceVersion' | 'flags
 }
 
 /** Emits the statements of a setter that refuse the enumeration values and flags of later versions. */
-export function newerValueChecks({ name, flags, newerValues = [] }: Field, owner: string): string[] {
+export function newerValueChecks({ name, flags, newerValues = [] }: Field, owner: string, value = 'value'): string[] {
   return newerValues.flatMap((newer) => [
-    `if (this.actingVersion < ${newer.sinceVersion} && ${flags === undefined ? `value === ${newer.value}` : `hasFlag(value, ${newer.value}n)`}) {`,
+    `if (this.actingVersion < ${newer.sinceVersion} && ${flags === undefined ? `${value} === ${newer.value}` : `hasFlag(${value}, ${newer.value}n)`}) {`,
     `checkVersion(${owner}, '${name}=${newer.name}', this.actingVersion, ${newer.sinceVersion});`,
     '}',
   ]);

@@ -2,7 +2,14 @@
 /** Emits the properties of fixed fields. Offsets are literals, so that each accessor is a small function of its own. */
 import { type Constant, ENCODING_LENGTH, type Field, type FieldType, type Schema } from '../model/model.ts';
 import { is64Bit, readBigint, readNumber, writeInt64, writeNumber } from '../model/numbers.ts';
-import { checkedValue, newerValueChecks, setterGuard, versionCheck } from './checks.ts';
+import {
+  checkedElement,
+  checkedValue,
+  newerValueChecks,
+  setterGuard,
+  versionCheck,
+  withoutNewerFlags,
+} from './checks.ts';
 import { nullIfEmpty } from './nulls.ts';
 import { body, getter, setter } from './source-text.ts';
 
@@ -128,7 +135,7 @@ function readValue(field: Field, value: Value): string[] {
   const { name, sinceVersion, absent, nullValue } = field;
   const type = canBeUndefined(field) ? `${value.type} | undefined` : value.type;
   if (nullValue === undefined) {
-    return versioned(field, type, value.decode(value.wire));
+    return versioned(field, type, withoutNewerFlags(field, value.decode(value.wire)));
   }
   const older = sinceVersion === 0 ? [] : [`if (this.actingVersion < ${sinceVersion}) {`, `return ${absent};`, '}'];
   const result = `return ${isNothing(value, 'value')} ? ${absent} : ${operand(value.decode('value'))};`;
@@ -178,12 +185,7 @@ function arrayAccessors(field: Field, type: ArrayType, schema: Schema, at: strin
     isBigint && is64Bit(encoding)
       ? readBigint(encoding, isLittleEndian, elementAt)
       : readNumber(encoding, isLittleEndian, elementAt);
-  const checked = checkedValue(field, owner, 'element') ?? 'element';
-  // An optional array that was left out is read as an array of null values, which may lie outside the allowed range.
-  // The setter must be able to write such an array back, so it skips the range check for the null value.
-  const nullElement = `${field.range?.nullValue}${isBigint ? 'n' : ''}`;
-  const allowsNull = field.absent !== '' && (isBigint || !is64Bit(encoding));
-  const wire = allowsNull ? `Object.is(element, ${nullElement}) ? element : ${checked}` : checked;
+  const wire = checkedElement(field, owner);
   const to = `${at} + index * ${ENCODING_LENGTH[encoding]}`;
   const write = is64Bit(encoding)
     ? writeInt64(isLittleEndian, to, wire)

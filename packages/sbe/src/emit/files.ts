@@ -55,6 +55,7 @@ const SHARED = [
   'getInt64Data',
   'getUint64Data',
   'hasFlag',
+  'invalidMessage',
   'NO_BUFFER',
   'putAsciiData',
   'putByteData',

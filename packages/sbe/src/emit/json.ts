@@ -46,7 +46,7 @@ export function blockJson(block: Block, { schema, name }: Scope, className: stri
 /** Emits `LAYOUT` and `toJSON` for the class of a composite. */
 export function compositeJson(composite: Composite): string[][] {
   const { name, schema, length } = composite;
-  const reader = `new SbeJsonReader(this.buffer, this.offset, ${schema.isLittleEndian})`;
+  const reader = `new SbeJsonReader(this.buffer, this.offset, ${schema.isLittleEndian}, this.actingVersion)`;
   return [
     layoutMember(compositeLayout(composite, typesIn(name))),
     body(

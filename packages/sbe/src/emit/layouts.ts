@@ -63,6 +63,7 @@ function fixedLayout(owner: Block | Composite, types: LayoutTypes): SbeLayout {
       name,
       offset,
       ...shape,
+      ...newerFlagsOf(field),
       ...(needsNull && { nullValue: parse(range.nullValue) }),
       ...(isOptional && { isOptional }),
       ...since(field),
@@ -91,6 +92,12 @@ function shapeOf({ type, length, flags }: Field, types: LayoutTypes): Partial<Sb
     default:
       return { encoding: type.encoding, ...(flags !== undefined && { flags: types.flags(flags) }) };
   }
+}
+
+function newerFlagsOf({ flags, newerValues = [] }: Field): Pick<SbeFieldLayout, 'newerFlags'> {
+  return flags === undefined || newerValues.length === 0
+    ? {}
+    : { newerFlags: newerValues.map(({ value, sinceVersion }) => ({ mask: BigInt(value), sinceVersion })) };
 }
 
 function since({ sinceVersion }: { readonly sinceVersion: number }): { sinceVersion?: number } {

@@ -20,7 +20,7 @@ import {
   type Scope,
 } from './parts.ts';
 import { body, joined } from './source-text.ts';
-import { blockLengthIn, byVersion, layoutVersions, writableCheck } from './versions.ts';
+import { blockLengthIn, byVersion, existenceCheck, layoutVersions, writableCheck } from './versions.ts';
 
 const INSPECT = "[Symbol.for('nodejs.util.inspect.custom')](): string";
 
@@ -98,10 +98,12 @@ function emitClass(message: Message, scope: Scope): string[] {
     ...computeLength(message),
     body('get encodedLength(): number', returnStart(scope, message, partsOf(message).length, ' - this.messageStart')),
     validateMethod(message, scope),
-    ...objectMethods(message, scope),
+    ...objectMethods(message, scope, existenceCheck(message)),
     ...(schema.isForUsers ? byteMethods(message) : []),
     ...blockJson(message, scope, `${name}Flyweight`),
-    body('toString(): string', [`return describeMessage('${name}', this);`]),
+    body('toString(): string', [
+      `return describeMessage('${name}', this${schema.isForUsers ? `, ${name}Flyweight.LAYOUT` : ''});`,
+    ]),
     ...(schema.isForUsers ? [body(INSPECT, ['return this.toString();'], 'For `console.log`.')] : []),
   ];
   return [`export class ${name}Flyweight implements SbeFlyweight {`, ...joined(blocks), '}'];
@@ -152,7 +154,7 @@ function byteMethods({ name, schema }: Message): string[][] {
     body(
       `static decode(bytes: Uint8Array): ${name}Fields`,
       [`return decodeMessage(new ${own}(), MESSAGE_TYPE, bytes).toObject();`],
-      'A copy of the fields. @throws AeronError INVALID_MESSAGE if the bytes are another message, or are incomplete.',
+      'A copy of the fields. @throws AeronError INVALID_MESSAGE for another message, or an incomplete or invalid one.',
     ),
   ];
 }

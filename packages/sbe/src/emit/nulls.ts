@@ -31,10 +31,18 @@ export function writeNull(field: Field, { isLittleEndian }: Schema): string {
   return count === 1 ? write : `for (let index = 0; index < ${count}; index++) {\n${write}\n}`;
 }
 
-/** Emits the condition that is true if a member of a composite holds the null value, as {@link writeNull} writes it. */
-export function holdsNull(field: Field, { isLittleEndian }: Schema): string {
+/**
+ * Emits the condition that is true if a member of a composite is newer than the message, or holds the null value as
+ * {@link writeNull} writes it.
+ */
+export function isAbsentOrNull(field: Field, schema: Schema): string {
+  const test = holdsNull(field, schema);
+  return field.sinceVersion === 0 ? test : `(this.actingVersion < ${field.sinceVersion} || ${test})`;
+}
+
+function holdsNull(field: Field, { isLittleEndian }: Schema): string {
   if (field.type.kind === 'composite') {
-    return `this.${field.name}.isNull`;
+    return field.sinceVersion > 0 ? `this.${field.name}?.isNull === true` : `this.${field.name}.isNull`;
   }
   const { encoding, count, at, value } = elementsOf(field);
   const read = is64Bit(encoding) ? readBigint(encoding, isLittleEndian, at) : readNumber(encoding, isLittleEndian, at);

@@ -4,10 +4,10 @@ import type { Composite, Enumeration, FlagSet, HeaderNumber, Message, Schema } f
 import { upperSnake } from '../model/names.ts';
 import { is64Bit, readHeader } from '../model/numbers.ts';
 import { fromPlain, plainInterface, plainMethods, toPlain } from './blocks.ts';
-import { clearGaps } from './checks.ts';
+import { clearGaps, receivedChecks } from './checks.ts';
 import { constantAccessor, fieldAccessors, plainField } from './fields.ts';
 import { compositeJson } from './json.ts';
-import { holdsNull, writeNull } from './nulls.ts';
+import { isAbsentOrNull, writeNull } from './nulls.ts';
 import { body, documented, getter, joined } from './source-text.ts';
 
 /** An enumeration: its values as an object, and their type. */
@@ -51,14 +51,15 @@ export function emitComposite(composite: Composite): string[][] {
     ]),
     ...fields.flatMap((field) => fieldAccessors(field, schema, owner)),
     ...constants.map(constantAccessor),
-    ...plainMethods(name, schema, fields.map(toPlain), [
-      ...gaps,
-      ...fields.map((field) => fromPlain(field, schema, owner)),
-    ]),
+    ...plainMethods(name, schema, {
+      read: fields.map(toPlain),
+      checks: fields.flatMap((field) => receivedChecks(field, owner)),
+      write: [...gaps, ...fields.map((field) => fromPlain(field, schema, owner))],
+    }),
     getter(
       'isNull',
       'boolean',
-      fields.map((field) => holdsNull(field, schema)).join(' && ') || 'true',
+      fields.map((field) => isAbsentOrNull(field, schema)).join(' && ') || 'true',
       'Whether each member has its null value.',
     ),
     body(

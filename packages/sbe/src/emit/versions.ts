@@ -79,3 +79,10 @@ export function writableCheck(message: Message): string {
   const oldest = obstacle?.beforeVersion ? `, ${obstacle.beforeVersion}, ${JSON.stringify(obstacle.reason)}` : '';
   return `checkWritableVersion('${name}', version, SCHEMA_VERSION${oldest});`;
 }
+
+/** Emits the statement that rejects a received message whose version does not have that message. */
+export function existenceCheck({ name, schema, sinceVersion }: Message): string[] {
+  return sinceVersion === 0 || schema.header.version.constant !== undefined
+    ? []
+    : [`checkVersion('${name}', 'fields', this.actingVersion, ${sinceVersion});`];
+}

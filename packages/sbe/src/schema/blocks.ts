@@ -9,7 +9,7 @@ import { headerNumber, requireFit } from './headers.ts';
 import { MemberNames } from './member-names.ts';
 import type { Types } from './types.ts';
 import { textEncodingOf } from './values.ts';
-import { historyOf, type PlacedField } from './versions.ts';
+import { historyOf, type PlacedField, type VersionedPart, warnAboutNewParts } from './versions.ts';
 
 /** Fields come first, then groups, then data. */
 const ORDER = ['field', 'group', 'data'];
@@ -34,6 +34,7 @@ export function readBlock(
   const groups: Group[] = [];
   const data: Data[] = [];
   const placed: PlacedField[] = [];
+  const parts: VersionedPart[] = [];
   let last = 0;
   let end = 0;
   for (const child of element.childrenOf(ORDER, types.warn)) {
@@ -45,6 +46,9 @@ export function readBlock(
     last = order;
     const since = versionOf(child, types);
     const newer = since > sinceVersion ? since : 0;
+    if (child.tag !== 'field') {
+      parts.push({ element: child, sinceVersion: newer });
+    }
     if (child.tag === 'group') {
       const name = names.add(child, ['With']);
       const className = types.names.identifier('group', owner + capitalized(name));
@@ -57,7 +61,8 @@ export function readBlock(
       end = placeOf(child, end);
       const found = readField(child, types, names, newer, end);
       const length = found !== undefined && 'length' in found ? found.length : 0;
-      const { extendedInVersion = 0 } = length > 0 ? types.named(child.require('type'), child) : {};
+      const { extendedInVersion: extended = 0 } = length > 0 ? types.named(child.require('type'), child) : {};
+      const extendedInVersion = extended > sinceVersion ? extended : 0;
       placed.push({ element: child, sinceVersion: newer, offset: end, length, extendedInVersion });
       if (found === undefined) {
         types.warn(child.error('is constant and has no value, so it is left out', 'Remove the presence.'));
@@ -69,6 +74,7 @@ export function readBlock(
       }
     }
   }
+  warnAboutNewParts(element, parts, types.warn);
   const blockLength = element.integer('blockLength', 0) || end;
   if (blockLength < end) {
     throw element.error(`has a blockLength of ${blockLength}`, `Its fields need at least ${end}.`);

@@ -302,7 +302,9 @@ export class Types {
     for (const [child, resolved, offset] of members) {
       const about = { name: names.add(child, suffixesOf(resolved.type)), doc: child.doc || resolved.doc };
       if (resolved.constant === undefined) {
-        fields.push(fieldOf(resolved, { ...about, offset, sinceVersion: 0 }));
+        const since = Math.min(child.integer('sinceVersion', 0), this.schema.version);
+        const sinceVersion = since > element.integer('sinceVersion', 0) ? since : 0;
+        fields.push(fieldOf(resolved, { ...about, offset, sinceVersion }));
       } else {
         constants.push({ ...about, ...resolved.constant });
       }

@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Works out how the fixed fields of a message or group were laid out in earlier versions of the schema. */
+/**
+ * Works out how the fixed fields of a message or group were laid out in earlier versions of the schema, and warns about
+ * the changes that old readers misread.
+ */
 import type { BlockHistory, HeaderNumber } from '../model/model.ts';
 import type { Element, Warn } from './element.ts';
+
+const ADD_AT_END = 'Add a new <field> after the existing fields, or add a new message.';
 
 /** A `<field>`, which may be a constant, with its place in the current version. */
 export interface PlacedField {
@@ -50,6 +55,9 @@ export function historyOf(
       obstacles.push({ beforeVersion, reason: `the header of ${block.name} has a constant blockLength` });
     }
   }
+  for (const { beforeVersion, reason } of obstacles) {
+    warn(block.error(`is incompatible with the versions before ${beforeVersion}: ${reason}`, ADD_AT_END));
+  }
   const last = fields.at(-1);
   if (last !== undefined && last.sinceVersion > 0 && last.length > 0 && stated === last.offset + last.length) {
     warn(
@@ -60,4 +68,29 @@ export function historyOf(
     );
   }
   return { earlierLengths, obstacles };
+}
+
+/** A `<group>` or a `<data>` element. `sinceVersion` is 0 if it is as old as the message or group around it. */
+export interface VersionedPart {
+  readonly element: Element;
+  readonly sinceVersion: number;
+}
+
+/**
+ * Warns about each new group or data element that an old reader can't skip. SBE 1.0 gives a reader the length of the
+ * fixed fields only, so it takes an unknown part for whatever it expects next.
+ */
+export function warnAboutNewParts(block: Element, parts: readonly VersionedPart[], warn: Warn): void {
+  for (const [index, { element, sinceVersion }] of parts.entries()) {
+    const older = parts.slice(index + 1).find((later) => later.sinceVersion < sinceVersion);
+    const misread = block.tag === 'group' ? `what follows the first element of ${block.name}` : older?.element.name;
+    if (sinceVersion > 0 && misread !== undefined) {
+      warn(
+        element.error(
+          `is new in version ${sinceVersion}, so readers of earlier versions misread ${misread}`,
+          'Add a group or data element only at the very end of a message, or upgrade all readers before any writer.',
+        ),
+      );
+    }
+  }
 }

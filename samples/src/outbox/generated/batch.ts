@@ -11,6 +11,7 @@ import {
   describeMessage,
   encodeMessage,
   getUint64Data,
+  invalidMessage,
   NO_BUFFER,
   putInt64Data,
   type SbeEncodeOptions,
@@ -157,12 +158,19 @@ export class BatchSales {
     this.buffer.putUint16(this.offset + 4, checkInteger('BatchSales', 'seat', value, 0, 65535));
   }
 
-  /** A copy, which stays valid when the buffer is used again. */
+  /** A copy, which outlives the buffer. @throws AeronError INVALID_MESSAGE for a value that `set` would reject. */
   toObject(): BatchSalesFields {
-    return {
+    const values = {
       sequence: this.sequence,
       seat: this.seat,
     };
+    try {
+      checkInteger('BatchSales', 'sequence', values.sequence, 0, 4294967295);
+      checkInteger('BatchSales', 'seat', values.seat, 0, 65535);
+    } catch (error) {
+      throw invalidMessage(error);
+    }
+    return values;
   }
 
   /** Sets all fields in the order of the schema. */
@@ -311,13 +319,21 @@ export class BatchFlyweight implements SbeFlyweight {
     return undefined;
   }
 
-  /** A copy, which stays valid when the buffer is used again. */
+  /** A copy, which outlives the buffer. @throws AeronError INVALID_MESSAGE for a value that `set` would reject. */
   toObject(): BatchFields {
-    return {
+    const values = {
       requestId: this.requestId,
       deletedSequence: this.deletedSequence,
       sales: Array.from(this.sales, (element) => element.toObject()),
     };
+    try {
+      checkInt64('Batch', 'requestId', values.requestId, 0n, 18446744073709551615n);
+      checkInteger('Batch', 'deletedSequence', values.deletedSequence, 0, 4294967295);
+      checkElements('Batch', 'sales', values.sales, 0, 65534);
+    } catch (error) {
+      throw invalidMessage(error);
+    }
+    return values;
   }
 
   /** Sets all fields in the order of the schema. */
@@ -334,7 +350,7 @@ export class BatchFlyweight implements SbeFlyweight {
     return encodeMessage(new BatchFlyweight(), MESSAGE_TYPE, BatchFlyweight.LAYOUT, values, options);
   }
 
-  /** A copy of the fields. @throws AeronError INVALID_MESSAGE if the bytes are another message, or are incomplete. */
+  /** A copy of the fields. @throws AeronError INVALID_MESSAGE for another message, or an incomplete or invalid one. */
   static decode(bytes: Uint8Array): BatchFields {
     return decodeMessage(new BatchFlyweight(), MESSAGE_TYPE, bytes).toObject();
   }
@@ -364,7 +380,7 @@ export class BatchFlyweight implements SbeFlyweight {
   }
 
   toString(): string {
-    return describeMessage('Batch', this);
+    return describeMessage('Batch', this, BatchFlyweight.LAYOUT);
   }
 
   /** For `console.log`. */

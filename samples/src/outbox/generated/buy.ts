@@ -10,6 +10,7 @@ import {
   describeMessage,
   encodeMessage,
   getUint64Data,
+  invalidMessage,
   NO_BUFFER,
   putInt64Data,
   type SbeEncodeOptions,
@@ -153,13 +154,21 @@ export class BuyFlyweight implements SbeFlyweight {
     return undefined;
   }
 
-  /** A copy, which stays valid when the buffer is used again. */
+  /** A copy, which outlives the buffer. @throws AeronError INVALID_MESSAGE for a value that `set` would reject. */
   toObject(): BuyFields {
-    return {
+    const values = {
       requestId: this.requestId,
       deadlineMs: this.deadlineMs,
       seat: this.seat,
     };
+    try {
+      checkInt64('Buy', 'requestId', values.requestId, 0n, 18446744073709551615n);
+      checkInt64('Buy', 'deadlineMs', values.deadlineMs, -9223372036854775808n, 9223372036854775807n);
+      checkInteger('Buy', 'seat', values.seat, 0, 65535);
+    } catch (error) {
+      throw invalidMessage(error);
+    }
+    return values;
   }
 
   /** Sets all fields in the order of the schema. */
@@ -175,7 +184,7 @@ export class BuyFlyweight implements SbeFlyweight {
     return encodeMessage(new BuyFlyweight(), MESSAGE_TYPE, BuyFlyweight.LAYOUT, values, options);
   }
 
-  /** A copy of the fields. @throws AeronError INVALID_MESSAGE if the bytes are another message, or are incomplete. */
+  /** A copy of the fields. @throws AeronError INVALID_MESSAGE for another message, or an incomplete or invalid one. */
   static decode(bytes: Uint8Array): BuyFields {
     return decodeMessage(new BuyFlyweight(), MESSAGE_TYPE, bytes).toObject();
   }
@@ -196,7 +205,7 @@ export class BuyFlyweight implements SbeFlyweight {
   }
 
   toString(): string {
-    return describeMessage('Buy', this);
+    return describeMessage('Buy', this, BuyFlyweight.LAYOUT);
   }
 
   /** For `console.log`. */

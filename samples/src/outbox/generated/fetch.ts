@@ -10,6 +10,7 @@ import {
   describeMessage,
   encodeMessage,
   getUint64Data,
+  invalidMessage,
   NO_BUFFER,
   putInt64Data,
   type SbeEncodeOptions,
@@ -134,12 +135,19 @@ export class FetchFlyweight implements SbeFlyweight {
     return undefined;
   }
 
-  /** A copy, which stays valid when the buffer is used again. */
+  /** A copy, which outlives the buffer. @throws AeronError INVALID_MESSAGE for a value that `set` would reject. */
   toObject(): FetchFields {
-    return {
+    const values = {
       requestId: this.requestId,
       durableSequence: this.durableSequence,
     };
+    try {
+      checkInt64('Fetch', 'requestId', values.requestId, 0n, 18446744073709551615n);
+      checkInteger('Fetch', 'durableSequence', values.durableSequence, 0, 4294967295);
+    } catch (error) {
+      throw invalidMessage(error);
+    }
+    return values;
   }
 
   /** Sets all fields in the order of the schema. */
@@ -154,7 +162,7 @@ export class FetchFlyweight implements SbeFlyweight {
     return encodeMessage(new FetchFlyweight(), MESSAGE_TYPE, FetchFlyweight.LAYOUT, values, options);
   }
 
-  /** A copy of the fields. @throws AeronError INVALID_MESSAGE if the bytes are another message, or are incomplete. */
+  /** A copy of the fields. @throws AeronError INVALID_MESSAGE for another message, or an incomplete or invalid one. */
   static decode(bytes: Uint8Array): FetchFields {
     return decodeMessage(new FetchFlyweight(), MESSAGE_TYPE, bytes).toObject();
   }
@@ -174,7 +182,7 @@ export class FetchFlyweight implements SbeFlyweight {
   }
 
   toString(): string {
-    return describeMessage('Fetch', this);
+    return describeMessage('Fetch', this, FetchFlyweight.LAYOUT);
   }
 
   /** For `console.log`. */

@@ -8,6 +8,7 @@ import {
   decodeMessage,
   describeMessage,
   encodeMessage,
+  invalidMessage,
   NO_BUFFER,
   type SbeEncodeOptions,
   type SbeFlyweight,
@@ -116,11 +117,17 @@ export class SoldSeatFlyweight implements SbeFlyweight {
     return undefined;
   }
 
-  /** A copy, which stays valid when the buffer is used again. */
+  /** A copy, which outlives the buffer. @throws AeronError INVALID_MESSAGE for a value that `set` would reject. */
   toObject(): SoldSeatFields {
-    return {
+    const values = {
       seat: this.seat,
     };
+    try {
+      checkInteger('SoldSeat', 'seat', values.seat, 0, 65535);
+    } catch (error) {
+      throw invalidMessage(error);
+    }
+    return values;
   }
 
   /** Sets all fields in the order of the schema. */
@@ -134,7 +141,7 @@ export class SoldSeatFlyweight implements SbeFlyweight {
     return encodeMessage(new SoldSeatFlyweight(), MESSAGE_TYPE, SoldSeatFlyweight.LAYOUT, values, options);
   }
 
-  /** A copy of the fields. @throws AeronError INVALID_MESSAGE if the bytes are another message, or are incomplete. */
+  /** A copy of the fields. @throws AeronError INVALID_MESSAGE for another message, or an incomplete or invalid one. */
   static decode(bytes: Uint8Array): SoldSeatFields {
     return decodeMessage(new SoldSeatFlyweight(), MESSAGE_TYPE, bytes).toObject();
   }
@@ -153,7 +160,7 @@ export class SoldSeatFlyweight implements SbeFlyweight {
   }
 
   toString(): string {
-    return describeMessage('SoldSeat', this);
+    return describeMessage('SoldSeat', this, SoldSeatFlyweight.LAYOUT);
   }
 
   /** For `console.log`. */

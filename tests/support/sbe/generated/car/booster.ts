@@ -5,6 +5,7 @@ import {
   type AtomicBuffer,
   checkEnum,
   checkInteger,
+  invalidMessage,
   NO_BUFFER,
   type SbeInput,
   type SbeJson,
@@ -54,12 +55,19 @@ export class BoosterFlyweight {
     this.buffer.putUint8(this.offset + 1, checkInteger(this.fieldPath, 'horsePower', value, 0, 255));
   }
 
-  /** A copy, which stays valid when the buffer is used again. */
+  /** A copy, which outlives the buffer. @throws AeronError INVALID_MESSAGE for a value that `set` would reject. */
   toObject(): BoosterFields {
-    return {
+    const values = {
       boostType: this.boostType,
       horsePower: this.horsePower,
     };
+    try {
+      checkEnum<string>(this.fieldPath, 'boostType', values.boostType, BoostType).charCodeAt(0);
+      checkInteger(this.fieldPath, 'horsePower', values.horsePower, 0, 255);
+    } catch (error) {
+      throw invalidMessage(error);
+    }
+    return values;
   }
 
   /** Sets all fields in the order of the schema. */
@@ -91,6 +99,9 @@ export class BoosterFlyweight {
 
   /** For `JSON.stringify`: enumerations by name, 64-bit integers and decimals as exact strings. */
   toJSON(): SbeJson | string | null {
-    return new SbeJsonReader(this.buffer, this.offset, true).readComposite(BoosterFlyweight.LAYOUT, 2);
+    return new SbeJsonReader(this.buffer, this.offset, true, this.actingVersion).readComposite(
+      BoosterFlyweight.LAYOUT,
+      2,
+    );
   }
 }

@@ -19,6 +19,7 @@ import {
   encodeMessage,
   getFixedText,
   getUint64Data,
+  invalidMessage,
   NO_BUFFER,
   putByteData,
   putFixedOctets,
@@ -198,13 +199,21 @@ export class CarFuelFigures {
     this.buffer.putUint8Array(end, CAR_FUEL_FIGURES_EMPTY_TAIL, 4);
   }
 
-  /** A copy, which stays valid when the buffer is used again. */
+  /** A copy, which outlives the buffer. @throws AeronError INVALID_MESSAGE for a value that `set` would reject. */
   toObject(): CarFuelFiguresFields {
-    return {
+    const values = {
       speed: this.speed,
       mpg: this.mpg,
       usageDescription: this.usageDescription,
     };
+    try {
+      checkInteger('CarFuelFigures', 'speed', values.speed, 0, 65535);
+      checkFloat('CarFuelFigures', 'mpg', values.mpg, -Infinity, Infinity);
+      checkText('CarFuelFigures', 'usageDescription', values.usageDescription, 1073741824, 'ascii');
+    } catch (error) {
+      throw invalidMessage(error);
+    }
+    return values;
   }
 
   /** Sets all fields in the order of the schema. */
@@ -370,12 +379,19 @@ export class CarPerformanceFiguresAcceleration {
     );
   }
 
-  /** A copy, which stays valid when the buffer is used again. */
+  /** A copy, which outlives the buffer. @throws AeronError INVALID_MESSAGE for a value that `set` would reject. */
   toObject(): CarPerformanceFiguresAccelerationFields {
-    return {
+    const values = {
       mph: this.mph,
       seconds: this.seconds,
     };
+    try {
+      checkInteger('CarPerformanceFiguresAcceleration', 'mph', values.mph, 0, 65535);
+      checkFloat('CarPerformanceFiguresAcceleration', 'seconds', values.seconds, -Infinity, Infinity);
+    } catch (error) {
+      throw invalidMessage(error);
+    }
+    return values;
   }
 
   /** Sets all fields in the order of the schema. */
@@ -536,12 +552,19 @@ export class CarPerformanceFigures {
     return cursor.wrap(this.buffer, this.#accelerationStart, this.actingVersion);
   }
 
-  /** A copy, which stays valid when the buffer is used again. */
+  /** A copy, which outlives the buffer. @throws AeronError INVALID_MESSAGE for a value that `set` would reject. */
   toObject(): CarPerformanceFiguresFields {
-    return {
+    const values = {
       octaneRating: this.octaneRating,
       acceleration: Array.from(this.acceleration, (element) => element.toObject()),
     };
+    try {
+      checkInteger('CarPerformanceFigures', 'octaneRating', values.octaneRating, 90, 110);
+      checkElements('CarPerformanceFigures', 'acceleration', values.acceleration, 0, 65534);
+    } catch (error) {
+      throw invalidMessage(error);
+    }
+    return values;
   }
 
   /** Sets all fields in the order of the schema. */
@@ -876,9 +899,9 @@ export class CarFlyweight implements SbeFlyweight {
     return undefined;
   }
 
-  /** A copy, which stays valid when the buffer is used again. */
+  /** A copy, which outlives the buffer. @throws AeronError INVALID_MESSAGE for a value that `set` would reject. */
   toObject(): CarFields {
-    return {
+    const values = {
       serialNumber: this.serialNumber,
       modelYear: this.modelYear,
       available: this.available,
@@ -893,6 +916,23 @@ export class CarFlyweight implements SbeFlyweight {
       model: this.model,
       activationCode: this.activationCode,
     };
+    try {
+      checkInt64('Car', 'serialNumber', values.serialNumber, 0n, 18446744073709551615n);
+      checkInteger('Car', 'modelYear', values.modelYear, 0, 65535);
+      checkEnum<string>('Car', 'code', values.code, Model).charCodeAt(0);
+      for (const element of values.someNumbers) {
+        void (checkInteger('Car', 'someNumbers', element, 0, 4294967295));
+      }
+      checkText('Car', 'vehicleCode', values.vehicleCode, 6, 'ascii');
+      checkElements('Car', 'fuelFigures', values.fuelFigures, 0, 65534);
+      checkElements('Car', 'performanceFigures', values.performanceFigures, 0, 65534);
+      checkText('Car', 'manufacturer', values.manufacturer, 1073741824, 'utf8');
+      checkText('Car', 'model', values.model, 1073741824, 'utf8');
+      checkText('Car', 'activationCode', values.activationCode, 1073741824, 'ascii');
+    } catch (error) {
+      throw invalidMessage(error);
+    }
+    return values;
   }
 
   /** Sets all fields in the order of the schema. */
@@ -919,7 +959,7 @@ export class CarFlyweight implements SbeFlyweight {
     return encodeMessage(new CarFlyweight(), MESSAGE_TYPE, CarFlyweight.LAYOUT, values, options);
   }
 
-  /** A copy of the fields. @throws AeronError INVALID_MESSAGE if the bytes are another message, or are incomplete. */
+  /** A copy of the fields. @throws AeronError INVALID_MESSAGE for another message, or an incomplete or invalid one. */
   static decode(bytes: Uint8Array): CarFields {
     return decodeMessage(new CarFlyweight(), MESSAGE_TYPE, bytes).toObject();
   }
@@ -969,7 +1009,7 @@ export class CarFlyweight implements SbeFlyweight {
   }
 
   toString(): string {
-    return describeMessage('Car', this);
+    return describeMessage('Car', this, CarFlyweight.LAYOUT);
   }
 
   /** For `console.log`. */

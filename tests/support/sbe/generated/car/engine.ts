@@ -8,6 +8,7 @@ import {
   checkObject,
   checkText,
   getFixedText,
+  invalidMessage,
   NO_BUFFER,
   putFixedOctets,
   type SbeInput,
@@ -108,9 +109,9 @@ export class EngineFlyweight {
     return 'Petrol';
   }
 
-  /** A copy, which stays valid when the buffer is used again. */
+  /** A copy, which outlives the buffer. @throws AeronError INVALID_MESSAGE for a value that `set` would reject. */
   toObject(): EngineFields {
-    return {
+    const values = {
       capacity: this.capacity,
       numCylinders: this.numCylinders,
       manufacturerCode: this.manufacturerCode,
@@ -118,6 +119,15 @@ export class EngineFlyweight {
       boosterEnabled: this.boosterEnabled,
       booster: this.booster.toObject(),
     };
+    try {
+      checkInteger(this.fieldPath, 'capacity', values.capacity, 0, 65535);
+      checkInteger(this.fieldPath, 'numCylinders', values.numCylinders, 0, 255);
+      checkText(this.fieldPath, 'manufacturerCode', values.manufacturerCode, 3, 'ascii');
+      checkInteger(this.fieldPath, 'efficiency', values.efficiency, 0, 100);
+    } catch (error) {
+      throw invalidMessage(error);
+    }
+    return values;
   }
 
   /** Sets all fields in the order of the schema. */
@@ -167,6 +177,9 @@ export class EngineFlyweight {
 
   /** For `JSON.stringify`: enumerations by name, 64-bit integers and decimals as exact strings. */
   toJSON(): SbeJson | string | null {
-    return new SbeJsonReader(this.buffer, this.offset, true).readComposite(EngineFlyweight.LAYOUT, 10);
+    return new SbeJsonReader(this.buffer, this.offset, true, this.actingVersion).readComposite(
+      EngineFlyweight.LAYOUT,
+      10,
+    );
   }
 }

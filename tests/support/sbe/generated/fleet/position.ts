@@ -5,6 +5,7 @@ import {
   type AtomicBuffer,
   checkDouble,
   checkInteger,
+  invalidMessage,
   NO_BUFFER,
   type SbeInput,
   type SbeJson,
@@ -68,13 +69,23 @@ export class PositionFlyweight {
     );
   }
 
-  /** A copy, which stays valid when the buffer is used again. */
+  /** A copy, which outlives the buffer. @throws AeronError INVALID_MESSAGE for a value that `set` would reject. */
   toObject(): PositionFields {
-    return {
+    const values = {
       latitude: this.latitude,
       longitude: this.longitude,
       altitude: this.altitude,
     };
+    try {
+      checkDouble(this.fieldPath, 'latitude', values.latitude, -Infinity, Infinity);
+      checkDouble(this.fieldPath, 'longitude', values.longitude, -Infinity, Infinity);
+      if (values.altitude !== undefined) {
+        checkInteger(this.fieldPath, 'altitude', values.altitude, -32768, 32767, -32768);
+      }
+    } catch (error) {
+      throw invalidMessage(error);
+    }
+    return values;
   }
 
   /** Sets all fields in the order of the schema. */
@@ -111,6 +122,9 @@ export class PositionFlyweight {
 
   /** For `JSON.stringify`: enumerations by name, 64-bit integers and decimals as exact strings. */
   toJSON(): SbeJson | string | null {
-    return new SbeJsonReader(this.buffer, this.offset, false).readComposite(PositionFlyweight.LAYOUT, 18);
+    return new SbeJsonReader(this.buffer, this.offset, false, this.actingVersion).readComposite(
+      PositionFlyweight.LAYOUT,
+      18,
+    );
   }
 }

@@ -21,6 +21,7 @@ import {
   encodeMessage,
   getInt64Data,
   getUint64Data,
+  invalidMessage,
   NO_BUFFER,
   putByteData,
   putFixedOctets,
@@ -201,12 +202,19 @@ export class ShipRoutesLegsStops {
     );
   }
 
-  /** A copy, which stays valid when the buffer is used again. */
+  /** A copy, which outlives the buffer. @throws AeronError INVALID_MESSAGE for a value that `set` would reject. */
   toObject(): ShipRoutesLegsStopsFields {
-    return {
+    const values = {
       minutes: this.minutes,
       reason: this.reason,
     };
+    try {
+      checkInteger('ShipRoutesLegsStops', 'minutes', values.minutes, -128, 127);
+      checkText('ShipRoutesLegsStops', 'reason', values.reason, 254, 'utf8');
+    } catch (error) {
+      throw invalidMessage(error);
+    }
+    return values;
   }
 
   /** Sets all fields in the order of the schema. */
@@ -406,13 +414,20 @@ export class ShipRoutesLegs {
     );
   }
 
-  /** A copy, which stays valid when the buffer is used again. */
+  /** A copy, which outlives the buffer. @throws AeronError INVALID_MESSAGE for a value that `set` would reject. */
   toObject(): ShipRoutesLegsFields {
-    return {
+    const values = {
       to: this.to.toObject(),
       stops: Array.from(this.stops, (element) => element.toObject()),
       harbour: this.harbour,
     };
+    try {
+      checkElements('ShipRoutesLegs', 'stops', values.stops, 0, 254);
+      checkText('ShipRoutesLegs', 'harbour', values.harbour, 254, 'utf8');
+    } catch (error) {
+      throw invalidMessage(error);
+    }
+    return values;
   }
 
   /** Sets all fields in the order of the schema. */
@@ -625,13 +640,21 @@ export class ShipRoutes {
     );
   }
 
-  /** A copy, which stays valid when the buffer is used again. */
+  /** A copy, which outlives the buffer. @throws AeronError INVALID_MESSAGE for a value that `set` would reject. */
   toObject(): ShipRoutesFields {
-    return {
+    const values = {
       number: this.number,
       legs: Array.from(this.legs, (element) => element.toObject()),
       chart: this.chart.slice(),
     };
+    try {
+      checkInteger('ShipRoutes', 'number', values.number, 0, 4294967295);
+      checkElements('ShipRoutes', 'legs', values.legs, 0, 254);
+      checkBytes('ShipRoutes', 'chart', values.chart, 65534);
+    } catch (error) {
+      throw invalidMessage(error);
+    }
+    return values;
   }
 
   /** Sets all fields in the order of the schema. */
@@ -1073,9 +1096,9 @@ export class ShipFlyweight implements SbeFlyweight {
     return undefined;
   }
 
-  /** A copy, which stays valid when the buffer is used again. */
+  /** A copy, which outlives the buffer. @throws AeronError INVALID_MESSAGE for a value that `set` would reject. */
   toObject(): ShipFields {
-    return {
+    const values = {
       id: this.id,
       number: this.number,
       flag: this.flag,
@@ -1094,6 +1117,43 @@ export class ShipFlyweight implements SbeFlyweight {
       name: this.name,
       photo: this.photo.slice(),
     };
+    try {
+      checkInt64('Ship', 'id', values.id, -9223372036854775808n, 9223372036854775807n);
+      checkInteger('Ship', 'number', values.number, -2147483648, 2147483647);
+      if (values.flag !== undefined) {
+        checkEnum('Ship', 'flag', values.flag, Flag);
+      }
+      if (values.draught !== undefined) {
+        checkFloat('Ship', 'draught', values.draught, -Infinity, Infinity, NaN);
+      }
+      for (const element of values.identifiers) {
+        void (checkInt64('Ship', 'identifiers', element, -9223372036854775808n, 9223372036854775807n));
+      }
+      for (const element of values.temperatures) {
+        void (checkInteger('Ship', 'temperatures', element, -32768, 32767));
+      }
+      if (values.grade !== undefined) {
+        checkChar('Ship', 'grade', values.grade, 0, 255, 0);
+      }
+      if (values.crew !== undefined) {
+        checkInteger('Ship', 'crew', values.crew, 0, 4294967295, 0);
+      }
+      if (values.builtAt !== undefined) {
+        checkInt64('Ship', 'builtAt', values.builtAt, 0n, 18446744073709551615n, 18446744073709551615n);
+      }
+      if (values.speed !== undefined) {
+        checkInteger('Ship', 'speed', values.speed, 0, 255, 255);
+      }
+      if (values.cargo !== undefined) {
+        checkInt64('Ship', 'cargo', values.cargo, -9223372036854775808n, 9223372036854775807n, -9223372036854775808n);
+      }
+      checkElements('Ship', 'routes', values.routes, 0, 65534);
+      checkText('Ship', 'name', values.name, 254, 'utf8');
+      checkBytes('Ship', 'photo', values.photo, 65534);
+    } catch (error) {
+      throw invalidMessage(error);
+    }
+    return values;
   }
 
   /** Sets all fields in the order of the schema. */
@@ -1137,7 +1197,7 @@ export class ShipFlyweight implements SbeFlyweight {
     return encodeMessage(new ShipFlyweight(), MESSAGE_TYPE, ShipFlyweight.LAYOUT, values, options);
   }
 
-  /** A copy of the fields. @throws AeronError INVALID_MESSAGE if the bytes are another message, or are incomplete. */
+  /** A copy of the fields. @throws AeronError INVALID_MESSAGE for another message, or an incomplete or invalid one. */
   static decode(bytes: Uint8Array): ShipFields {
     return decodeMessage(new ShipFlyweight(), MESSAGE_TYPE, bytes).toObject();
   }
@@ -1190,7 +1250,7 @@ export class ShipFlyweight implements SbeFlyweight {
   }
 
   toString(): string {
-    return describeMessage('Ship', this);
+    return describeMessage('Ship', this, ShipFlyweight.LAYOUT);
   }
 
   /** For `console.log`. */

@@ -4,10 +4,12 @@
 import {
   type AtomicBuffer,
   checkInteger,
+  checkVersion,
   checkWritableVersion,
   decodeMessage,
   describeMessage,
   encodeMessage,
+  invalidMessage,
   NO_BUFFER,
   type SbeEncodeOptions,
   type SbeFlyweight,
@@ -125,12 +127,20 @@ export class GiftFlyweight implements SbeFlyweight {
     return undefined;
   }
 
-  /** A copy, which stays valid when the buffer is used again. */
+  /** A copy, which outlives the buffer. @throws AeronError INVALID_MESSAGE for a value that `set` would reject. */
   toObject(): GiftFields {
-    return {
+    const values = {
       seat: this.seat,
       buyer: this.buyer,
     };
+    try {
+      checkVersion('Gift', 'fields', this.actingVersion, 2);
+      checkInteger('Gift', 'seat', values.seat, 0, 4294967295);
+      checkInteger('Gift', 'buyer', values.buyer, 0, 4294967295);
+    } catch (error) {
+      throw invalidMessage(error);
+    }
+    return values;
   }
 
   /** Sets all fields in the order of the schema. */
@@ -145,7 +155,7 @@ export class GiftFlyweight implements SbeFlyweight {
     return encodeMessage(new GiftFlyweight(), MESSAGE_TYPE, GiftFlyweight.LAYOUT, values, options);
   }
 
-  /** A copy of the fields. @throws AeronError INVALID_MESSAGE if the bytes are another message, or are incomplete. */
+  /** A copy of the fields. @throws AeronError INVALID_MESSAGE for another message, or an incomplete or invalid one. */
   static decode(bytes: Uint8Array): GiftFields {
     return decodeMessage(new GiftFlyweight(), MESSAGE_TYPE, bytes).toObject();
   }
@@ -165,7 +175,7 @@ export class GiftFlyweight implements SbeFlyweight {
   }
 
   toString(): string {
-    return describeMessage('Gift', this);
+    return describeMessage('Gift', this, GiftFlyweight.LAYOUT);
   }
 
   /** For `console.log`. */

@@ -9,6 +9,7 @@ import {
   decodeMessage,
   describeMessage,
   encodeMessage,
+  invalidMessage,
   NO_BUFFER,
   type SbeEncodeOptions,
   type SbeFlyweight,
@@ -160,14 +161,25 @@ export class SaleFlyweight implements SbeFlyweight {
     return undefined;
   }
 
-  /** A copy, which stays valid when the buffer is used again. */
+  /** A copy, which outlives the buffer. @throws AeronError INVALID_MESSAGE for a value that `set` would reject. */
   toObject(): SaleFields {
-    return {
+    const values = {
       seat: this.seat,
       buyer: this.buyer,
       fee: this.fee,
       note: this.note,
     };
+    try {
+      checkInteger('Sale', 'seat', values.seat, 0, 4294967295);
+      checkInteger('Sale', 'buyer', values.buyer, 0, 4294967295);
+      checkInteger('Sale', 'fee', values.fee, 0, 4294967295);
+      if (values.note !== undefined) {
+        checkInteger('Sale', 'note', values.note, 0, 4294967295, 4294967295);
+      }
+    } catch (error) {
+      throw invalidMessage(error);
+    }
+    return values;
   }
 
   /** Sets all fields in the order of the schema. */
@@ -184,7 +196,7 @@ export class SaleFlyweight implements SbeFlyweight {
     return encodeMessage(new SaleFlyweight(), MESSAGE_TYPE, SaleFlyweight.LAYOUT, values, options);
   }
 
-  /** A copy of the fields. @throws AeronError INVALID_MESSAGE if the bytes are another message, or are incomplete. */
+  /** A copy of the fields. @throws AeronError INVALID_MESSAGE for another message, or an incomplete or invalid one. */
   static decode(bytes: Uint8Array): SaleFields {
     return decodeMessage(new SaleFlyweight(), MESSAGE_TYPE, bytes).toObject();
   }
@@ -206,7 +218,7 @@ export class SaleFlyweight implements SbeFlyweight {
   }
 
   toString(): string {
-    return describeMessage('Sale', this);
+    return describeMessage('Sale', this, SaleFlyweight.LAYOUT);
   }
 
   /** For `console.log`. */

@@ -4,10 +4,12 @@
 import {
   type AtomicBuffer,
   checkInteger,
+  checkVersion,
   checkWritableVersion,
   decodeMessage,
   describeMessage,
   encodeMessage,
+  invalidMessage,
   NO_BUFFER,
   type SbeEncodeOptions,
   type SbeFlyweight,
@@ -116,11 +118,18 @@ export class SwitchFlyweight implements SbeFlyweight {
     return undefined;
   }
 
-  /** A copy, which stays valid when the buffer is used again. */
+  /** A copy, which outlives the buffer. @throws AeronError INVALID_MESSAGE for a value that `set` would reject. */
   toObject(): SwitchFields {
-    return {
+    const values = {
       seat: this.seat,
     };
+    try {
+      checkVersion('Switch', 'fields', this.actingVersion, 2);
+      checkInteger('Switch', 'seat', values.seat, 0, 4294967295);
+    } catch (error) {
+      throw invalidMessage(error);
+    }
+    return values;
   }
 
   /** Sets all fields in the order of the schema. */
@@ -134,7 +143,7 @@ export class SwitchFlyweight implements SbeFlyweight {
     return encodeMessage(new SwitchFlyweight(), MESSAGE_TYPE, SwitchFlyweight.LAYOUT, values, options);
   }
 
-  /** A copy of the fields. @throws AeronError INVALID_MESSAGE if the bytes are another message, or are incomplete. */
+  /** A copy of the fields. @throws AeronError INVALID_MESSAGE for another message, or an incomplete or invalid one. */
   static decode(bytes: Uint8Array): SwitchFields {
     return decodeMessage(new SwitchFlyweight(), MESSAGE_TYPE, bytes).toObject();
   }
@@ -153,7 +162,7 @@ export class SwitchFlyweight implements SbeFlyweight {
   }
 
   toString(): string {
-    return describeMessage('Switch', this);
+    return describeMessage('Switch', this, SwitchFlyweight.LAYOUT);
   }
 
   /** For `console.log`. */

@@ -4,10 +4,12 @@
 import {
   type AtomicBuffer,
   checkDouble,
+  checkVersion,
   checkWritableVersion,
   decodeMessage,
   describeMessage,
   encodeMessage,
+  invalidMessage,
   NO_BUFFER,
   type SbeEncodeOptions,
   type SbeFlyweight,
@@ -134,13 +136,22 @@ export class WideSaleFlyweight implements SbeFlyweight {
     return undefined;
   }
 
-  /** A copy, which stays valid when the buffer is used again. */
+  /** A copy, which outlives the buffer. @throws AeronError INVALID_MESSAGE for a value that `set` would reject. */
   toObject(): WideSaleFields {
-    return {
+    const values = {
       seat: this.seat,
       buyer: this.buyer,
       fee: this.fee,
     };
+    try {
+      checkVersion('WideSale', 'fields', this.actingVersion, 2);
+      checkDouble('WideSale', 'seat', values.seat, -Infinity, Infinity);
+      checkDouble('WideSale', 'buyer', values.buyer, -Infinity, Infinity);
+      checkDouble('WideSale', 'fee', values.fee, -Infinity, Infinity);
+    } catch (error) {
+      throw invalidMessage(error);
+    }
+    return values;
   }
 
   /** Sets all fields in the order of the schema. */
@@ -156,7 +167,7 @@ export class WideSaleFlyweight implements SbeFlyweight {
     return encodeMessage(new WideSaleFlyweight(), MESSAGE_TYPE, WideSaleFlyweight.LAYOUT, values, options);
   }
 
-  /** A copy of the fields. @throws AeronError INVALID_MESSAGE if the bytes are another message, or are incomplete. */
+  /** A copy of the fields. @throws AeronError INVALID_MESSAGE for another message, or an incomplete or invalid one. */
   static decode(bytes: Uint8Array): WideSaleFields {
     return decodeMessage(new WideSaleFlyweight(), MESSAGE_TYPE, bytes).toObject();
   }
@@ -177,7 +188,7 @@ export class WideSaleFlyweight implements SbeFlyweight {
   }
 
   toString(): string {
-    return describeMessage('WideSale', this);
+    return describeMessage('WideSale', this, WideSaleFlyweight.LAYOUT);
   }
 
   /** For `console.log`. */
