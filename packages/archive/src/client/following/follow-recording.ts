@@ -227,10 +227,13 @@ export class RecordingFollower {
         isSame = yield* compareSpans(replay.image, spans);
       }
     } catch (error) {
-      if (spans.length === 0 || !isWithinFrame(error)) {
+      if (spans.length > 0 && isWithinFrame(error)) {
+        isSame = false;
+      } else if (yield* this.#isRejectionStale(session, descriptor, error)) {
+        return undefined;
+      } else {
         throw error;
       }
-      isSame = false;
     } finally {
       if (isSame !== true) {
         replay?.close();
@@ -245,6 +248,20 @@ export class RecordingFollower {
     this.#checked = { session, descriptor };
     this.#stream.position = replay.image.position;
     return replay;
+  }
+
+  /**
+   * Whether the archive has rejected a replay that was planned for an earlier state of the recording. For example, a
+   * replay may start at the end of an active recording, but not once that has stopped.
+   */
+  *#isRejectionStale(session: ArchiveSession, known: RecordingDescriptor, error: unknown): Task<boolean, FollowState> {
+    if (!(error instanceof ArchiveError) || finalFailure(error) === undefined) {
+      return false;
+    }
+    const { sessionId, startPosition, stopPosition } = yield* this.#recording.describe(session, 'REPLAY');
+    return (
+      sessionId !== known.sessionId || startPosition !== known.startPosition || stopPosition !== known.stopPosition
+    );
   }
 
   /** If the recording was extended just before its replay began, the live stream has another session id by now. */

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A recording can change between a reader's look at it and the start of the replay. */
+import { ArchiveStage } from '../../testing/archive-stage.ts';
+import { ArchiveClient } from '../archive-client.ts';
+
+const CHANNEL = 'aeron:ipc?term-length=64k';
+const STREAM_ID = 1001;
+const READER_COUNT = 20;
+
+it.each(['live', 'a position'])(
+  'readers that start from %s while the publisher closes get the next message',
+  async (start) => {
+    const stage = await ArchiveStage.open();
+    const archive = await stage.settle(ArchiveClient.connect({ aeron: stage.connect() }));
+    const publish = async (text: string) => {
+      const { publication } = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID, { extend: true }));
+      await stage.settle(archive.awaitRecorded(0, await stage.settle(publication.offerAsync(text))));
+      return publication;
+    };
+    const readOne = async (position: number): Promise<unknown> => {
+      for await (const message of archive.replay(0, { from: start === 'live' ? 'live' : position, end: 'never' })) {
+        return message.text();
+      }
+      return 'ended';
+    };
+    let publication = await publish('first');
+    // Each reader starts one step later, relative to the close.
+    for (let delayMs = -READER_COUNT / 2; delayMs < READER_COUNT / 2; delayMs++) {
+      const { position } = publication;
+      if (delayMs < 0) {
+        publication.close();
+        await stage.advance(-delayMs);
+      }
+      const reading = readOne(position).catch((error) => error);
+      await stage.advance(Math.max(0, delayMs));
+      publication.close();
+      await stage.advance(100);
+      await stage.poll(async () => (await archive.getStopPosition(0)) >= 0);
+      publication = await publish(`after ${delayMs}`);
+      expect(await stage.settle(reading)).toBe(`after ${delayMs}`);
+    }
+  },
+);
