@@ -219,4 +219,32 @@ const tokens = withOwnTests({
   only: ['admit', 'check', '#problemOf', '#verifyByKey', '#verifyByProvider', 'parseRevocations', 'passOf', 'isAmong'],
 });
 
-export const GROUPS = { consensus, topics, durability, resuming, record, windows, retention, tokens };
+/** Which claims of a resuming publication have not reached the log. */
+const claims = withOwnTests({ path: 'packages/archive/src/client/recording/open-claims.ts' });
+
+/** Which failed batches a producer sends again. */
+const producing = withOwnTests({ path: `${SERVICES}/topics/producer.ts`, only: ['#onError'] });
+
+/** Whether the source of a replication still has the end of the copy. */
+const replication = withOwnTests(
+  { path: 'packages/archive/src/server/replication/compare-end.ts', only: ['isInSource'] },
+  'slow.test.ts',
+);
+
+/** Which member list a backup keeps. */
+const backup = withOwnTests({ path: 'packages/cluster/src/backup/backup-round.ts', only: ['storeMembers'] });
+
+export const GROUPS = {
+  consensus,
+  topics,
+  durability,
+  resuming,
+  record,
+  windows,
+  retention,
+  tokens,
+  claims,
+  producing,
+  replication,
+  backup,
+};

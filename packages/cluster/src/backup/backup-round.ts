@@ -82,7 +82,7 @@ export class BackupRound {
     let recordingId: number | undefined;
     let { configuration, response } = found;
     while (response.memberId === first.memberId && response.logRecordingId === first.logRecordingId) {
-      this.#storeMembers(configuration);
+      BackupRound.storeMembers(dependencies.memberFiles, configuration);
       yield* this.#retrieveSnapshots(source.archive, response);
       yield* sweepCopies(this.#archive, dependencies.memberFiles);
       const problem = withFields`timed out waiting for the log: catchupChannel=${dependencies.config.catchupChannel}`;
@@ -201,8 +201,7 @@ export class BackupRound {
    * Stores the member configuration. This happens before the log that these members have committed is copied, so that a
    * restore never pairs that log with a configuration of fewer voters.
    */
-  #storeMembers(configuration: MemberConfiguration): void {
-    const { memberFiles } = this.#dependencies;
+  static storeMembers(memberFiles: BackupDependencies['memberFiles'], configuration: MemberConfiguration): void {
     const stored = memberFiles.record.backedUpConfiguration;
     // An older configuration must not replace the stored one. The source may be a follower that has missed a change.
     if (

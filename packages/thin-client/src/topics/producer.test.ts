@@ -4,6 +4,7 @@ import type { CallTransport } from '../session/call-transport.ts';
 import { Calls } from '../session/calls.ts';
 import { portableHost } from '../thin/portable-host.ts';
 import { bufferOf } from '../wire/bytes.ts';
+import { CallError } from '../wire/call-error.ts';
 import { decode } from '../wire/encoding.ts';
 import { COMMAND, decodeRequest, isList, type Outcome } from '../wire/envelope.ts';
 import { decodeRecord, recordEndOf } from '../wire/records.ts';
@@ -71,3 +72,44 @@ it.each([undefined, 'NOT_STARTED', 'CLIENT_FORGOTTEN'])(
     expect(damaged).toEqual([]);
   },
 );
+
+/** A producer whose first commands fail with these errors. */
+function producerWith(...errors: CallError[]) {
+  let commandCount = 0;
+  const command = () => (commandCount < errors.length ? Promise.reject(errors[commandCount++]) : Promise.resolve([0]));
+  const calls = { registration: {}, command };
+  const link = { calls, beforeClose: new Set(), publishLength: 20_000, turn: () => undefined, nowMs: () => 0 };
+  return new Producer(link as never, 'orders');
+}
+
+const longRecord = (byte: number) => recordOf(undefined, new Uint8Array(6000).fill(byte), {});
+const errorOf = (code: string, outcome: CallError['outcome'] = 'not-applied') => new CallError(code, '', { outcome });
+const codeOf = (published: Promise<unknown>) =>
+  published.then(
+    () => 'ok',
+    ({ code }: CallError) => code,
+  );
+
+it('two messages never share their memory, also after a batch was sent twice', async () => {
+  await producerWith(errorOf('CLIENT_FORGOTTEN')).publish(longRecord(1), {});
+  expect([longRecord(2), longRecord(3)].map((record) => record.at(-1))).toEqual([2, 3]);
+});
+
+it.each([
+  ['was not applied', [errorOf('CLIENT_FORGOTTEN')], 'ok'],
+  ['may have been applied', [errorOf('CLIENT_FORGOTTEN', 'unknown')], 'CLIENT_FORGOTTEN'],
+  ['is rejected each time', Array(10).fill(errorOf('CLIENT_FORGOTTEN')), 'CLIENT_FORGOTTEN'],
+  ['has another error', [errorOf('FORBIDDEN')], 'FORBIDDEN'],
+])('a batch of a forgotten client is retried only if that is safe: it %s', async (_, errors, code) => {
+  expect(await codeOf(producerWith(...errors).publish(longRecord(1), {}))).toBe(code);
+});
+
+it.each([
+  ['TIMEOUT', 'TIMEOUT'],
+  ['INCARNATION_CHANGED', 'INCARNATION_CHANGED'],
+  ['FORBIDDEN', 'ok'],
+])('after the error %s, the outcome of a queued message is %s', async (code, lastCode) => {
+  const producer = producerWith(errorOf(code, 'unknown'));
+  const codes = await Promise.all(Array.from({ length: 300 }, () => codeOf(producer.publish(longRecord(1), {}))));
+  expect([codes[0], codes.at(-1)]).toEqual([code, lastCode]);
+});
