@@ -540,7 +540,9 @@ export const BUILT_IN_CALLS = {
     kind: 'query',
     doc: 'Tells whether a call of the service would be refused with any input. A gateway asks before it runs a schema.',
     fields: { name: NAME, idempotencyKey: orNull(NAME) },
-    result: plain<{ isForbidden: boolean; version: number }>('`{ isForbidden, version }`, with the running version'),
+    result: plain<{ isForbidden: boolean; isKeyUsed: boolean; version: number }>(
+      '`{ isForbidden, isKeyUsed, version }`, with the running version',
+    ),
     right: 'none',
     grows: [],
     work: 0,

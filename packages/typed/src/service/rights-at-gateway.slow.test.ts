@@ -176,18 +176,81 @@ it('version 0 does not pass for one whose migration has failed', async () => {
   expect(await call('/calls/activate', { version: 0 }).finally(close)).toMatchObject({ body: { code: 'NOT_READY' } });
 });
 
-it('no schema runs for too many values, or for a caller without permission, unless it repeats a command', async () => {
+describe('no schema runs for a caller whose permission has just been revoked', () => {
+  const LONG = 'x'.repeat(10_000);
+
+  function start() {
+    let isAllowed = true;
+    const check = jest.fn(() => true);
+    const definition = defineService({ version: 1 })
+      .command('order', v.custom(check), () => 'taken')
+      .command('cancel', v.custom(check), () => 'cancelled')
+      .query('look', v.custom(check), () => 'seen')
+      .allow('*', () => isAllowed);
+    const revoke = (): void => {
+      isAllowed = false;
+      check.mockClear();
+    };
+    return { check, revoke, rules: definition.rules, client: new TestService(definition).connect('eve') };
+  }
+
+  it('over HTTP, where the outcome is unknown if the idempotency key has been used', async () => {
+    const { check, revoke, rules, client } = start();
+    const { url, call, close } = await gatewayTo(client, rules);
+    const post = (name: string, key: string) =>
+      http(`${url}/commands/${name}`, { json: [], headers: { 'idempotency-key': key } });
+    const first = await post('order', 'used');
+    revoke();
+    const responses = [
+      await call('/commands/order', Array(349_000).fill({})),
+      await call('/commands/order', []),
+      await post('order', 'new'),
+      await call('/queries/look', []),
+      await call('/queries/look', LONG),
+      await post('order', 'used'),
+      await post('cancel', 'used'),
+    ];
+    await close();
+    expect([first.status, check.mock.calls.length]).toEqual([200, 0]);
+    expect(responses.map(({ body }) => body)).toMatchObject([
+      { code: 'INVALID_INPUT' },
+      ...Array(4).fill({ code: 'FORBIDDEN', outcome: 'not-applied' }),
+      ...Array(2).fill({ code: 'FORBIDDEN', outcome: 'unknown' }),
+    ]);
+  });
+
+  // WebSocket and UDP clients reach the service by these paths.
+  it.each<[string, (client: TestClient, message: unknown) => unknown]>([
+    ['in the log', (client, message) => client.log(message)],
+    ['in a list in the log', (client, message) => client.log([message, message])],
+    ['in validation', (client, message) => client.validate(message)],
+    ['in validation of a list', (client, message) => client.validate([message, message])],
+    ['in validation with a full disk', (client, message) => client.validate(message, { isDiskFull: true })],
+    ['in early validation', (client, message) => client.validateEarly(message)],
+    ['in a query at the leader', (client, message) => client.askLeader(message)],
+    ['in a query at a standby', (client, message) => client.askStandby(message)],
+  ])('%s', (_, deliver) => {
+    const { check, revoke, client } = start();
+    const first = client.command('order', [], { idempotencyKey: 'used' });
+    expect(codeOf(client.log(first).outcome)).toBe('ok');
+    revoke();
+    deliver(client, first);
+    for (const input of [[], LONG]) {
+      deliver(client, client.query('look', input));
+      for (const name of ['order', 'cancel']) {
+        for (const idempotencyKey of [null, 'used', 'new']) {
+          deliver(client, client.command(name, input, { idempotencyKey }));
+        }
+      }
+    }
+    expect(check).not.toHaveBeenCalled();
+  });
+});
+
+it('the schema of a version that is not running never checks an input', async () => {
   const check = jest.fn(() => true);
-  const open = defineService({ version: 1 }).command('order', v.custom(check), () => 'taken');
-  const service = new TestService(open);
-  const client = service.connect('eve');
-  client.log(client.command('order', [], { idempotencyKey: 'first' }));
-  service.replaceCode(open.allow('*', () => false));
-  check.mockClear();
-  const { url, call, close } = await gatewayTo(client, open.rules);
-  const answers = [await call('/commands/order', Array(349_000).fill({})), await call('/commands/order', [])];
-  const checkCount = check.mock.calls.length;
-  answers.push(await http(`${url}/commands/order`, { json: [], headers: { 'idempotency-key': 'first' } }));
-  await close();
-  expect([checkCount, answers.map(({ status }) => status)]).toEqual([0, [400, 403, 200]]);
+  const other = defineService({ version: 2 }).command('order', v.custom(check), () => 'taken');
+  const { call, close } = await gatewayTo(new TestService(defineService({ version: 1 })).connect('eve'), other.rules);
+  expect(await call('/commands/order', []).finally(close)).toMatchObject({ body: { code: 'UNAVAILABLE' } });
+  expect(check).not.toHaveBeenCalled();
 });

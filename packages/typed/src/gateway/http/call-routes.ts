@@ -5,6 +5,7 @@ import {
   BATCH_LENGTH,
   BUILT_IN_CALLS,
   type BuiltInName,
+  CallError,
   type CallRow,
   type Field,
   isBuiltInQuery,
@@ -12,9 +13,7 @@ import {
   type Request,
   SET_LIMIT,
   STATUS,
-  type TopicLink,
 } from '@aeron/thin-client/internal';
-import { refusal } from '../access/refusal.ts';
 import type { CallDescription, ServiceDescription } from '../plan/service-description.ts';
 import { JSON_TYPE } from './exchange.ts';
 import type { InputChecker } from './input-checker.ts';
@@ -51,11 +50,8 @@ const DEFAULTS: Readonly<Record<string, unknown>> = {
   isSentBack: false,
   isForced: false,
 };
-/** How long the gateway remembers that a caller has passed a precheck. The service still checks each call. */
-const PRECHECK_MS = 1000;
 /** A shorter input of a query costs less to parse than a precheck does. */
 const MIN_PRECHECKED_LENGTH = 1024;
-const prechecks = new WeakMap<TopicLink, Map<string, { readonly version: number; readonly untilMs: number }>>();
 const KEY = idempotencyKey('Commands of this caller with the same key run once, and all get the first result.');
 
 export const BUILT_IN_ROUTES = Object.entries<CallRow>(BUILT_IN_CALLS)
@@ -101,7 +97,7 @@ export function serviceRoutes(
       async run(call, { 'idempotency-key': idempotencyKey }) {
         const { link, signal, exchange } = call;
         const { name } = described;
-        const version = await precheck(call, described, idempotencyKey);
+        const version = await precheckCommand(call, name, idempotencyKey);
         const ask = () => ({ version, name, input: inputOf(call), hasKey: idempotencyKey !== undefined });
         const stored = await checker.check(exchange, ask);
         return toJson(await link.calls.command(name, undefined, stored, { signal, idempotencyKey }));
@@ -114,7 +110,7 @@ export function serviceRoutes(
       maxInputValues,
       async run(call) {
         if (call.body.length >= MIN_PRECHECKED_LENGTH) {
-          await precheck(call, described);
+          await precheck(call, described.name);
         }
         return toJson(await call.link.calls.query(described.name, ANY_VALUE, inputOf(call), { signal: call.signal }));
       },
@@ -147,28 +143,30 @@ function inputOf({ body }: RouteCall): unknown {
 }
 
 /**
- * Asks the leader for the caller's permission, before the body is parsed and a schema runs.
+ * Asks the leader for the caller's permission, before the body is parsed and a schema runs. The response is never
+ * cached, because the permission may be revoked at any time.
  *
  * @returns the version whose schema applies.
- * @throws CallError FORBIDDEN.
+ * @throws CallError FORBIDDEN. Its outcome is unknown if the idempotency key has been used, because an earlier attempt
+ * may have been applied. Only the schema could tell whether this is the same call.
  */
-async function precheck(
-  { link, signal, exchange }: RouteCall,
-  { name, hasChanged }: CallDescription,
-  key?: string,
-): Promise<number> {
-  const passed = prechecks.get(link)?.get(name);
-  if (passed !== undefined && !hasChanged && link.nowMs() < passed.untilMs) {
-    return passed.version;
-  }
-  const { isForbidden, version } = await link.query(
-    'aeron.precheck',
-    { name, idempotencyKey: key ?? null },
-    { signal },
-  );
+async function precheck({ link, signal, exchange }: RouteCall, name: string, key?: string): Promise<number> {
+  const question = { name, idempotencyKey: key ?? null };
+  const { isForbidden, isKeyUsed, version } = await link.query('aeron.precheck', question, { signal });
   if (isForbidden) {
-    throw refusal('FORBIDDEN', `${name}: the caller has no permission: name=${name} caller=${exchange.caller}`);
+    const text = `${name}: the caller has no permission: name=${name} caller=${exchange.caller}`;
+    throw new CallError('FORBIDDEN', text, { outcome: isKeyUsed ? 'unknown' : 'not-applied' });
   }
-  prechecks.set(link, (prechecks.get(link) ?? new Map()).set(name, { version, untilMs: link.nowMs() + PRECHECK_MS }));
   return version;
+}
+
+/** Like {@link precheck}. Before the first version has begun, there are no permissions to ask, so it waits for that. */
+async function precheckCommand(call: RouteCall, name: string, key: string | undefined): Promise<number> {
+  const version = await precheck(call, name, key);
+  if (version > 0) {
+    return version;
+  }
+  // The service registers a client only once it has a version.
+  await call.link.calls.register(() => ({ signal: call.signal }));
+  return precheck(call, name, key);
 }

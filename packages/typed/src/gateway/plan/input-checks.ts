@@ -26,7 +26,7 @@ export interface InputQuestion {
 
 export interface InputAnswer {
   readonly stored?: unknown;
-  readonly failure?: { readonly code: 'INVALID_INPUT' | 'UNKNOWN_CALL'; readonly text: string };
+  readonly failure?: { readonly code: 'INVALID_INPUT' | 'UNKNOWN_CALL' | 'UNAVAILABLE'; readonly text: string };
   readonly durationMs: number;
 }
 
@@ -47,7 +47,11 @@ export function serveInputChecks({ checkChannel }: { readonly checkChannel: stri
 }
 
 function answerOf(rules: Rules, { version, name, input, hasKey }: InputQuestion): Omit<InputAnswer, 'durationMs'> {
-  const running = versionsOf(rules).find((each) => each.version === version) ?? rules;
+  // The permission was checked for this version only, so the schema of no other version may run.
+  const running = versionsOf(rules).find((each) => each.version === version);
+  if (running === undefined) {
+    return { failure: { code: 'UNAVAILABLE', text: `this member lacks the running version: version=${version}` } };
+  }
   const schema = running.commands.get(name)?.schema;
   if (schema === undefined) {
     return { failure: { code: 'UNKNOWN_CALL', text: `the running version has no such command: version=${version}` } };

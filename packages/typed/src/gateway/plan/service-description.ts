@@ -6,8 +6,6 @@ import { toJsonSchema } from '@valibot/to-json-schema';
 export interface CallDescription {
   readonly name: string;
   readonly input: JsonSchema;
-  /** Whether the call's schema differs between the versions of the service. */
-  readonly hasChanged: boolean;
 }
 
 export interface ServiceDescription {
@@ -46,11 +44,7 @@ const TAGGED = new Map([
 
 export function describeService(rules: Rules): ServiceDescription {
   const callsOf = (kind: 'commands' | 'queries') =>
-    Array.from(rules[kind], ([name, { schema }]) => ({
-      name,
-      input: jsonSchemaOf(schema),
-      hasChanged: versionsOf(rules).some((older) => older[kind].get(name)?.schema !== schema),
-    }));
+    Array.from(rules[kind], ([name, { schema }]) => ({ name, input: jsonSchemaOf(schema) }));
   const errors = [...rules.errors.keys()];
   const maxInputValues = Math.max(...[rules, ...versionsOf(rules)].map(({ limits }) => limits.maxInputValues));
   return { version: rules.version, maxInputValues, commands: callsOf('commands'), queries: callsOf('queries'), errors };

@@ -148,9 +148,8 @@ const HANDLERS: QueryHandlers = {
   },
 
   'aeron.precheck'({ dependencies: { executor, state }, guard: { caller } }, { name, idempotencyKey }) {
-    // A repeated command gets its first result, even if the caller has lost the permission since then.
-    const isRepeat = idempotencyKey !== null && state.keys.get({ owner: caller }, idempotencyKey) !== undefined;
-    return { isForbidden: !isRepeat && executor.forbidsAnyInput(caller, name), version: executor.rules.version };
+    const isKeyUsed = idempotencyKey !== null && state.keys.get({ owner: caller }, idempotencyKey) !== undefined;
+    return { isForbidden: executor.forbidsAnyInput(caller, name), isKeyUsed, version: executor.rules.version };
   },
 
   'aeron.stop'({ origin }, { reader }) {
