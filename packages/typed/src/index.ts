@@ -14,4 +14,5 @@ export type { GatewayOptions, IdentityProvider } from './gateway/plan/options.ts
 export { type ConnectOptions, connect, type KeyFileOptions, type StandbyConnectOptions } from './launcher/connect.ts';
 export { type ServedMember, type ServeOptions, serve } from './launcher/serve.ts';
 export type { MemberCredentials } from './service/announcer.ts';
+export type { PatternCheckOptions } from './service/schema-patterns.ts';
 export { createTypedService } from './service/typed-service.ts';

@@ -46,6 +46,8 @@ const MAY_TOUCH_SYSTEM = [
   /^packages\/typed\/src\/(state\/ordered-map|topics\/store\/(topic-log|topics))\.ts$/,
   /^packages\/cluster\/src\/(files\/file-blocks|points\/(manifest|part-store)|tools\/restore)\.ts$/,
   /^packages\/archive\/src\/checksum\/checksum\.ts$/,
+  // Analyses regular expressions.
+  /^packages\/typed\/src\/service\/exponential-patterns\.ts$/,
   // Node 20 has no WebSocket.
   /^packages\/thin-client\/src\/thin\/web-sockets\.ts$/,
   /^packages\/driver\/src\/tools\/issue-token\.ts$/,

@@ -49,6 +49,7 @@ import type { Definition, Shape } from '@aeron/thin-client/internal';
 import type { ServiceClient } from '../client/open-client.ts';
 import type { GatewayOptions } from '../gateway/plan/options.ts';
 import type { MemberCredentials } from '../service/announcer.ts';
+import { checkPatterns, type PatternCheckOptions } from '../service/schema-patterns.ts';
 import { createTypedService } from '../service/typed-service.ts';
 import { type ConnectOptions, connect, type KeyFileOptions } from './connect.ts';
 import { planMemberGateway, startGateway } from './gateway-thread.ts';
@@ -85,7 +86,7 @@ export function servedMemberSettings(): SettingsTable[] {
 }
 
 /** The options of {@link serve}. */
-export interface ServeOptions extends MemberCredentials, KeyFileOptions {
+export interface ServeOptions extends MemberCredentials, KeyFileOptions, PatternCheckOptions {
   /**
    * The directory for the log and the snapshots, which go into its folders `cluster` and `archive`. Each member needs
    * its own directory.
@@ -136,6 +137,7 @@ const OPTION_NAMES: Readonly<Record<keyof ServeOptions, true>> = {
   credentialsSupplier: true,
   securityKeyFile: true,
   securityPeersFile: true,
+  uncheckedPatterns: true,
 };
 
 /** A member that this process runs. */
@@ -164,11 +166,13 @@ export interface ServedMember<S extends Shape> extends AsyncDisposable {
  *
  *     await serve(ledger, { self: 'a:9000', peers: ['a:9000', 'b:9000', 'c:9000'], directory: 'data' });
  *
- * @throws ConfigurationError; AeronError ACTIVE_DRIVER or ACTIVE_MARK_FILE if another process uses the directory;
- * CLUSTER if the cluster refuses to add the member.
+ * @throws ConfigurationError, also for a schema with a regular expression that backtracks exponentially; AeronError
+ * ACTIVE_DRIVER or ACTIVE_MARK_FILE if another process uses the directory; CLUSTER if the cluster refuses to add the
+ * member.
  */
 export async function serve<S extends Shape>(service: Definition<S>, options: ServeOptions): Promise<ServedMember<S>> {
   refuseUnknownOptions(options);
+  await checkPatterns(service.rules, options);
   const { self = DEFAULT_ADDRESS, peers = [self], gateway = false, credentialsSupplier } = options;
   const sources = sourcesOf(options, self, peers);
   const { logger = standardLogger(resolveSettings(logSettings, sources)) } = options;

@@ -15,6 +15,7 @@ import type { SeededRandom } from '@aeron/core/internal-testing';
 import { CallError, type Definition, type ReadonlyTables, type Shape } from '@aeron/thin-client';
 import { openClient, type ServiceClient, type StandbyClient } from '../client/open-client.ts';
 import type { MemberCredentials } from '../service/announcer.ts';
+import { checkPatterns, type PatternCheckOptions } from '../service/schema-patterns.ts';
 import { serviceOfRules } from '../service/typed-service.ts';
 import type { TableStore } from '../state/tables.ts';
 
@@ -28,7 +29,8 @@ const DEFAULT_DURATION_MS = 15_000;
 export interface ServiceSimulationOptions<S extends Shape>
   extends Omit<SimulationOptions, 'service' | 'upgradeFrom'>,
     Omit<FaultOptions, 'message'>,
-    MemberCredentials {
+    MemberCredentials,
+    PatternCheckOptions {
   /** The service. Clients use this definition. */
   readonly service: Definition<S>;
   /** An earlier release. The members start with it, and are upgraded to `service` one by one during the faults. */
@@ -67,14 +69,25 @@ export interface ServiceSimulation<S extends Shape> {
  * Runs a typed service on a cluster with virtual time, network and disks. See the guide `typed/services.md`.
  *
  * @param script runs in place of the random faults and steps.
- * @throws SimulationFailure as `simulate`, and if the invariant, a step or `verify` throws.
+ * @throws SimulationFailure as `simulate`, and if the invariant, a step or `verify` throws; ConfigurationError for a
+ * schema with a regular expression that backtracks exponentially.
  */
-export function simulateService<S extends Shape>(
+export async function simulateService<S extends Shape>(
   options: ServiceSimulationOptions<S>,
   script = (simulation: ServiceSimulation<S>): Promise<unknown> => runAtRandom(simulation, options),
 ): Promise<SimulationReport> {
   // All further options are those of `simulate`, which checks them.
-  const { service, upgradeFrom = service, invariant, credentialsSupplier, step, verify, ...simulation } = options;
+  const {
+    service,
+    upgradeFrom = service,
+    invariant,
+    credentialsSupplier,
+    step,
+    verify,
+    uncheckedPatterns,
+    ...simulation
+  } = options;
+  await checkPatterns(service.rules, { uncheckedPatterns });
   const releases = new Map<string | undefined, Definition>();
   let onViolation: (error: unknown) => void;
   const violated = new Promise<never>((_, reject) => {

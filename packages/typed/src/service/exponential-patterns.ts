@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Decides whether a regular expression can backtrack exponentially. */
+import { type Concatenation, type Element, isDisjointWith, JS, NFA, type NoParent } from 'refa';
+import { analyse } from 'scslre';
+
+type Sequence = readonly NoParent<Element>[];
+
+/** A group with at most this many repetitions has too few combinations to matter. */
+const MAX_HARMLESS_REPETITIONS = 8;
+/** Bounds the work for one automaton. It is a count, so the verdict does not depend on the machine. */
+const MAX_NODES = 5000;
+const MAX_CODE_POINT = 0x10ffff;
+
+/** @returns false also if the libraries can't analyse the pattern. */
+export function isExponential(pattern: RegExp): boolean {
+  try {
+    if (analyse(pattern).reports.some(({ exponential }) => exponential)) {
+      return true;
+    }
+    // scslre sees only repeated single characters, so it misses `(\w|\d)+` and `((ab)+)+`.
+    const { expression, maxCharacter } = JS.Parser.fromLiteral(pattern).parse({ backreferences: 'unknown' });
+    // refa reports too small a maximum for the flag `v`.
+    const maximum = pattern.flags.includes('v') ? MAX_CODE_POINT : maxCharacter;
+    return expression.alternatives.some(({ elements }) => hasAmbiguousLoop(elements, maximum));
+  } catch {
+    // The pattern is too large, or has syntax that is newer than the libraries. That must not stop a valid service.
+    return false;
+  }
+}
+
+/**
+ * Whether a loop can match one string in two ways. A string that repeats it n times then has 2^n matches, and the
+ * engine tries them all before it fails.
+ */
+function hasAmbiguousLoop(elements: Sequence, maxCharacter: number): boolean {
+  return elements.some((element) => {
+    if (!('alternatives' in element)) {
+      return false;
+    }
+    if (element.alternatives.some((each) => hasAmbiguousLoop(each.elements, maxCharacter))) {
+      return true;
+    }
+    if (element.type !== 'Quantifier' || element.max <= MAX_HARMLESS_REPETITIONS) {
+      return false;
+    }
+    const rest = { ...element, min: 0, max: Number.POSITIVE_INFINITY };
+    // A branch with an assertion counts as one that never matches, which avoids false alarms.
+    const options = { assertions: 'disable', unknowns: 'disable' } as const;
+    const automaton = (sequence: Sequence): NFA => {
+      const nfa = NFA.fromRegex(
+        concatenation(sequence),
+        { maxCharacter },
+        options,
+        new NFA.LimitedNodeFactory(MAX_NODES),
+      );
+      // The engine rejects an iteration that matches nothing.
+      nfa.withoutEmptyWord();
+      nfa.append(
+        NFA.fromRegex(concatenation([rest]), { maxCharacter }, options, new NFA.LimitedNodeFactory(MAX_NODES)),
+      );
+      return nfa;
+    };
+    for (const [one, other] of choicesIn([{ type: 'Alternation', alternatives: element.alternatives }])) {
+      if (!isDisjointWith(automaton(one), automaton(other))) {
+        return true;
+      }
+    }
+    return false;
+  });
+}
+
+/** For each choice that the engine has within a sequence, yields two sequences that decide it differently. */
+function* choicesIn(elements: Sequence): Generator<[Sequence, Sequence]> {
+  for (const [index, element] of elements.entries()) {
+    for (const [one, other] of choicesOf(element)) {
+      const [before, after] = [elements.slice(0, index), elements.slice(index + 1)];
+      yield [
+        [...before, ...one, ...after],
+        [...before, ...other, ...after],
+      ];
+    }
+  }
+}
+
+function* choicesOf(element: NoParent<Element>): Generator<[Sequence, Sequence]> {
+  if (element.type === 'Alternation') {
+    for (const [index, { elements }] of element.alternatives.entries()) {
+      yield [elements, [{ ...element, alternatives: element.alternatives.slice(index + 1) }]];
+      yield* choicesIn(elements);
+    }
+  } else if (element.type === 'Quantifier' && element.max > 0) {
+    const { min, max, alternatives } = element;
+    if (min < max) {
+      yield [[{ ...element, max: min }], [{ ...element, min: min + 1 }]];
+    }
+    const rest = { ...element, min: Math.max(0, min - 1), max: max - 1 };
+    for (const [one, other] of choicesOf({ type: 'Alternation', alternatives })) {
+      yield [
+        [...one, rest],
+        [...other, rest],
+      ];
+    }
+  }
+}
+
+function concatenation(elements: Sequence): NoParent<Concatenation> {
+  return { type: 'Concatenation', elements: [...elements] };
+}

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Finds the regular expressions in the schemas of a service, and rejects those with exponential backtracking. See
+ * docs/internals/typed-services.md#validation.
+ */
+import { ConfigurationError } from '@aeron/core';
+import { withFields } from '@aeron/core/internal';
+import { type Rules, versionsOf } from '@aeron/thin-client/internal';
+
+/** The option with which `serve` and `simulateService` skip the check of a pattern. */
+export interface PatternCheckOptions {
+  /**
+   * Regular expressions of the schemas that are not checked for exponential backtracking. They are compared by source
+   * and flags. List a pattern only if no input can make it slow, because one short input would hang all members.
+   */
+  readonly uncheckedPatterns?: readonly RegExp[] | undefined;
+}
+
+/** Only a group with a quantifier can backtrack exponentially. */
+const REPEATED_GROUP = /\)[*+{]/;
+/** A lazy schema can create new schemas without end. */
+const MAX_LAZY_DEPTH = 4;
+/** The functions by which Valibot and Zod defer a part of a schema. */
+const LAZY_KEYS: readonly PropertyKey[] = ['getter', 'shape'];
+/** Reading the default value of a Zod schema would call the application's function. */
+const IGNORED_GETTERS: readonly PropertyKey[] = ['~standard', 'defaultValue'];
+
+/** @throws ConfigurationError for a pattern with exponential backtracking, or an invalid `uncheckedPatterns`. */
+export async function checkPatterns(rules: Rules, { uncheckedPatterns = [] }: PatternCheckOptions): Promise<void> {
+  if (!Array.isArray(uncheckedPatterns) || !uncheckedPatterns.every(isRegExp)) {
+    throw new ConfigurationError(
+      withFields`expected an array of regular expressions: uncheckedPatterns=${String(uncheckedPatterns)}`,
+    );
+  }
+  const skipped = new Set(uncheckedPatterns.map(String));
+  const visited = new Set<unknown>();
+  // The newest version comes first, so that an error names it if it still has the pattern.
+  for (const each of versionsOf(rules).reverse()) {
+    for (const [kind, name, schema] of schemasOf(each)) {
+      for (const pattern of patternsIn(schema, visited)) {
+        if (skipped.has(String(pattern)) || !REPEATED_GROUP.test(pattern.source)) {
+          continue;
+        }
+        skipped.add(String(pattern));
+        // Most services never need the libraries, and a client must not pay for loading them.
+        const { isExponential } = await import('./exponential-patterns.ts');
+        if (isExponential(pattern)) {
+          const details = withFields`kind=${kind} name=${name} version=${each.version} pattern=${String(pattern)}`;
+          throw new ConfigurationError(
+            withFields`a schema has a regular expression with exponential backtracking, so one short input could hang all members: ${details}. Rewrite it so that a string can match in only one way, or list it in the option uncheckedPatterns`,
+          );
+        }
+      }
+    }
+  }
+}
+
+/** Lists all schemas that members run. A handler can pass a caller's string to any of them. */
+function* schemasOf(rules: Rules): Generator<[kind: string, name: string, schema: unknown]> {
+  for (const [kind, handlers] of Object.entries({
+    command: rules.commands,
+    query: rules.queries,
+    timer: rules.timers,
+  })) {
+    for (const [name, { schema }] of handlers) {
+      yield [kind, name, schema];
+    }
+  }
+  for (const [kind, schemas] of Object.entries({ event: rules.events, error: rules.errors, topic: rules.publishes })) {
+    for (const [name, schema] of schemas) {
+      yield [kind, name, schema];
+    }
+  }
+}
+
+/** Standard Schema has no introspection, so this searches the objects that a schema consists of. */
+function* patternsIn(value: unknown, visited: Set<unknown>, lazyDepth = 0): Generator<RegExp> {
+  if (Object(value) !== value || visited.has(value) || ArrayBuffer.isView(value)) {
+    return;
+  }
+  visited.add(value);
+  if (isRegExp(value)) {
+    yield value;
+  } else if (typeof value === 'function') {
+    yield* arkTypePatterns((value as { json?: unknown }).json);
+  } else {
+    // Zod 4 hides its definition in a property that is not enumerable.
+    const holder = (value as { _zod?: { def?: object } })._zod?.def ?? (value as object);
+    for (const key of Reflect.ownKeys(holder)) {
+      const { get, value: member, enumerable } = Object.getOwnPropertyDescriptor(holder, key) ?? {};
+      const lazy = get ?? (LAZY_KEYS.includes(key) && typeof member === 'function' ? member : undefined);
+      if (lazy === undefined) {
+        yield* patternsIn(member, visited, lazyDepth);
+      } else if (enumerable && !IGNORED_GETTERS.includes(key) && (key === 'shape' || lazyDepth < MAX_LAZY_DEPTH)) {
+        yield* patternsIn(resolve(holder, lazy), visited, key === 'shape' ? lazyDepth : lazyDepth + 1);
+      }
+    }
+  }
+}
+
+/** `instanceof` would miss a pattern from another realm, such as the sandbox of a test runner. */
+function isRegExp(value: unknown): value is RegExp {
+  return Object.prototype.toString.call(value) === '[object RegExp]';
+}
+
+function resolve(holder: object, lazy: () => unknown): unknown {
+  try {
+    return lazy.call(holder);
+  } catch {
+    return undefined; // The schema depends on the input, so its patterns can't be found in advance.
+  }
+}
+
+/** A schema of ArkType is a function, which describes itself in JSON. A pattern is a string there, or has flags. */
+function* arkTypePatterns(json: unknown): Generator<RegExp> {
+  for (const [key, member] of typeof json === 'object' && json !== null ? Object.entries(json) : []) {
+    if (key === 'pattern' && Array.isArray(member)) {
+      yield* member.map((each) => new RegExp(each.rule ?? each, each.flags));
+    } else if (key !== 'default' && key !== 'meta') {
+      yield* arkTypePatterns(member);
+    }
+  }
+}
