@@ -66,6 +66,12 @@ groups:
         annotations:
           summary: 'The member {{ $labels.instance }} has {{ $value | humanize1024 }}B of damaged data that no other member has replaced.'
           description: 'Its output names the files. Start the members that are down, or run the command repair with a backup.'
+      - alert: AeronSnapshotsFailing
+        expr: 'aeron_cluster_consecutive_snapshot_failures >= 2'
+        labels: { severity: critical }
+        annotations:
+          summary: 'The last {{ $value }} snapshots of {{ $labels.instance }} have failed, so its log grows and its restarts get slower.'
+          description: 'The lines with SNAPSHOT_FAILED in its output name the cause. Fix it, and run the command snapshot on the leader.'
       # A member counts the loss of its leader as an error. The other alerts cover that.
       - alert: AeronErrors
         expr: '(increase(aeron_cluster_errors_total[5m]) > 0 unless increase(aeron_cluster_elections_total[10m]) > 0) or increase(aeron_cluster_service_errors_total[5m]) > 0 or increase(aeron_archive_errors_total[5m]) > 0'

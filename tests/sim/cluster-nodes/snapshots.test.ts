@@ -66,6 +66,28 @@ it.each([false, true])('a snapshot that fails at any message is not loaded: inBa
   });
 });
 
+it.each([false, true])('failed snapshots are counted, and make a shutdown fail: inBackground=%s', (isInBackground) => {
+  let isBroken = true;
+  const service = counterWith(isInBackground, () => isBroken && Promise.reject(new Error('a bug')));
+  return simulate({ service, allowsNodeFailures: true }, async (cluster) => {
+    const leader = await cluster.awaitLeader();
+    const failures = () => cluster.nodes.map((node) => node.counter('CONSECUTIVE_SNAPSHOT_FAILURES')?.get());
+    for (const expected of [1, 2, 0]) {
+      isBroken = expected > 0;
+      await cluster.until(() => cluster.requestSnapshot());
+      await cluster.until(() => isReady(leader) && failures().every((each) => each === expected));
+    }
+    isBroken = true;
+    leader.counter('CONTROL_TOGGLE')?.set(TOGGLE.SHUTDOWN);
+    await cluster.until(() => cluster.nodes.every(({ isRunning }) => !isRunning));
+    for (const { errors } of cluster.nodes) {
+      expect(errors).toContainEqual(expect.objectContaining({ code: 'TERMINATED', isExpected: false }));
+    }
+    isBroken = false;
+    await cluster.recover();
+  });
+});
+
 it("a snapshot that can't be read back does not count", () =>
   simulate({ service: createCounter, nodes: 1 }, async (cluster) => {
     const node = await cluster.awaitLeader();

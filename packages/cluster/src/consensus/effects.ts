@@ -234,6 +234,13 @@ export interface TakeSnapshot {
   readonly snapshotRecordingIds: readonly number[];
 }
 
+/** A service has failed to take its snapshot, so the member takes none. The service has reported the cause. */
+export interface SnapshotFailed {
+  readonly type: 'snapshotFailed';
+  /** Whether it was the snapshot of a shutdown. */
+  readonly isLast: boolean;
+}
+
 /** Sets the control toggle back to NEUTRAL. */
 export interface ResetControl {
   readonly type: 'resetControl';
@@ -309,6 +316,7 @@ export type Effect =
   | ModuleStateChanged
   | AppendClusterAction
   | TakeSnapshot
+  | SnapshotFailed
   | ResetControl
   | TerminateServices
   | Terminate;

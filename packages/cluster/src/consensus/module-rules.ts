@@ -108,11 +108,12 @@ function servicesAcknowledged(member: Member, { logPosition, snapshotRecordingId
     module.haveServicesTerminated = true;
     checkTermination(member);
   } else if (module.state === 'SNAPSHOT') {
+    const isLast = module.terminationPosition !== NULL_VALUE;
     if (snapshotRecordingIds.includes(NULL_VALUE)) {
+      member.effects.push({ type: 'snapshotFailed', isLast });
       endSnapshot(member, 'a service failed to take its snapshot');
     } else {
       const leadershipTermId = module.snapshotTermId;
-      const isLast = module.terminationPosition !== NULL_VALUE;
       member.effects.push({ type: 'takeSnapshot', isLast, leadershipTermId, logPosition, snapshotRecordingIds });
     }
   }

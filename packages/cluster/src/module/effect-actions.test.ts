@@ -13,6 +13,7 @@ it('a snapshot ends although the member joins the live log meanwhile', () => {
     platform: { clock: { nanoTime: () => 0 } },
     logger: new ComponentLogger('consensus', testLogger()),
     streams: {},
+    counters: { failedSnapshots: { increment: () => undefined } },
     submit: (input: Input) => inputs.push(input),
     onError: ({ message }: Error) => errors.push(message),
   };

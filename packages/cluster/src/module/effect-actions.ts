@@ -115,6 +115,7 @@ export class EffectActions {
   /** The tasks that run beside a log operation. None of them cancels another. */
   readonly #tasks = new Map<'addLiveLog' | TakeSnapshot | 'terminateServices' | 'terminate', Task<void>>();
   #snapshotCount = 0;
+  #hasShutdownSnapshotFailed = false;
   /** A vote that is not stored yet. */
   #vote: Extract<Effect, { type: 'storeCandidateTerm' }> | undefined;
 
@@ -217,6 +218,9 @@ export class EffectActions {
         break;
       case 'takeSnapshot':
         this.#tasks.set(effect, this.#takeSnapshot(effect));
+        break;
+      case 'snapshotFailed':
+        this.#onSnapshotFailed(effect.isLast);
         break;
       case 'leadershipTransferFailed':
         this.#targets.maintenance.onLeadershipTransferFailed(effect.reason);
@@ -341,6 +345,7 @@ export class EffectActions {
         submit({ type: 'snapshotEnded' });
       }
       yield* storing;
+      this.#dependencies.counters.failedSnapshots.set(0);
       logger.log(
         'SNAPSHOT_TAKEN',
         withFields`the snapshot is stored: logPosition=${effect.logPosition} durationMs=${elapsedMs()}`,
@@ -351,6 +356,7 @@ export class EffectActions {
       }
       const text = withFields`taking a snapshot has failed: logPosition=${effect.logPosition}: ${toError(cause).message}`;
       onError(new AeronError('SNAPSHOT_FAILED', text, { cause }));
+      this.#onSnapshotFailed(isLast());
     } finally {
       this.#snapshotCount--;
     }
@@ -359,6 +365,11 @@ export class EffectActions {
     } else {
       submit({ type: 'snapshotEnded' });
     }
+  }
+
+  #onSnapshotFailed(isLast: boolean): void {
+    this.#dependencies.counters.failedSnapshots.increment();
+    this.#hasShutdownSnapshotFailed ||= isLast;
   }
 
   /**
@@ -377,6 +388,12 @@ export class EffectActions {
     yield* recording.stop();
     recordingLog.commitLogPosition(leadershipTermId, logPosition);
     recordingLog.sync();
+    if (this.#hasShutdownSnapshotFailed) {
+      const advice = 'The log is complete. Start the same release again, and fix the cause before you upgrade';
+      throw new AgentTerminationError(
+        withFields`the cluster was shut down, but the snapshot of this member failed: logPosition=${logPosition}. ${advice}`,
+      );
+    }
     throw new AgentTerminationError('the cluster was shut down', { isExpected: true });
   }
 }

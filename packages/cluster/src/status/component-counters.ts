@@ -30,6 +30,7 @@ export interface ModuleCounters {
   readonly nodeControlToggle: Counter;
   readonly commitPosition: Counter;
   readonly snapshotCount: Counter;
+  readonly failedSnapshots: Counter;
   /** Only if the member accepts standby snapshots. */
   readonly standbySnapshots?: Counter;
   readonly electionState: Counter;
@@ -69,6 +70,7 @@ const NAMES = {
   controlToggle: 'CONTROL_TOGGLE',
   nodeControlToggle: 'NODE_CONTROL_TOGGLE',
   snapshotCount: 'SNAPSHOT_COUNT',
+  failedSnapshots: 'CONSECUTIVE_SNAPSHOT_FAILURES',
   standbySnapshots: 'STANDBY_SNAPSHOTS',
   electionState: 'ELECTION_STATE',
   electionCount: 'ELECTION_COUNT',

@@ -109,7 +109,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   },
   shutdown: {
     group: 'Operate',
-    doc: 'On the leader: all members take a snapshot and stop.',
+    doc: 'On the leader: all members take a snapshot and stop. It fails if the leader stores no snapshot.',
     options: ['timeoutNs'],
     run: toggle({ action: 'SHUTDOWN' }),
   },

@@ -146,9 +146,10 @@ async function toggle(call: ClusterToolCall, node: LiveNode, { action }: ToggleR
   }
   if (outcome === 'gone') {
     const isDone = action === 'ABORT' || (action === 'SHUTDOWN' && latestSnapshotId(call) !== snapshotId);
+    const detail = action === 'SHUTDOWN' ? ' It stored no snapshot, and the command errors says why.' : '';
     return isDone
       ? undefined
-      : `The member has ended before it completed ${action}. Whether other members did is not known.`;
+      : `The member has ended before it completed ${action}. Whether other members did is not known.${detail}`;
   }
   const cause = outcome === 'aborted' ? 'Interrupted while' : `Timed out after ${timeoutMs}ms`;
   return `${cause} waiting for ${action} to complete. It may still happen.`;

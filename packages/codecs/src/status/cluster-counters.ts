@@ -351,6 +351,13 @@ export const CLUSTER_COUNTERS = {
     owner: 'service',
     doc: 'Time that the service has spent on its last snapshot, without waits for the archive.',
   },
+  CONSECUTIVE_SNAPSHOT_FAILURES: {
+    typeId: 10_244,
+    label: 'Cluster consecutive snapshot failures',
+    kind: 'gauge',
+    owner: 'module',
+    doc: 'Snapshots of the member that have failed since its last successful snapshot, or since it started.',
+  },
   INCARNATION_ID: {
     typeId: 10_233,
     label: 'Cluster incarnation id',
