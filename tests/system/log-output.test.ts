@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The log of a server program, and outputs that take no more. */
 import { execFileSync } from 'node:child_process';
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { closeSync, fstatSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Child } from '../support/child.ts';
@@ -11,6 +11,7 @@ import { until } from '../support/until.ts';
 const FLOOD = join(__dirname, 'programs', 'log-flood.mjs');
 const STALLED = join(__dirname, 'programs', 'stalled-pool.mjs');
 const FAILING = join(__dirname, 'programs', 'failing-server.mjs');
+const SOURCES = join(__dirname, 'programs', 'log-sources.mjs');
 const AERONMD = join(__dirname, '../../packages/driver/dist/bin/aeronmd.js');
 const LIMIT_MS = 60_000;
 const folder = mkdtempSync(join(tmpdir(), 'aeron-log-'));
@@ -100,4 +101,23 @@ it.each([
 ])('the error that ends a server is a record only after its start: %s', async (code, line) => {
   child = new Child(FAILING, ['--log-level=warn'], { env: { ...process.env, LAST_CODE: code } });
   expect(await child.ended).toMatchObject({ code: 1, stderr: expect.stringMatching(line) });
+});
+
+onLinux.each([
+  ['text', true],
+  ['json', true],
+  ['text', false],
+])('a %s line has a priority only if its output is the journal: %s', async (format, isJournal) => {
+  const path = join(folder, `journal-${format}-${isJournal}`);
+  const descriptor = openSync(path, 'a');
+  const { dev, ino } = fstatSync(descriptor, { bigint: true });
+  const env = { ...process.env, JOURNAL_STREAM: `${dev}:${isJournal ? ino : ino + 1n}` };
+  child = new Child(SOURCES, ['--log-format', format], { env, stdout: descriptor, stderr: descriptor });
+  closeSync(descriptor);
+  await child.exited;
+  const lines = readFileSync(path, 'utf8').trimEnd().split('\n');
+  expect(lines).toHaveLength(format === 'text' ? 20 : 17);
+  for (const line of lines) {
+    expect([line, /^<(\d)>/.exec(line)?.[1]]).toEqual([line, isJournal ? /priority (\d)/.exec(line)?.[1] : undefined]);
+  }
 });

@@ -4,6 +4,7 @@
 import { type AeronErrorCode, CAUSE_DEPTH_LIMIT, isAeronError } from './aeron-error.ts';
 import type { INFO_CODES } from './info-codes.ts';
 import type { LogFields } from './message-text.ts';
+import { nodeModule } from './node-module.ts';
 import { printableLines, shortened, type TextLimits } from './printable.ts';
 
 /** `error` needs a person now, `warn` needs one if it lasts, and `info` is a change of state. */
@@ -57,6 +58,9 @@ const DELIBERATE_CODES = [
   'CLUSTER_RESTART',
   'CLUSTER_APP_VERSION',
 ] as const;
+
+/** The syslog priorities that journald takes from the start of a line. See sd-daemon(3). */
+const JOURNAL_PREFIXES: Readonly<Record<LogLevel, string>> = { info: '<6>', warn: '<4>', error: '<3>' };
 
 /** Returns a logger that passes whole records to one function. */
 export function loggerOf(write: (record: LogRecord) => unknown): Logger {
@@ -120,8 +124,27 @@ export function recordText({ timeMs, level, code, component, memberId, message, 
     .join('\n');
 }
 
+/** Prefixes each line with its priority if the descriptor leads to journald, which otherwise stores it as `info`. */
+export function withJournalPriority(text: string, level: LogLevel, descriptor: 1 | 2): string {
+  const prefix = JOURNAL_PREFIXES[level];
+  return isJournal(descriptor) ? prefix + text.replaceAll('\n', `\n${prefix}`) : text;
+}
+
+/** A child process inherits JOURNAL_STREAM even if its output is redirected, so the device and inode must match. */
+function isJournal(descriptor: number): boolean {
+  type Files = { fstatSync(descriptor: number, options: { bigint: true }): { dev: bigint; ino: bigint } };
+  try {
+    const stream = globalThis.process?.env?.['JOURNAL_STREAM'];
+    const info = stream && nodeModule<Files>('node:fs')?.fstatSync(descriptor, { bigint: true });
+    return typeof info === 'object' && stream === `${info.dev}:${info.ino}`;
+  } catch {
+    return false; // the descriptor is closed, or Deno has no permission to read the environment
+  }
+}
+
 /** The default of clients, which also works in a browser. */
 export function consoleLogger(method: 'error' | 'log' = 'error'): Logger {
+  const descriptor = method === 'log' ? 1 : 2;
   // biome-ignore lint/suspicious/noConsole: this is the one place where a library prints to the console.
-  return loggerOf((record) => console[method](recordText(record)));
+  return loggerOf((record) => console[method](withJournalPriority(recordText(record), record.level, descriptor)));
 }

@@ -11,6 +11,7 @@ import {
   printable,
   realTime,
   recordText,
+  withJournalPriority,
 } from '@aeron/base/internal';
 import { standardOutput } from '../platform/node/line-output.ts';
 import { droppedRecord, LOG_LEVELS } from './component-logger.ts';
@@ -31,15 +32,24 @@ export interface StandardLogger extends Logger {
 
 export function standardLogger(options: StandardLogOptions): StandardLogger {
   const format = options.logFormat === 'json' ? recordJson : recordText;
-  const describeLoss = (count: number): string => format(droppedRecord(count, realTime.epochMs()));
-  const writeLine = (line: string, level: LogLevel = 'info'): void =>
-    standardOutput(level === 'info' && options.usesStandardOutput ? 1 : 2).write(line, describeLoss);
+  const infoDescriptor = options.usesStandardOutput ? 1 : 2;
+  const write = (text: string, level: LogLevel, descriptor: 1 | 2): void =>
+    standardOutput(descriptor).write(withJournalPriority(text, level, descriptor), (count) =>
+      withJournalPriority(format(droppedRecord(count, realTime.epochMs())), 'warn', descriptor),
+    );
+  const writeLine = (line: string): void => write(line, levelOfLine(line), infoDescriptor);
   const logger = loggerOf((record) => {
     if (LOG_LEVELS.indexOf(record.level) >= LOG_LEVELS.indexOf(options.logLevel)) {
-      writeLine(format(record), record.level);
+      write(format(record), record.level, record.level === 'info' ? infoDescriptor : 2);
     }
   });
   return { ...logger, standardOptions: options, writeLine };
+}
+
+/** Reads the level from a line in either format. Any other output of a child process counts as `info`. */
+function levelOfLine(line: string): LogLevel {
+  const [, text, json] = /^(?:\[\d+\] )?\S+Z (WARN|ERROR) |^\{"time":"[^"]+","level":"(warn|error)"/.exec(line) ?? [];
+  return (text?.toLowerCase() ?? json ?? 'info') as LogLevel;
 }
 
 /** @returns undefined for a logger of the user. */

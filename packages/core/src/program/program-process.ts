@@ -3,7 +3,14 @@
 
 import { once } from 'node:events';
 import * as os from 'node:os';
-import { type MessageText, printableLines, realTime, withFields } from '@aeron/base/internal';
+import {
+  type LogLevel,
+  type MessageText,
+  printableLines,
+  realTime,
+  withFields,
+  withJournalPriority,
+} from '@aeron/base/internal';
 import { EXIT_BY_SIGNAL, EXIT_FAILURE, EXIT_SUCCESS } from './exit-status.ts';
 
 const PARENT_CHECK_INTERVAL_MS = 500;
@@ -82,8 +89,8 @@ export function exitDespiteBlockedOutput(): void {
 }
 
 /** Prints a warning or an error of a tool to standard error. */
-export function printRemark(text: string): void {
-  console.error(printableLines(text));
+export function printRemark(text: string, level: LogLevel = 'error'): void {
+  console.error(withJournalPriority(printableLines(text), level, 2));
 }
 
 /** Prints no faster than standard output is read, so that a long text does not pile up in memory. */

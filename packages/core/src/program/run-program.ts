@@ -202,7 +202,7 @@ async function prepare<T extends SettingsTable>(
     if (hasLog) {
       programLogger.log('SETTING_NOT_APPLIED', text);
     } else {
-      printRemark(`${program.name}: ${text}`);
+      printRemark(`${program.name}: ${text}`, 'warn');
     }
   }
   if (program.logsEvents?.(commandLine.arguments)) {

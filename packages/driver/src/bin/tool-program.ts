@@ -80,7 +80,7 @@ export function runToolProgram<T extends SettingsTable = NoSettings>(program: To
           timeoutMs: usesDirectory ? timeoutMs : 0,
           json: call.has('--json'),
           signal: call.signal,
-          remark: (text) => printRemark(`${program.name}: ${text}`),
+          remark: (text) => printRemark(`${program.name}: ${text}`, 'warn'),
         },
         settings,
         call.arguments,

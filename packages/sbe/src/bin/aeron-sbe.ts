@@ -43,7 +43,7 @@ const generateProgram: Program<typeof settings> = {
     const [schema = '', folder = ''] = call.arguments;
     const { int64, importExtension, check } = call.resolve();
     const options = { int64, importExtension: importExtension === NO_EXTENSION ? '' : importExtension };
-    const onWarning = (warning: string): void => printRemark(`aeron-sbe: warning: ${warning}`);
+    const onWarning = (warning: string): void => printRemark(`aeron-sbe: warning: ${warning}`, 'warn');
     const files = generateSbe(readSchemaFile(schema), { ...options, onWarning }, readIncludedFile);
     const stale = generatedIn(folder).filter((name) => !files.some((file) => file.name === name));
     const changed = files.filter(({ name, text }) => readText(join(folder, name)) !== text);

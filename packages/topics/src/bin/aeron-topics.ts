@@ -213,14 +213,14 @@ async function runClient({ resolve, signal, sources, has }: Call, name: string, 
       showProgress(text) {
         if (Date.now() >= shownMs + PROGRESS_INTERVAL_MS) {
           shownMs = Date.now();
-          printRemark(text);
+          printRemark(text, 'info');
         }
       },
       settings,
       isJson: has('--json'),
       signal,
       input: () => createInterface({ input: process.stdin, crlfDelay: Number.POSITIVE_INFINITY, signal }),
-      warn: (text) => printRemark(`aeron-topics: warning: ${text}`),
+      warn: (text) => printRemark(`aeron-topics: warning: ${text}`, 'warn'),
       async print(lines) {
         if (lines.length > 0 && !process.stdout.write(`${lines.map(printable).join('\n')}\n`)) {
           await once(process.stdout, 'drain', { signal });
