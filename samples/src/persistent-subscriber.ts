@@ -26,7 +26,7 @@ await runProgram('persistent-subscriber', async (interruption) => {
   await using archive = await connectArchive(session, options);
   using subscription = PersistentSubscription.create({
     archive: { aeron: session.aeron, properties: options.properties, controlRequestChannel: controlChannel },
-    recordingId: await findRecording(archive, options),
+    recordingId: await findRecording(archive, options, session.stopping),
     startPosition: FROM_START,
     liveChannel: channel,
     liveStreamId: streamId,

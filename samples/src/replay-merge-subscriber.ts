@@ -28,7 +28,7 @@ await runProgram('replay-merge-subscriber', async (interruption) => {
   const { channel, streamId, fragmentLimit, idleStrategy, messageLimit = Number.POSITIVE_INFINITY } = options.settings;
   await using session = await connect(options, interruption);
   await using archive = await connectArchive(session, options);
-  const recordingId = await findRecording(archive, options);
+  const recordingId = await findRecording(archive, options, session.stopping);
   const recording = await archive.listRecording(recordingId);
   const controlSession = archive.session;
   if (recording === undefined || controlSession === undefined) {

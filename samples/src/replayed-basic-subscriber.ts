@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Prints the messages of a recording, and those that follow until it is interrupted. Start recorded-basic-publisher
- * first.
+ * Prints the messages of a recording, and those that follow until it is interrupted. Also start
+ * recorded-basic-publisher.
  *
  * @source aeron-samples/ReplayedBasicSubscriber
  */
@@ -18,7 +18,7 @@ await runProgram('replayed-basic-subscriber', async (interruption) => {
   });
   await using session = await connect(options, interruption);
   await using archive = await connectArchive(session, options);
-  const recordingId = await findRecording(archive, options);
+  const recordingId = await findRecording(archive, options, session.stopping);
   console.log(`Replaying recording ${recordingId}`);
   for await (const message of archive.replay(recordingId, { end: 'stopped', signal: session.stopping })) {
     console.log(`Message at position ${message.position} <<${message.text()}>>`);

@@ -3,6 +3,9 @@
 import { ArchiveClient } from '@aeron/archive/client';
 import type { SampleOptions } from '../options/parse-options.ts';
 import type { Session } from './connect.ts';
+import { pause } from './linger.ts';
+
+const POLL_MS = 500;
 
 export function connectArchive({ aeron, stopping }: Session, options: SampleOptions): Promise<ArchiveClient> {
   const { settings, properties } = options;
@@ -10,18 +13,28 @@ export function connectArchive({ aeron, stopping }: Session, options: SampleOpti
   return ArchiveClient.connect({ aeron, properties, controlRequestChannel, signal: stopping });
 }
 
-/** @returns the recording that the options name, or else the newest one of the stream. */
-export async function findRecording(archive: ArchiveClient, { settings }: SampleOptions): Promise<number> {
-  const { recordingId, streamId } = settings;
-  if (recordingId !== undefined) {
-    return recordingId;
+/** @returns the recording that the options name, or else the newest one of the stream. Waits until there is one. */
+export async function findRecording(
+  archive: ArchiveClient,
+  { settings }: SampleOptions,
+  stopping: AbortSignal,
+): Promise<number> {
+  let recordingId = settings.recordingId ?? (await newestRecording(archive, settings.streamId));
+  if (recordingId === undefined) {
+    console.log(`Waiting for a recording of stream ${settings.streamId}, such as that of recorded-basic-publisher`);
   }
+  while (recordingId === undefined) {
+    await pause(POLL_MS, stopping);
+    stopping.throwIfAborted();
+    recordingId = await newestRecording(archive, settings.streamId);
+  }
+  return recordingId;
+}
+
+async function newestRecording(archive: ArchiveClient, streamId: number): Promise<number | undefined> {
   let newest: number | undefined;
   for await (const recording of archive.recordings({ streamId })) {
     newest = recording.recordingId;
-  }
-  if (newest === undefined) {
-    throw new Error(`the archive has no recording of stream ${streamId}: start recorded-basic-publisher first`);
   }
   return newest;
 }
