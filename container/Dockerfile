@@ -36,7 +36,8 @@ ENV NODE_ENV=production \
     PATH=/opt/aeron/node_modules/.bin:$PATH \
     AERON_DIR=/dev/shm/aeron
 USER node
-HEALTHCHECK --interval=10s --timeout=5s --start-period=10s CMD ["driver-tool", "alive"]
+# The check starts Node, which takes many seconds on a slow or busy machine.
+HEALTHCHECK --interval=10s --timeout=30s --start-period=120s CMD ["driver-tool", "alive"]
 # `docker stop` sends SIGTERM, which shuts the driver down cleanly.
 ENTRYPOINT ["aeronmd"]
 
@@ -50,7 +51,7 @@ ENV NODE_ENV=production \
     AERON_ARCHIVE_DIR=/var/lib/aeron-archive \
     AERON_ARCHIVE_CONTROL_CHANNEL=aeron:udp?endpoint=0.0.0.0:8010
 USER node
-HEALTHCHECK --interval=10s --timeout=5s --start-period=30s CMD ["driver-tool", "alive"]
+HEALTHCHECK --interval=10s --timeout=30s --start-period=300s CMD ["driver-tool", "alive"]
 ENTRYPOINT ["aeron-archive"]
 
 # Its arguments are the module of the service, and options. It includes the sample services.
@@ -64,8 +65,9 @@ ENV NODE_ENV=production \
     AERON_CLUSTER_DIR=/var/lib/aeron-cluster/cluster
 USER node
 WORKDIR /opt/aeron
-HEALTHCHECK --interval=5s --timeout=5s --start-period=120s \
-    CMD ["node", "-e", "fetch('http://127.0.0.1:9000/ready').then((answer) => process.exit(answer.ok ? 0 : 1))"]
+# The image has no curl, and starting Node for each check would take CPU time from the member.
+HEALTHCHECK --interval=5s --timeout=30s --start-period=300s \
+    CMD ["bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/9000 && printf 'GET /ready HTTP/1.0\\r\\n\\r\\n' >&3 && reply=$(cat <&3) && echo \"${reply##*$'\\n'}\" && [[ $reply == 'HTTP/1.1 200 '* ]]"]
 ENTRYPOINT ["aeron-cluster", "node", "--health=0.0.0.0:9000"]
 
 FROM node:${NODE_VERSION}-slim AS samples

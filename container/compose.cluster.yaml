@@ -5,8 +5,9 @@
 x-node: &node
   build: { context: .., dockerfile: container/Dockerfile, target: cluster }
   command: [node_modules/aeron-samples/dist/echo-service.js]
-  shm_size: 256m
-  restart: on-failure
+  shm_size: 1g
+  # A member exits with code 0 when Docker stops, so `on-failure` would leave it down after a reboot.
+  restart: unless-stopped
   stop_grace_period: 30s
 
 x-settings: &settings
@@ -15,7 +16,7 @@ x-settings: &settings
     0,node0:9002,node0:9003,node0:9004,node0:9005,node0:9001|\
     1,node1:9002,node1:9003,node1:9004,node1:9005,node1:9001|\
     2,node2:9002,node2:9003,node2:9004,node2:9005,node2:9001"
-  # Short terms, so that fast streams can keep their pages in 256 MiB of shared memory.
+  # Short terms, because a fast stream keeps three terms in shared memory.
   AERON_CLUSTER_LOG_CHANNEL: aeron:udp?term-length=4m
   AERON_TERM_BUFFER_LENGTH: 1m
   AERON_IPC_TERM_BUFFER_LENGTH: 4m
@@ -42,7 +43,7 @@ services:
   client:
     build: { context: .., dockerfile: container/Dockerfile, target: samples }
     command: [echo-client.js, '--ingress-endpoints=0=node0:9002,1=node1:9002,2=node2:9002', --messages=3600]
-    shm_size: 256m
+    shm_size: 1g
     environment:
       AERON_SAMPLE_EMBEDDEDMEDIADRIVER: 'true'
       AERON_TERM_BUFFER_LENGTH: 1m

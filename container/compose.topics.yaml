@@ -7,7 +7,8 @@ x-node: &node
   entrypoint: [aeron-topics]
   command: [serve, '--health=0.0.0.0:9000']
   shm_size: 1g
-  restart: on-failure
+  # A member exits with code 0 when Docker stops, so `on-failure` would leave it down after a reboot.
+  restart: unless-stopped
   stop_grace_period: 30s
 
 x-settings: &settings

@@ -1,10 +1,9 @@
-# Simulates two hosts. Each has a media driver and a program. The publisher sends to the subscriber over UDP:
+# Simulates two hosts. Each has a media driver and an application. The publisher sends to the subscriber over UDP:
 #   docker compose -f container/compose.yaml up --build
-# A program shares /dev/shm with the driver of its host (`ipc`). The two hosts share only the network.
+# An application shares a tmpfs volume with the driver of its host. The two hosts share only the network.
 x-driver: &driver
   build: { context: .., dockerfile: container/Dockerfile, target: driver }
-  ipc: shareable
-  shm_size: 256m
+  restart: unless-stopped
   environment:
     # A fast stream keeps three terms of shared memory.
     AERON_TERM_BUFFER_LENGTH: 4m
@@ -12,23 +11,35 @@ x-driver: &driver
 x-program: &program
   build: { context: .., dockerfile: container/Dockerfile, target: samples }
 
+# Unlike a /dev/shm that is shared with `ipc`, a volume stays the same when the driver's container restarts.
+x-shared-memory: &shared-memory
+  driver_opts: { type: tmpfs, device: tmpfs, o: 'size=1g,uid=1000' }
+
 services:
   host-a:
     <<: *driver
+    volumes: ['shm-a:/dev/shm']
 
   publisher:
     <<: *program
-    ipc: service:host-a
+    volumes: ['shm-a:/dev/shm']
     depends_on:
       host-a: { condition: service_healthy }
     command: [basic-publisher.js, '--channel=aeron:udp?endpoint=host-b:20121', --messages=60, --linger=5s]
 
   host-b:
     <<: *driver
+    volumes: ['shm-b:/dev/shm']
 
   subscriber:
     <<: *program
-    ipc: service:host-b
+    # This sample exits when it loses its driver.
+    restart: unless-stopped
+    volumes: ['shm-b:/dev/shm']
     depends_on:
       host-b: { condition: service_healthy }
     command: [basic-subscriber.js, '--channel=aeron:udp?endpoint=host-b:20121']
+
+volumes:
+  shm-a: *shared-memory
+  shm-b: *shared-memory
