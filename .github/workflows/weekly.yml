@@ -41,6 +41,9 @@ jobs:
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
       # Network namespaces and loop devices need root.
       - run: sudo -E env "PATH=$PATH" npm run weekly -- --shard=${{ matrix.shard }}/3
+        env:
+          # The runner is disposable, so the step `docker` may use and restart its daemons.
+          AERON_TEST_USE_HOST_DAEMONS: 'true'
       - uses: ./.github/actions/keep-traces
         if: failure() || cancelled()
         with:

@@ -1,11 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What programs say about wrong addresses, each in a network namespace of its own. Needs Linux, root and iproute2. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Child } from '../support/child.ts';
 import { namespacesProblem } from '../support/namespaces.ts';
 import { describeUnless } from '../support/skips.ts';
-import { ComposeEngine } from './support/compose-engine.ts';
 
 jest.setTimeout(120_000);
 
+const root = join(__dirname, '..', '..');
+/** The machine `a`, with its own /dev/shm and a link that leads nowhere. */
+const ENTER = `mount -t tmpfs -o size=1g shm /dev/shm; mount --bind "$0" /etc/hosts
+  ip link add eth0 type veth peer name hub; ip addr add 10.78.0.1/24 dev eth0
+  for link in lo hub eth0; do ip link set $link up; done; exec "$@"`;
 const ECHO = 'node_modules/aeron-samples/dist/echo-service.js';
 const membersAt = (...hosts: string[]): string =>
   hosts.map((host, id) => [id, ...[2, 3, 4, 5, 1].map((port) => `${host}:900${port}`)].join()).join('|');
@@ -17,7 +25,6 @@ const ON_LOOPBACK = /localhost is loopback, but other members are elsewhere/;
 const SENDS = `
   import { Aeron } from '@aeron/client';
   import { MediaDriver } from '@aeron/driver';
-  delete process.env.AERON_DIR; // each driver needs a directory of its own
   const quiet = { errorHandler() {} };
   const connect = async (isUnicastConnected) => {
     const { aeronDirectoryName } = await MediaDriver.launchEmbedded({ isUnicastConnected, ...quiet });
@@ -38,14 +45,32 @@ const SENDS = `
     .then((aeron) => aeron.addPublication('aeron:udp?endpoint=10.78.0.9:4000|interface=127.0.0.1', 1));`;
 
 describeUnless(namespacesProblem())('a program with a wrong address', () => {
-  let engine: ComposeEngine;
+  let directory: string;
+  let started: Child | undefined;
 
   beforeEach(() => {
-    engine = new ComposeEngine({ a: { build: { target: 'cluster' }, command: [], shm_size: '1g', environment: {} } });
-    engine.attach('a');
+    directory = mkdtempSync(join(tmpdir(), 'aeron-addresses-'));
+    writeFileSync(join(directory, 'hosts'), '127.0.0.1 localhost\n10.78.0.1 a\n');
   });
 
-  afterEach(() => engine.close());
+  afterEach(async () => {
+    await started?.kill();
+    rmSync(directory, { recursive: true, force: true });
+  });
+
+  function run([program = '', ...words]: readonly string[]): Child {
+    const [script = '', ...args] = program === 'node' ? words : [join(root, 'node_modules/.bin', program), ...words];
+    started = new Child(script, args, {
+      cwd: root,
+      env: {
+        PATH: process.env['PATH'],
+        AERON_ARCHIVE_DIR: join(directory, 'archive'),
+        AERON_CLUSTER_DIR: join(directory, 'cluster'),
+      },
+      command: ['unshare', '--net', '--mount', 'sh', '-ec', ENTER, join(directory, 'hosts')],
+    });
+    return started;
+  }
 
   it.each([
     ['aeron-cluster node', node('localhost', '10.78.0.8', '10.78.0.9'), ON_LOOPBACK],
@@ -61,11 +86,11 @@ describeUnless(namespacesProblem())('a program with a wrong address', () => {
       ON_LOOPBACK,
     ],
   ])('says so at its start: %s', async (_, words, expected) => {
-    await engine.run('a', words).untilPrinted(expected);
+    await run(words).untilPrinted(expected);
   });
 
   it('names the setting for a second address, and explains EINVAL', async () => {
-    const child = engine.run('a', ['node', '--input-type=module', '--eval', SENDS]);
+    const child = run(['node', '--input-type=module', '--eval', SENDS]);
     await child.untilPrinted(/failed to send datagram.*\n/);
     expect(child.stdout.split('\n').slice(0, 4)).toEqual([
       'connected',

@@ -124,7 +124,7 @@ function isAlive(pid: number): boolean {
   }
 }
 
-export const ip = (...args: string[]): void => run('ip', ...args);
+const ip = (...args: string[]): void => run('ip', ...args);
 
 function run(program: string, ...args: string[]): void {
   const { status, stderr, error } = spawnSync(program, args, { encoding: 'utf8' });

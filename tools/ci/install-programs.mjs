@@ -8,8 +8,10 @@ const PACKAGES = {
   chromium: ['chromium', 'fonts-dejavu-core'],
   ip: ['iproute2'],
   'mkfs.ext4': ['e2fsprogs'],
+  mmdebstrap: ['mmdebstrap', 'debian-archive-keyring'],
   nft: ['nftables'],
   nginx: ['nginx-light'],
+  'qemu-system-x86_64': ['qemu-system-x86'],
 };
 
 function missingPrograms() {

@@ -158,6 +158,7 @@ export const WEEKLY_STEPS = [
   ['monitoring', 'npm run script -- tests/monitoring/main.ts'],
   ['platforms', 'npm run script -- tests/platforms/main.ts'],
   ['deployment', 'npm run script -- tests/deployment/main.ts'],
+  ['docker', 'npm run script -- tests/docker/main.ts'],
   ['kubernetes', 'npm run script -- tests/kubernetes/main.ts'],
   ['kubernetes-topics', 'npm run script -- tests/kubernetes/main.ts --topics'],
   ['topics-scale', 'npm run topics-scale'],
