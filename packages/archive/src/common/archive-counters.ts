@@ -2,15 +2,8 @@
 /** The labels and keys of an archive's counters, and the counters of its file I/O. */
 
 import { ARCHIVE_COUNTERS, type ArchiveCounterName, LatencyHistogram, RECORDING_KEY } from '@aeron/codecs/internal';
-import {
-  AtomicBuffer,
-  COUNTER_KEY_OFFSET,
-  counterMetadataOffset,
-  MAX_COUNTER_KEY_LENGTH,
-  MAX_COUNTER_LABEL_LENGTH,
-  NULL_COUNTER_ID,
-} from '@aeron/core';
-import { AtomicCounter, type CountersReader } from '@aeron/core/internal';
+import { AtomicBuffer, MAX_COUNTER_KEY_LENGTH, MAX_COUNTER_LABEL_LENGTH } from '@aeron/core';
+import { AtomicCounter, type CountersReader, readCounters } from '@aeron/core/internal';
 
 // Labels and keys of the counters of an archive. Every label ends with the id of the archive, and every key has it,
 // since several archives may use one media driver.
@@ -86,17 +79,10 @@ export function hasControlSessionCounter(
   controlSessionId: number,
   archiveId: bigint,
 ): boolean {
-  for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
-    const keyOffset = counterMetadataOffset(id) + COUNTER_KEY_OFFSET;
-    if (
-      counters.getCounterTypeId(id) === ARCHIVE_COUNTERS.CONTROL_SESSION.typeId &&
-      counters.metaDataBuffer.getBigInt64(keyOffset) === archiveId &&
-      counters.metaDataBuffer.getBigInt64(keyOffset + INT64_LENGTH) === BigInt(controlSessionId)
-    ) {
-      return true;
-    }
-  }
-  return false;
+  return readCounters(counters, ARCHIVE_COUNTERS.CONTROL_SESSION.typeId, (id) => {
+    const key = counters.getCounterKey(id);
+    return key.getBigInt64(0) === archiveId && key.getBigInt64(INT64_LENGTH) === BigInt(controlSessionId);
+  }).includes(true);
 }
 
 /** Appends the archive id to a label. If the result would be too long, the text is shortened, but never the id. */

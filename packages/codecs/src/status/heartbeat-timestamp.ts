@@ -6,6 +6,7 @@ import {
   checkArgument,
   Expect,
   ExpectObject,
+  fenceBeforeAcquire,
   NULL_COUNTER_ID,
   readCounters,
 } from '@aeron/core/internal';
@@ -33,9 +34,9 @@ export function isHeartbeatActive(counters: CountersReader, counterId: number, c
   checkArgument('counters', counters, ExpectObject.countersReader);
   checkArgument('counterId', counterId, Expect.int32);
   checkArgument('clientId', clientId, Expect.safeInteger);
-  return (
+  const isOfClient =
     counters.getCounterTypeId(counterId) === TYPE_ID &&
-    readHeartbeatKey(counters.getCounterKey(counterId)) === clientId &&
-    counters.getCounterState(counterId) === CounterState.ALLOCATED
-  );
+    readHeartbeatKey(counters.getCounterKey(counterId)) === clientId;
+  fenceBeforeAcquire(); // the key of a freed counter reads as client 0
+  return isOfClient && counters.getCounterState(counterId) === CounterState.ALLOCATED;
 }

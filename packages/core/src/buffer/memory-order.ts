@@ -52,6 +52,13 @@ export function fullFence(): void {
   word[1] = load(word, 0); // the result is stored so that the compiler can't drop the load
 }
 
+/** A fence to call before an acquire load. It keeps earlier plain loads from being delayed past that load. */
+export function fenceBeforeAcquire(): void {
+  if (!IS_STRONGLY_ORDERED) {
+    fullFence();
+  }
+}
+
 /** A fence to call after a release store. It keeps later stores from becoming visible before the release store. */
 export function fenceAfterRelease(): void {
   word[1] = load(word, 0);

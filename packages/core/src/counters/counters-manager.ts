@@ -9,6 +9,7 @@
 import { AeronError, withFields } from '@aeron/base/internal';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { INT64_MAX_AS_NUMBER } from '../buffer/int64.ts';
+import { fenceAfterRelease } from '../buffer/memory-order.ts';
 import { AtomicCounter } from './atomic-counter.ts';
 import {
   COUNTER_FREE_FOR_REUSE_DEADLINE_OFFSET,
@@ -108,6 +109,7 @@ export class CountersManager extends CountersReader {
       throw new AeronError('INVALID_ARGUMENT', withFields`counter not allocated: counterId=${counterId}`);
     }
     buffer.putInt32Release(offset, CounterState.RECLAIMED);
+    fenceAfterRelease(); // a reader that sees the cleared key must also see the new state
     buffer.setMemory(offset + COUNTER_KEY_OFFSET, MAX_COUNTER_KEY_LENGTH, 0);
     buffer.putInt64(
       offset + COUNTER_FREE_FOR_REUSE_DEADLINE_OFFSET,
@@ -174,6 +176,7 @@ export class CountersManager extends CountersReader {
     // The registration id is cleared first. A reader that identifies the counter by its registration id must see a
     // mismatch before the value changes.
     this.valuesBuffer.putInt64Release(offset + COUNTER_REGISTRATION_ID_OFFSET, 0);
+    fenceAfterRelease();
     this.valuesBuffer.putInt64(offset + COUNTER_OWNER_ID_OFFSET, 0);
     this.valuesBuffer.putInt64(offset + COUNTER_REFERENCE_ID_OFFSET, 0);
     this.valuesBuffer.putInt64Release(offset, 0);

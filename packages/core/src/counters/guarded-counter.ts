@@ -5,7 +5,7 @@
  * never overwrite another counter. For a read, the check comes after the read. See
  * docs/internals/transport.md#files-and-processes.
  */
-import { storeInt32Release } from '../buffer/memory-order.ts';
+import { fenceBeforeAcquire, storeInt32Release } from '../buffer/memory-order.ts';
 import { AtomicCounter } from './atomic-counter.ts';
 import {
   COUNTER_METADATA_LENGTH,
@@ -72,6 +72,7 @@ export function readCounter<T>(
  * before the key is cleared, and the registration id changes before the counter id is allocated again.
  */
 function isStill(counters: CountersReader, counterId: number, registrationId: number): boolean {
+  fenceBeforeAcquire(); // the fields must be read before these checks
   return (
     counters.getCounterState(counterId) === CounterState.ALLOCATED &&
     counters.getCounterRegistrationId(counterId) === registrationId

@@ -8,7 +8,14 @@
  */
 
 import { indexByPosition, ProducerPosition, scanTermBlock, TermCleaner } from '@aeron/codecs/internal';
-import { AeronError, type AtomicBuffer, type AtomicCounter, Int64Cell, withFields } from '@aeron/core/internal';
+import {
+  AeronError,
+  type AtomicBuffer,
+  type AtomicCounter,
+  fullFence,
+  Int64Cell,
+  withFields,
+} from '@aeron/core/internal';
 import type { MappedLog } from '../resources/mapped-log.ts';
 import type { LogBooking } from './log-booking.ts';
 import type { LogUse } from './log-memory.ts';
@@ -116,7 +123,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
     this.isHeld = isHeld;
     this.publisherLimit.set(isHeld ? Math.min(this.limit.value, this.producers.value) : this.limit.value);
     // A full barrier, so that the publishers' position is next read only after the new limit is visible.
-    this.publisherLimit.getAndAdd(0);
+    fullFence();
   }
 
   /**

@@ -13,6 +13,7 @@ import {
   checkArgument,
   Expect,
   ExpectObject,
+  fenceBeforeAcquire,
   readCounter,
   readCounters,
 } from '@aeron/core/internal';
@@ -62,11 +63,11 @@ export const RecordingPos = Object.freeze({
     // This function is called in duty cycles, so it reads only the recording id at the start of the key. If the counter
     // is freed meanwhile, its key reads as recording 0. So the counter's state is checked again after the id is read.
     const offset = counterMetadataOffset(counterId) + COUNTER_KEY_OFFSET;
-    return (
-      isRecordingCounter(counters, counterId) &&
-      counters.metaDataBuffer.getInt64(offset) === recordingId &&
-      isRecordingCounter(counters, counterId)
-    );
+    if (!isRecordingCounter(counters, counterId) || counters.metaDataBuffer.getInt64(offset) !== recordingId) {
+      return false;
+    }
+    fenceBeforeAcquire();
+    return isRecordingCounter(counters, counterId);
   },
 });
 
