@@ -14,6 +14,7 @@ import type { Queries } from './queries.ts';
 import { type ReaderLinks, Readers } from './readers.ts';
 import { RelayedClients } from './relayed-clients.ts';
 import { ReplyPort } from './reply-port.ts';
+import { UnusedStreams } from './unused-streams.ts';
 
 interface ClientTargets extends Omit<ReaderLinks, 'admission'> {
   readonly queries: Queries;
@@ -32,6 +33,7 @@ export class ClientSide {
   readonly #open: OpenClients;
   readonly #relayed: RelayedClients;
   readonly #requests: ClientRequests;
+  readonly #unused: UnusedStreams;
 
   /** @param trySnapshot see `ClientRequests`. */
   constructor(shared: SessionDependencies, given: ClientTargets, trySnapshot: () => boolean) {
@@ -45,7 +47,9 @@ export class ClientSide {
     this.readers = new Readers(dependencies, { ...links, admission });
     this.#isOpen = (id) => shared.state.sessions.isOpen(id) || this.readers.isOpen(id);
     this.#relayed = new RelayedClients(shared, this.#open, admission);
+    this.#unused = new UnusedStreams(dependencies, this.#open, this.connecting, this.readers);
     const targets = {
+      unused: this.#unused,
       connecting: this.connecting,
       open: this.#open,
       readers: this.readers,
@@ -97,6 +101,7 @@ export class ClientSide {
   /** Call it every few milliseconds, in any role. */
   reviewCallers(nowNs: number): void {
     this.admission.review(nowNs, this.#isOpen);
+    this.#unused.review(nowNs, this.ingress);
   }
 
   /** See `OpenClients.sendPendingEvents`. */

@@ -75,6 +75,11 @@ export class ConnectingClients {
     return this.#clients.length === 0;
   }
 
+  /** The correlation ids of the ingress images on which clients are connecting. */
+  get imageIds(): number[] {
+    return this.#clients.map(({ request }) => request.imageId);
+  }
+
   onConnectRequest(
     request: Omit<ConnectRequest, 'clusterSessionId'> & { readonly version: number },
     encodedCredentials: Uint8Array,

@@ -38,6 +38,7 @@ import type { OpenClients } from './open-clients.ts';
 import type { Queries } from './queries.ts';
 import type { Readers } from './readers.ts';
 import type { RelayedClients } from './relayed-clients.ts';
+import type { UnusedStreams } from './unused-streams.ts';
 
 /**
  * A peer may exceed its limit on reassembly memory by one message of this length. The limit for all peers together
@@ -118,9 +119,12 @@ export class Ingress {
     return count;
   }
 
+  get images(): readonly Image[] {
+    return this.#streams.flatMap(({ subscription }) => subscription?.images ?? []);
+  }
+
   imageOf(imageId: number): Image | undefined {
-    const images = this.#streams.flatMap(({ subscription }) => subscription?.images ?? []);
-    return images.find(({ correlationId }) => correlationId === imageId);
+    return this.images.find(({ correlationId }) => correlationId === imageId);
   }
 
   close(): void {
@@ -198,6 +202,7 @@ interface RequestTargets {
   readonly queries: Queries;
   readonly admission: Admission;
   readonly changes: MemberChanges;
+  readonly unused: UnusedStreams;
 }
 
 /** Handles each message from a client. */
@@ -228,7 +233,7 @@ export class ClientRequests {
    */
   constructor(
     dependencies: ClientDependencies,
-    { admission, changes, connecting, open, queries, readers, relayed }: RequestTargets,
+    { admission, changes, connecting, open, queries, readers, relayed, unused }: RequestTargets,
     trySnapshot: () => boolean,
   ) {
     const nowMs = (): number => dependencies.platform.clock.nanoTime() / NS_PER_MS;
@@ -249,6 +254,7 @@ export class ClientRequests {
           identity,
         } = header.context as Image;
         const request = { ...fields, imageId, ingressSessionId, sourceIdentity, identity };
+        unused.onRequest(header.context as Image);
         const isReader = readers.isServing && isReaderInfo(request.clientInfo);
         if (!isReader && this.isBetweenTerms) {
           return;
@@ -286,8 +292,10 @@ export class ClientRequests {
       },
       AdminRequest: (message, header) => this.#onAdminRequest(message, header),
       MemberRequest: (message, header) => this.#onMemberRequest(message.toObject(), header, changes),
-      MemberJoinRequest: (message, header) =>
-        changes.onJoinRequest(message.toObject(), (header.context as Image).identity),
+      MemberJoinRequest: (message, header) => {
+        unused.onRequest(header.context as Image);
+        changes.onJoinRequest(message.toObject(), (header.context as Image).identity);
+      },
     } satisfies IngressHandlers);
   }
 

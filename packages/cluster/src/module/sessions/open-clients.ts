@@ -115,6 +115,17 @@ export class OpenClients {
     );
   }
 
+  /** The correlation ids of the ingress images to which sessions are bound. */
+  get imageIds(): number[] {
+    return [...this.#clients.values()].flatMap(({ imageId }) => imageId ?? []);
+  }
+
+  /** The sessions of an earlier leader whose clients have not reached this leader yet. */
+  get unboundSessions(): SessionRecord[] {
+    const { sessions } = this.#dependencies.state;
+    return [...this.#clients].flatMap(([id, { imageId }]) => (imageId === undefined ? (sessions.get(id) ?? []) : []));
+  }
+
   /** Takes over a client that has just got its session. */
   add(opener: ConnectingClient): void {
     const { sessionId, stream, principal, request } = opener;

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Closes the ingress streams that have no session. Each stream reserves shared memory, so idle streams could keep new
+ * clients out. See docs/internals/consensus.md#client-sessions.
+ */
+import type { Image } from '@aeron/client';
+import { isTrusted } from '@aeron/codecs/internal';
+import { NS_PER_MS, toError } from '@aeron/core/internal';
+import { mayBeOwner } from '../../state/session-owner.ts';
+import type { ClientDependencies } from '../base/session-dependencies.ts';
+import type { ConnectingClients } from './connecting-clients.ts';
+import type { OpenClients } from './open-clients.ts';
+import type { Readers } from './readers.ts';
+
+/** It outlasts a connect attempt of a Java client, which opens streams to all members but uses one at a time. */
+const TIMEOUT_NS = 10e9;
+const REVIEW_INTERVAL_NS = 1e9;
+const REASON = `the stream has no cluster session, so the client must connect again: timeoutMs=${TIMEOUT_NS / NS_PER_MS}`;
+
+interface Use {
+  /** Infinity once the image is rejected. */
+  deadlineNs: number;
+  position: number;
+}
+
+export class UnusedStreams {
+  readonly #dependencies: ClientDependencies;
+  readonly #open: OpenClients;
+  readonly #connecting: ConnectingClients;
+  readonly #readers: Readers;
+  readonly #uses = new WeakMap<Image, Use>();
+  readonly #requesting = new WeakSet<Image>();
+  #reviewAtNs = Number.NEGATIVE_INFINITY;
+
+  constructor(dependencies: ClientDependencies, open: OpenClients, connecting: ConnectingClients, readers: Readers) {
+    this.#dependencies = dependencies;
+    this.#open = open;
+    this.#connecting = connecting;
+    this.#readers = readers;
+  }
+
+  /** Restarts the timeout of an image that has asked for a session, or to join the cluster. */
+  onRequest(image: Image): void {
+    this.#requesting.add(image);
+  }
+
+  review(nowNs: number, ingress: { readonly images: readonly Image[] }): void {
+    if (nowNs < this.#reviewAtNs) {
+      return;
+    }
+    this.#reviewAtNs = nowNs + REVIEW_INTERVAL_NS;
+    const readers = this.#readers;
+    const holders = [this.#open, this.#connecting, readers.open, readers.connecting];
+    const usedIds = new Set(holders.flatMap(({ imageIds }) => imageIds));
+    // A follower has no sessions, but clients send it keep-alives, or all messages on a multi-destination channel.
+    const countsMessages = this.#dependencies.view.role !== 'LEADER' && !readers.isServing;
+    const unbound = this.#open.unboundSessions;
+    for (const image of ingress.images) {
+      const use = this.#uses.get(image) ?? { deadlineNs: nowNs + TIMEOUT_NS, position: image.position };
+      this.#uses.set(image, use);
+      if (use.deadlineNs === Number.POSITIVE_INFINITY || isTrusted(image.identity)) {
+        continue;
+      }
+      const hasMessages = countsMessages && image.position !== use.position;
+      use.position = image.position;
+      if (this.#requesting.delete(image) || hasMessages || usedIds.has(image.correlationId)) {
+        use.deadlineNs = nowNs + TIMEOUT_NS;
+      } else if (nowNs >= use.deadlineNs && !unbound.some((session) => mayBeOwner(session, image.identity))) {
+        this.#closeIfRead(image, use);
+      }
+    }
+  }
+
+  /** An unread message may be a connect request, which waits because the member is busy or its disk is full. */
+  #closeIfRead(image: Image, use: Use): void {
+    if (!image.isClosed && !image.hasUnread) {
+      use.deadlineNs = Number.POSITIVE_INFINITY;
+      image.reject(REASON).catch((error) => {
+        if (!image.isClosed) {
+          this.#dependencies.warn(image.identity, () => toError(error));
+        }
+      });
+    }
+  }
+}
