@@ -105,6 +105,9 @@ function valueText(value: LimitValue | undefined, periodMs: number | undefined):
   if (typeof value !== 'object') {
     return value === undefined ? '' : `${value}${period}`;
   }
+  if (value.setting === undefined) {
+    return `${value.fallback}${period}`;
+  }
   const row = SETTINGS.find(({ property }) => property === value.setting);
   const text = value.fallback ?? row?.defaultText;
   if (row === undefined || text === undefined) {

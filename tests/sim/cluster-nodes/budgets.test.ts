@@ -3,7 +3,7 @@
  * The limits of `LIMITS`, with their defaults unless a test says otherwise. See
  * docs/internals/transport.md#limits-for-peers.
  */
-import { Aeron } from '@aeron/client';
+import { Aeron, type Publication } from '@aeron/client';
 import type { PublicationErrorFrame } from '@aeron/client/low-level';
 import { type SimulatedCluster, simulate } from '@aeron/cluster/testing';
 import { LIMITS, type LimitName, limitLabel } from '@aeron/codecs/internal';
@@ -208,6 +208,32 @@ it('ingress has places for the images of each peer, of which a long term takes s
     expect((await attack(cluster, false, 'calls', 1000)).client.openedCount).toBeGreaterThan(0);
     short.close();
     await cluster.until(() => waiting.isConnected, 5000);
+  }));
+
+it('ingress streams without a session are closed, and their memory goes to new clients', () =>
+  onMember({ 'aeron.driver.peer.max.memory.bytes': '4m' }, async ({ cluster, remote }) => {
+    const quiet = await cluster.connect();
+    const clusterSessionId = quiet.session?.clusterSessionId ?? Number.NaN;
+    const streams: Publication[] = [];
+    do {
+      streams.push(await remote.addExclusivePublication(`${INGRESS}|term-length=1m`, 101));
+      await cluster.advance(150);
+    } while (streams.at(-1)?.isConnected);
+    streams.pop()?.close();
+    expect(streams.length).toBeGreaterThan(10);
+    expect(streams.every(({ isConnected }) => isConnected)).toBe(true);
+
+    // Messages that open no session do not count.
+    for (let second = 0; second < 13; second++) {
+      streams[0]?.offer(new Uint8Array(64));
+      await cluster.advance(1000);
+    }
+    expect(streams.filter(({ isConnected }) => isConnected)).toEqual([]);
+    const startMs = cluster.nowMs;
+    await expectService(cluster, await cluster.connect());
+    expect(cluster.nowMs - startMs).toBeLessThan(2000);
+    await expectService(cluster, quiet);
+    expect(quiet.session?.clusterSessionId).toBe(clusterSessionId);
   }));
 
 it('a client beyond the limit on connect requests gets its session in the next period', () =>

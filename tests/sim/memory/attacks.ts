@@ -54,7 +54,8 @@ export async function leaveAnswersUnread(world: SimulatedWorld, sizes: MemorySiz
 const PADDING_PORT = 7100;
 const PADDING_TERM_LENGTH = 32 * MIB;
 const PADDING_STREAM_COUNT = 3;
-const PADDING_QUOTA = MIB;
+/** It holds the page tables of two of the streams. */
+const PADDING_QUOTA = 1.5 * MIB;
 /** One page table covers this many bytes of a mapping. */
 const COVERED_LENGTH = 2 * MIB;
 /** A table is one page, in the mappings of the conductor, the receiver and the subscriber. */
@@ -84,10 +85,11 @@ export async function sendPadding(world: SimulatedWorld, sizes: MemorySizes): Pr
     for (let sessionId = 0; sessionId < PADDING_STREAM_COUNT; sessionId++) {
       send(40, 5 << 16, 0, sessionId, 1, 0, 0, PADDING_TERM_LENGTH, 1408, 0);
     }
-    return subscription.images.length === PADDING_STREAM_COUNT;
+    return subscription.images.length > 0;
   };
   driver.until('the images', hasImages, 20);
   for (let step = 0; step < 300; step++) {
+    hasImages();
     for (const { position, sessionId } of subscription.images) {
       const termId = Math.floor(position / PADDING_TERM_LENGTH);
       send(COVERED_LENGTH, 0xc000, position % PADDING_TERM_LENGTH, sessionId, 1, termId, 0, 0);
@@ -102,6 +104,7 @@ export async function sendPadding(world: SimulatedWorld, sizes: MemorySizes): Pr
   const details = `tablesBytes=${tablesBytes} quotaBytes=${PADDING_QUOTA} sentBytes=${sentBytes}`;
   expectThat(tablesBytes <= PADDING_QUOTA, () => `the page tables of a peer pass its quota: ${details}`);
   expectThat(tablesBytes >= PADDING_QUOTA / 4, () => `the padding was not taken: ${details}`);
+  expectThat(Math.min(...ends) === 3 * PADDING_TERM_LENGTH, () => `an accepted stream has stalled: ends=${ends}`);
   expectThat(honest.readLength >= 290_000, () => `another peer had to wait: readLength=${honest.readLength}`);
   driver.transfer([honest], MIB / 4);
   return details;

@@ -27,9 +27,12 @@ export interface LimitRow {
 
 /**
  * The value of a limit: a fixed number, or the property name of a setting. If the setting's default is computed,
- * `fallback` describes that default.
+ * `fallback` describes that default. A limit that is computed and has no setting has only a `fallback`.
  */
-export type LimitValue = number | { readonly setting: string; readonly fallback?: string };
+export type LimitValue =
+  | number
+  | { readonly setting: string; readonly fallback?: string }
+  | { readonly setting?: undefined; readonly fallback: string };
 
 /** See `quotaBoundsOf`. */
 const DEFAULT_QUOTA = 'nine tenths of all, but all for 127.0.0.1 and ::1';
@@ -69,15 +72,22 @@ export const LIMITS = {
     },
     doc:
       'Above half of it, streams stop growing and reuse their pages, which costs processor time. Near the limit, long messages to the peer wait. ' +
-      'At the limit, new streams are refused, and a stream stops when it needs more page tables. An image takes at most four times what it has received.',
+      'At the limit, new streams are rejected, and accepted streams keep flowing. An image takes at most four times what it has received.',
+  },
+  PAGE_TABLES: {
+    owner: 'driver',
+    what: 'bytes of page tables',
+    each: { setting: 'aeron.driver.peer.max.memory.bytes', fallback: 'fifteen sixteenths of all' },
+    all: { fallback: 'half of the memory above 512m, but at least an eighth of the memory' },
+    doc: 'The stream is rejected. Each stream reserves the page tables of its whole log, which is a 57th of its term length. They count against the memory of the container or the machine, and not against the file system.',
   },
   LONG_TERMS: {
     owner: 'driver',
     what: 'new streams with terms above 128 MiB',
-    each: 8,
-    all: 32,
-    periodMs: 10_000,
-    doc: 'The stream is refused, because each such log costs a full garbage collection.',
+    each: 1,
+    all: 2,
+    periodMs: 750,
+    doc: 'Further streams wait for their turn, because each such log can cost a full garbage collection.',
   },
   NEW_STREAMS: {
     owner: 'driver',

@@ -118,7 +118,8 @@ export class PeerQuotas {
     this.count();
     const value = this.#row[scope];
     const whose = scope === 'each' ? 'one peer' : 'all peers together';
-    const advice = typeof value === 'object' ? `: use less, or raise ${value.setting} at the other end` : '';
+    const advice =
+      typeof value === 'object' ? `: use less, or raise ${value.setting ?? 'the memory'} at the other end` : '';
     return withFields`the limit on ${this.#row.what} for ${whose} is reached: limit=${this[scope]} identity=${identity}${advice}`;
   }
 

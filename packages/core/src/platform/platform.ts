@@ -524,6 +524,8 @@ export interface Host {
    * the cgroup or the machine.
    */
   readonly heapBytes: number;
+  /** The memory limit of the cgroup, or else the memory of the machine, in bytes. */
+  readonly memoryBytes: number;
   /** Whether a process or thread with this id exists. Without `/proc`, it is true for every id of a worker thread. */
   isProcessAlive(id: number): boolean;
   /**

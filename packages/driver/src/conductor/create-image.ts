@@ -7,6 +7,7 @@ import {
   computePosition,
   DRIVER_COUNTERS,
   type DriverCounterRow,
+  ErrorCode,
   initialiseLog,
   parameterProblem,
   putIdentity,
@@ -21,6 +22,7 @@ import {
   toError,
   withFields,
 } from '@aeron/core/internal';
+import { ControlProtocolError } from '../channels/control-protocol-error.ts';
 import { parseChannel } from '../channels/parse-channel.ts';
 import { type SubscriptionParams, subscriptionParams } from '../rules/subscription-params.ts';
 import type { ImageRefusal, ImageSetup, ReceiverImageSpec } from '../shared/agent-commands.ts';
@@ -48,7 +50,10 @@ export function* createImage(request: ImageSetup, dependencies: ConductorDepende
   try {
     image = yield* createIfWanted(request, dependencies);
   } catch (error) {
-    if (dependencies.budgets.mayWarn(request.identity)) {
+    // A stream that only waits for its turn is no error. Its sender repeats the SETUP.
+    const isDeferred =
+      error instanceof ControlProtocolError && error.errorCode === ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE;
+    if (!isDeferred && dependencies.budgets.mayWarnOfSetup(request.identity, request.sessionId)) {
       const { transportIndex, controlAddress } = request;
       refusal = isAeronError(error, 'LIMIT_REACHED')
         ? { reason: error.message, transportIndex, controlAddress }

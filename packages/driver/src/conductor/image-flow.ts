@@ -326,7 +326,7 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
   /** @cold */
   private extendBooking(windowLength: number): void {
     const { booking, state } = this;
-    if (booking === undefined || booking.end === Number.POSITIVE_INFINITY) {
+    if (booking === undefined || booking.end === Number.POSITIVE_INFINITY || state.isRejected) {
       return;
     }
     const { receivedLength } = state;

@@ -42,10 +42,10 @@ export interface LogOwner {
   isModest(length: number): boolean;
   /** Whether the owner's quota allows `length` more bytes. */
   mayBook(length: number, need: Need): boolean;
-  /** No stream can move on without page tables, so a refusal stops it until the owner closes other streams. */
-  mayAddPageTables(length: number): boolean;
   /** A negative length frees memory. */
   book(length: number): void;
+  /** Reserves memory for page tables. A negative length releases it. */
+  reservePageTables(length: number): void;
   /** Called when the stream begins to be slowed down. */
   onShort(): void;
   /** Called when a publisher has waited for a while for the memory of a message with this length. */
@@ -64,6 +64,11 @@ export interface LogBookingFields extends LogWish {
 }
 
 export class LogBooking {
+  /**
+   * The page tables that the mappings of the log need once it has been written all through. They are no part of the
+   * file system, and the kernel keeps them until the log is unmapped, even if all pages were given back.
+   */
+  pageTablesLength: number;
   /** The log may be written below this position. */
   end = Number.POSITIVE_INFINITY;
   /** Whether the stream has less room than it needs. */
@@ -84,7 +89,6 @@ export class LogBooking {
   #length: number;
   /** The used bytes of the terms. */
   #usedLength: number;
-  #pageTablesLength: number;
   /** The end of the last message for which more memory was booked, until the next call of `shorten`. */
   #messageEnd = 0;
   #charged = NO_MEMORY;
@@ -106,11 +110,11 @@ export class LogBooking {
     this.#otherLength = logLength - this.#ringLength + pageLength;
     this.#length = this.#minLength;
     this.#usedLength = wish.isSparse ? 0 : this.#ringLength;
-    this.#pageTablesLength = this.#pageTablesTo(this.#minLength);
+    this.pageTablesLength = this.#pageTablesTo(Number.POSITIVE_INFINITY);
   }
 
   get bookedLength(): number {
-    return this.#length + this.#otherLength + this.#pageTablesLength;
+    return this.#length + this.#otherLength;
   }
 
   get usedLength(): number {
@@ -141,6 +145,7 @@ export class LogBooking {
   /** Books the least window, or the whole log if it is not sparse. The caller has checked that it fits. */
   open(): void {
     this.#budget.logCount++;
+    this.owner.reservePageTables(this.pageTablesLength);
     this.#charge();
   }
 
@@ -239,7 +244,19 @@ export class LogBooking {
       // Padding can move the start of an image beyond its used pages.
       this.#usedLength = Math.min(Math.max(usedEnd - start, 0), this.#ringLength);
       this.#length = this.#lengthTo(end);
-      this.#pageTablesLength = this.#pageTablesTo(end);
+      this.#charge();
+    }
+  }
+
+  /** Releases what was reserved beyond `position`. Nothing may be written to the log any more. */
+  finish(position: number): void {
+    if (this.end !== Number.POSITIVE_INFINITY) {
+      this.shorten(position);
+      this.#minLength = 0;
+      this.#length = Math.max(this.#usedLength, this.#lengthTo(this.end));
+      const pageTablesLength = this.#pageTablesTo(position);
+      this.owner.reservePageTables(pageTablesLength - this.pageTablesLength);
+      this.pageTablesLength = pageTablesLength;
       this.#charge();
     }
   }
@@ -249,6 +266,7 @@ export class LogBooking {
       this.#isClosed = true;
       this.#budget.logCount--;
       this.#charge();
+      this.owner.reservePageTables(-this.pageTablesLength);
       this.owner.close();
     }
   }
@@ -278,14 +296,11 @@ export class LogBooking {
   #tryMove(position: number, need: Need): boolean {
     const end = this.#pageUp(position);
     const length = Math.max(this.#length, this.#lengthTo(end));
-    const pageTablesLength = Math.max(this.#pageTablesLength, this.#pageTablesTo(end));
-    const more = length - this.#length + pageTablesLength - this.#pageTablesLength;
-    if (more > 0) {
-      if (!(length > this.#length ? this.#mayGrow(length, more, need) : this.owner.mayAddPageTables(more))) {
+    if (length > this.#length) {
+      if (!this.#mayGrow(length, length - this.#length, need)) {
         return false;
       }
       this.#length = length;
-      this.#pageTablesLength = pageTablesLength;
       this.#charge();
     }
     this.end = Math.max(this.end, end);
@@ -338,10 +353,7 @@ export class LogBooking {
     return Math.max(this.#minLength, Math.min(end - this.#start, this.#ringLength));
   }
 
-  /**
-   * The page tables that the mappings of the log need, for the metadata and for the terms up to `end`. The kernel keeps
-   * them until the log is unmapped, even if all pages were given back.
-   */
+  /** The page tables for the metadata, and for the terms up to `end`. */
   #pageTablesTo(end: number): number {
     const tableLength = this.#pageTableLength;
     const coveredLength = (tableLength / PAGE_TABLE_ENTRY_LENGTH) * tableLength;

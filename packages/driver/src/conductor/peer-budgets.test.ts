@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import { ErrorCode, LIMITS } from '@aeron/codecs/internal';
 import { AtomicBuffer, AtomicCounter } from '@aeron/core/internal';
 import { SimulatedWorld } from '@aeron/core/internal-testing';
 import fc from 'fast-check';
@@ -50,14 +51,16 @@ function benefitsOf(fileSystemMiB: number, limitMiB: number): number[] {
   const { config } = driverWith(fileSystemMiB, limitMiB);
   const [local, remote] = [fresh(), fresh()];
   const long = { ...PUBLICATION, termLength: 1024 * MIB };
-  const [backlog, answer] = [begun(fresh().admitLocal(long)), begun(fresh().admit(PEER, 'publication', long))];
+  const backlog = begun(fresh().admitLocal(long));
+  // Its page tables fit the smallest limit.
+  const answer = begun(fresh().admit(PEER, 'publication', { ...long, termLength: 128 * MIB }));
   let [backlogMiB, answerMiB] = [0, 0];
   do {
     backlog.onWritten(backlogMiB * MIB);
     backlogMiB++;
     backlog.extend(backlogMiB * MIB, backlogMiB * MIB, Number.POSITIVE_INFINITY);
   } while (!backlog.isShort);
-  while (answer.tryBookMessage((answerMiB + 1) * MIB, false)) {
+  while (answerMiB < 384 && answer.tryBookMessage((answerMiB + 1) * MIB, false)) {
     answerMiB++;
     answer.onWritten(answerMiB * MIB);
   }
@@ -118,24 +121,47 @@ it('all peers together leave a reserve for local streams and their longest messa
   expect(countUntilRefused(() => budgets.admitLocal(PUBLICATION))).toBeGreaterThan(100);
 });
 
-it('when the budget is full, the stream of a modest peer moves on, and many addresses still have a bound', () => {
-  const { budgets } = driverWith(64);
-  const wish = { ...IMAGE, termLength: 128 * MIB };
-  const images = Array.from({ length: 60 }, (_, index) =>
-    begun(budgets.admit(`address:10.1.0.${index}`, 'image', wish)),
-  );
-  countUntilRefused(() => budgets.admitLocal(PUBLICATION));
-  const ends = images.map((image) => {
-    let position = 0;
-    while (position < Math.min(image.end, 384 * MIB)) {
-      position = image.end;
-      image.settle(position, position, true);
-      image.extend(position + 4096, 0, 0);
+it.each([
+  [64, undefined, 16, 1],
+  [64, undefined, 128, 60],
+  [512, 256, 16, 1],
+  [512, 256, 64, 5],
+])(
+  'each accepted stream moves through its whole log: fileSystem=%im limit=%sm term=%im peers=%i',
+  (fileSystemMiB, limitMiB, termMiB, peerCount) => {
+    const { budgets } = driverWith(fileSystemMiB, limitMiB);
+    const wish = { ...IMAGE, termLength: termMiB * MIB };
+    const images: LogBooking[] = [];
+    countUntilRefused(() => images.push(begun(budgets.admit(`client:${images.length % peerCount}`, 'image', wish))));
+    countUntilRefused(() => budgets.admitLocal(PUBLICATION));
+    const stalled = images.filter((image) => {
+      // Padding moves a stream by half a term at once.
+      for (let position = 0; position < 4 * wish.termLength; position += wish.termLength / 2) {
+        image.settle(position, position, true);
+        image.extend(position + IMAGE.minWindowLength, 0, 0);
+        if (image.isShort) {
+          return true;
+        }
+      }
+      return false;
+    });
+    expect([images.length > 10, stalled.length]).toEqual([true, 0]);
+    const tablesMiB = images.reduce((sum, { pageTablesLength }) => sum + pageTablesLength, 0) / MIB;
+    expect(tablesMiB).toBeLessThanOrEqual(limitMiB === undefined ? Number.POSITIVE_INFINITY : limitMiB / 8);
+  },
+);
+
+it.each(['finish', 'close'] as const)('the reservations of unused streams are free again after %s', (end) => {
+  for (const { budgets } of [driverWith(64), driverWith(512, 256)]) {
+    const images: LogBooking[] = [];
+    const fill = () => countUntilRefused(() => images.push(begun(budgets.admit(PEER, 'image', IMAGE))));
+    const count = fill();
+    for (const image of images) {
+      image[end](0);
+      image.settle(0, 0, true);
     }
-    return position;
-  });
-  expect(ends[0]).toBeGreaterThan(48 * MIB);
-  expect(images.reduce((sum, { bookedLength }) => sum + bookedLength, 0)).toBeLessThan(53 * MIB);
+    expect(fill()).toBeGreaterThanOrEqual(end === 'close' ? count : 0.9 * count);
+  }
 });
 
 it('only the owner of messages that were written without asking is in debt, until its log is closed', () => {
@@ -182,22 +208,26 @@ it('three drivers that each grant long messages before any is written stay withi
 });
 
 describe('the garbage collections that a peer causes', () => {
-  /** V8 collects for each arena of 2 GiB, and for each log that is too long for an arena. */
-  const collectionsOf = (termMiB: number, count: number) => (termMiB > 128 ? count : (3 * termMiB * count) / 2048);
+  const mustWait = expect.objectContaining({ errorCode: ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE });
 
-  it.each([16, 32, 64, 128, 256, 512, 1024])('are no more with terms of %i MiB than with the default', (termMiB) => {
+  it.each([16, 32, 64, 128])('are no more with terms of %i MiB than with the default', (termMiB) => {
     const { budgets } = driverWith(8192);
     const count = countUntilRefused(() => budgets.admit(PEER, 'image', { ...IMAGE, termLength: termMiB * MIB }));
     expect(count).toBeGreaterThanOrEqual(8);
-    expect(collectionsOf(termMiB, count)).toBeLessThanOrEqual(termMiB > 128 ? 8 : collectionsOf(16, 4096));
+    expect(termMiB * count).toBeLessThanOrEqual(16 * 4096);
     budgets.admit(OTHER_PEER, 'image', { ...IMAGE, termLength: termMiB * MIB });
   });
 
-  it('are not refunded when it closes its logs, but time renews them', () => {
+  it.each([256, 1024])('come one at a time with terms of %i MiB, even if it closes its logs', (termMiB) => {
     const { budgets, world } = driverWith(8192);
-    const open = () => budgets.admit(PEER, 'image', { ...IMAGE, termLength: 1024 * MIB }).close();
-    expect(countUntilRefused(open)).toBe(8);
-    world.step(10e9);
-    expect(countUntilRefused(open)).toBe(8);
+    const open = (identity: string) =>
+      budgets.admit(identity, 'image', { ...IMAGE, termLength: termMiB * MIB }).close();
+    for (let round = 0; round < 3; round++) {
+      open(PEER);
+      expect(() => open(PEER)).toThrow(mustWait);
+      open(OTHER_PEER);
+      expect(() => open('client:third')).toThrow(mustWait);
+      world.step(LIMITS.LONG_TERMS.periodMs * 1e6);
+    }
   });
 });

@@ -25,19 +25,23 @@ const DEFAULT_MAX_MEMORY = 2 ** 30;
 const DEFAULT_BUDGET_FRACTION = 1 / 2;
 /** A stream has five to nine counters. */
 const COUNTERS_LENGTH_PER_STREAM = 16 * 128;
-/** A log with a longer term does not fit an arena, so mapping it causes a full garbage collection in each thread. */
+/** A log with a longer term does not fit an ordinary arena, so mapping it can cause a full garbage collection. */
 const LONG_TERM_LENGTH = 128 * 1024 * 1024;
 /** The fraction of its quota that a peer may have booked afterwards. The rest is kept for its new streams. */
 const QUOTA_FRACTIONS: Readonly<Record<Need, number>> = { growth: 1 / 2, backlog: 1 / 2, message: 15 / 16 };
-/**
- * A peer within this fraction of its quota gets page tables even if others have booked the rest of the budget, because
- * its streams would otherwise stop through no fault of its own. Its images get their whole window before they need it.
- */
+/** The images of a peer within this fraction of its quota get their whole window before they need it. */
 const MODEST_FRACTION = 1 / 16;
 /** That ends when all peers together have this fraction of the budget, because an attacker may have many addresses. */
 const MODEST_PEERS_FRACTION = 7 / 8;
 /** Other streams leave this much of a quota, so that a server can tell the peer on a short stream why it is refused. */
 const SHORT_REPLY_LENGTH = 256 * 1024;
+/**
+ * The page tables of all peers may take half of the memory beyond `PROCESS_MEMORY_LENGTH`, but at least an eighth of
+ * all. One peer may take most of that, so that 2 GiB hold 1,200 sessions from one address.
+ */
+const PAGE_TABLES = { ofRest: 1 / 2, atLeast: 1 / 8, ofOnePeer: 15 / 16 };
+const PROCESS_MEMORY_LENGTH = 512 * 1024 * 1024;
+const SETUP_WARNING_INTERVAL_MS = 1000;
 
 type Resources = Pick<DriverResources, 'config' | 'platform' | 'limitCounters' | 'onError'>;
 
@@ -46,6 +50,7 @@ export class PeerBudgets {
   readonly pageLength: number;
   readonly #streams: PeerQuotas;
   readonly #memory: PeerQuotas;
+  readonly #pageTables: PeerQuotas;
   readonly #terms: PeerQuotas;
   readonly #longTerms: PeerQuotas;
   readonly #warnings: PeerQuotas;
@@ -54,6 +59,7 @@ export class PeerBudgets {
   readonly #resources: Resources;
   readonly #clock: Pick<Clock, 'nanoTime'>;
   #lastRefusal: AeronError | undefined;
+  #lastSetupWarning: { readonly identity: string; readonly sessionId: number; readonly atMs: number } | undefined;
 
   constructor(resources: Resources, clock: Pick<Clock, 'nanoTime'>) {
     const { config, platform, limitCounters } = resources;
@@ -68,6 +74,11 @@ export class PeerBudgets {
     this.#memory = quotasOf('MEMORY', {
       each: config.peerMaxMemoryBytes ?? Math.min(DEFAULT_MAX_MEMORY, memoryLength),
     });
+    const pageTablesLength = allowedPageTablesLength(resources);
+    this.#pageTables = quotasOf('PAGE_TABLES', {
+      each: config.peerMaxMemoryBytes ?? Math.floor(pageTablesLength * PAGE_TABLES.ofOnePeer),
+      all: pageTablesLength,
+    });
     this.#terms = quotasOf('TERM_LENGTH', { each: config.peerMaxTermLength });
     this.#longTerms = quotasOf('LONG_TERMS');
     this.#warnings = quotasOf('DRIVER_WARNINGS');
@@ -77,24 +88,31 @@ export class PeerBudgets {
   }
 
   /**
-   * Books a stream of a peer before its log is created. The caller must close the booking.
+   * Books a stream of a peer before its log is created, with all that it needs to keep flowing. The caller must close
+   * the booking.
    *
-   * @throws AeronError LIMIT_REACHED.
+   * @throws AeronError LIMIT_REACHED. ControlProtocolError RESOURCE_TEMPORARILY_UNAVAILABLE if the stream must wait
+   * for its turn. Clients and senders then ask again.
    */
   admit(identity: string, logKind: LogKind, wish: LogWish): LogBooking {
-    const [streams, memory] = [this.#streams, this.#memory];
+    const [streams, memory, tables] = [this.#streams, this.#memory, this.#pageTables];
     const weight = streamWeight(wish.termLength);
     const booking = this.#newBooking(wish, this.#peerOwner(identity, weight));
-    const { bookedLength } = booking;
+    const { bookedLength, pageTablesLength } = booking;
     const purpose = purposeOf(identity, logKind, wish);
     const leftLength = purpose === 'shortReply' ? 0 : SHORT_REPLY_LENGTH;
+    const tablesLength = pageTablesLength + leftLength;
     this.#refuseIf(
       this.#terms.refusal(identity, wish.termLength) ??
         streams.refusal(identity, streams.heldBy(identity) + weight, streams.total + weight) ??
         memory.refusal(identity, memory.heldBy(identity) + bookedLength + leftLength) ??
-        this.memoryBudget.refusal(bookedLength, purpose) ??
-        (wish.termLength > LONG_TERM_LENGTH ? this.#longTerms.trySpend(identity, this.#nowMs) : undefined),
+        tables.refusal(identity, tables.heldBy(identity) + tablesLength, tables.total + tablesLength) ??
+        this.memoryBudget.refusal(bookedLength, purpose),
     );
+    const delay = wish.termLength > LONG_TERM_LENGTH ? this.#longTerms.trySpend(identity, this.#nowMs) : undefined;
+    if (delay !== undefined) {
+      throw new ControlProtocolError(ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE, delay);
+    }
     streams.take(identity, weight);
     booking.open();
     return booking;
@@ -147,8 +165,8 @@ export class PeerBudgets {
       isInDebt: () => this.memoryBudget.isExceeded,
       isModest: () => true,
       mayBook: () => true,
-      mayAddPageTables: () => true,
       book: () => undefined,
+      reservePageTables: () => undefined,
       onShort: () => undefined,
       onLongWait: () => this.#warnOfWait('STORAGE_SPACE', this.memoryBudget.shortage),
       close: () => undefined,
@@ -169,9 +187,8 @@ export class PeerBudgets {
       isInDebt: () => !isWithin(0, 1) || this.memoryBudget.isExceeded,
       isModest,
       mayBook,
-      mayAddPageTables: (length) =>
-        isModest(length) || (isWithin(length, 1) && this.memoryBudget.fits(length, 'streamOfPeer')),
       book: (length) => memory.take(identity, length),
+      reservePageTables: (length) => this.#pageTables.take(identity, isExempt ? 0 : length),
       onShort: () => memory.count(),
       onLongWait: (length) => {
         if (this.mayWarn(identity)) {
@@ -191,6 +208,20 @@ export class PeerBudgets {
   /** Whether the driver may log one more error that this peer has caused, or answer it with an error frame. */
   mayWarn(identity: string): boolean {
     return this.#warnings.spend(identity, this.#nowMs);
+  }
+
+  /**
+   * As `mayWarn`, for a SETUP frame. A sender repeats that ten times a second, which would soon use up the warnings of
+   * its peer. Its next stream would then not be told why it is rejected.
+   */
+  mayWarnOfSetup(identity: string, sessionId: number): boolean {
+    const last = this.#lastSetupWarning;
+    const nowMs = this.#nowMs;
+    if (last?.identity === identity && last.sessionId === sessionId && nowMs < last.atMs + SETUP_WARNING_INTERVAL_MS) {
+      return false;
+    }
+    this.#lastSetupWarning = { identity, sessionId, atMs: nowMs };
+    return this.mayWarn(identity);
   }
 
   /**
@@ -224,6 +255,12 @@ export class PeerBudgets {
       throw this.#lastRefusal;
     }
   }
+}
+
+function allowedPageTablesLength({ config, platform }: Resources): number {
+  const limitBytes = platform.files.memoryLimit(config.aeronDirectoryName)?.limitBytes ?? Number.POSITIVE_INFINITY;
+  const length = Math.min(platform.host.memoryBytes, limitBytes);
+  return Math.floor(Math.max(length * PAGE_TABLES.atLeast, (length - PROCESS_MEMORY_LENGTH) * PAGE_TABLES.ofRest));
 }
 
 function purposeOf(identity: string, logKind: LogKind, { termLength }: LogWish): Purpose {

@@ -221,6 +221,10 @@ export class PublicationImage implements TrackedStream, Subscribable {
   onTimeEvent(nowNs: number): void {
     this.#updateFlow();
     this.#job.wake();
+    if (this.#shared.isRejected) {
+      // The image lingers for many seconds, and other streams may need its memory meanwhile.
+      this.#booking.finish(this.#flow.writtenPosition());
+    }
     const isKeyRevoked = this.#dependencies.revokedClients.has(this.#identity);
     if (isKeyRevoked && (this.state === 'INIT' || this.state === 'ACTIVE')) {
       this.#drain(nowNs);

@@ -92,7 +92,7 @@ export const peerSettings = settingsTable(
       property: 'aeron.driver.peer.max.memory.bytes',
       isBasic: true,
       min: '1m',
-      doc: 'Shared memory that the logs of one peer may take, with their page tables. Default: 1g, but at most half of the memory budget.',
+      doc: 'Shared memory that the logs of one peer may take. Default: 1g, but at most half of the memory budget. If it is set, it also limits the page tables of those logs.',
     }),
     peerMaxStreams: integer({
       property: 'aeron.driver.peer.max.streams',

@@ -120,6 +120,7 @@ export class ImageFeedback {
   /** Sends error frames instead of status messages from now on. */
   reject(reason: string): void {
     this.#rejectionReason = reason;
+    this.#dependencies.state.isRejected = true;
   }
 
   /** @param hasChanged whether the conductor has changed the image state since the last pass. @returns work count. */

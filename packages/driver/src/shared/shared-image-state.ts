@@ -16,6 +16,7 @@
 import {
   type AtomicBuffer,
   type CycleTime,
+  fenceAfterRelease,
   Int64Cell,
   loadInt64VolatileCell,
   storeInt64ReleaseCell,
@@ -37,6 +38,7 @@ const RTT_REQUEST_OFFSET = 44;
 const IS_CLOSING_OFFSET = 48;
 const CONDUCTOR_CHANGE_OFFSET = 52;
 const GAP_TAIL_OFFSET = 56;
+const IS_REJECTED_OFFSET = 60;
 const LAST_PACKET_TIME_OFFSET = 64;
 const BOOKED_POSITION_OFFSET = 72;
 const RTT_OFFSET = 80;
@@ -300,6 +302,14 @@ export class SharedImageState {
     this.#notifyConductor();
   }
 
+  /** Writer: receiver. A subscriber has rejected the image, and the receiver inserts no more packets. */
+  get isRejected(): boolean {
+    return this.#flag(IS_REJECTED_OFFSET);
+  }
+  set isRejected(value: boolean) {
+    this.#setFlag(IS_REJECTED_OFFSET, value);
+  }
+
   /** Writer: receiver. Number of transports with packets within the liveness timeout. */
   get activeTransportCount(): number {
     return this.#buffer.getInt32Volatile(this.#start + TRANSPORT_COUNT_OFFSET);
@@ -338,8 +348,8 @@ export class SharedImageState {
 
   #begin(offset: number): number {
     const change = (this.#buffer.getInt32(this.#start + offset) + 1) | 0;
-    // The increment is an atomic read-modify-write, so that no later store can be reordered before it, even on Arm.
-    this.#buffer.getAndAddInt32(this.#start + offset, 1);
+    this.#buffer.putInt32Release(this.#start + offset, change);
+    fenceAfterRelease(); // a reader that sees a new value must also see the new change number
     return change;
   }
 

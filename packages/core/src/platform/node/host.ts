@@ -58,8 +58,11 @@ export class NodeHost implements Host {
     // size of the old generation is taken into account, too.
     const oldLength =
       (heapOptionMiB() || resourceLimits?.maxOldGenerationSizeMb || Number.POSITIVE_INFINITY) * 1024 ** 2;
-    const memoryLength = cgroupMemory()?.limitBytes ?? os.totalmem();
-    return Math.floor(Math.min(oldLength, getHeapStatistics().heap_size_limit, memoryLength / 2));
+    return Math.floor(Math.min(oldLength, getHeapStatistics().heap_size_limit, this.memoryBytes / 2));
+  }
+
+  get memoryBytes(): number {
+    return cgroupMemory()?.limitBytes ?? os.totalmem();
   }
 
   isProcessAlive(id: number): boolean {

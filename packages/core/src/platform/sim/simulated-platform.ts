@@ -109,6 +109,7 @@ export class SimulatedPlatform implements Platform {
       threadId: owner.pid,
       pidNamespace: 0,
       heapBytes: 4 * 1024 ** 3,
+      memoryBytes: 16 * 1024 ** 3,
       bootId: `${owner.host.name}-boot-${owner.host.bootCount}`,
       isProcessAlive: (id) => owner.host.isProcessAlive(id),
       isOwnThread: (id) => id === owner.pid,

@@ -5,19 +5,32 @@
  * 1,000 collections of a growing heap. See docs/internals/transport.md#memory-of-logs.
  */
 
+import { constants } from 'node:buffer';
 import { readFileSync } from 'node:fs';
 import type { NativeMemory } from '../native/memory-calls.ts';
 import { nativeMemory } from '../native/native-memory.ts';
 import { unmapAtThreadEnd } from '../native/thread-end.ts';
 
-/** The length of an arena. It is below 2 GiB, so that offsets in an arena stay 32-bit integers. */
+/** The length of an ordinary arena. It is below 2 GiB, so that offsets in an arena stay 32-bit integers. */
 const ARENA_LENGTH = 2 ** 31 - 2 ** 21;
+/**
+ * After this many arenas, or for a mapping that fits none, a thread uses wide arenas. Otherwise a peer that opens many
+ * streams, or streams with long terms, could cause a burst of collections. Node 20 can't create such long buffers.
+ */
+const NARROW_COUNT = 4;
+const WIDE_ARENA_LENGTH = 2 ** 36;
+/** One log keeps all addresses of its arena in use, so a thread has at most this many wide arenas. */
+const MAX_WIDE_COUNT = 64;
+/** Wide arenas need a large address space. Some Arm kernels have only 2^39 addresses. */
+const MIN_WIDE_ADDRESS = 2n ** 46n;
 const MIN_LENGTH = 8 * 1024 * 1024;
 /**
  * The number of long mappings in a thread that get an ArrayBuffer of their own before arenas are used. Most programs
  * therefore never reserve an arena.
  */
 const SINGLE_COUNT = 16;
+/** A mapping counts once for each this many bytes, after which V8 collects. */
+const COUNTED_LENGTH = 64 * 1024 * 1024;
 /** The alignment of slots. It is a multiple of all page sizes, including those of hugetlbfs. */
 const SLOT_ALIGNMENT = 2 * 1024 * 1024;
 
@@ -33,6 +46,9 @@ export interface Slot {
 const collected = new FinalizationRegistry<() => void>((unmap) => unmap());
 
 let singleCount = 0;
+let narrowCount = 0;
+let wideArenas: WeakRef<ArrayBuffer>[] = [];
+let canBeWide: boolean | undefined;
 /** The unused rest of the newest arena. A slot is never reused, because old views of it may still exist. */
 let free: Slot | undefined;
 
@@ -83,12 +99,12 @@ export function areAddressesScarce(read: (path: string) => string): boolean {
 
 /** Whether the next mapping of this length belongs in an arena. */
 export function needsArena(length: number): boolean {
-  return isLong(length) && singleCount >= SINGLE_COUNT;
+  return length >= MIN_LENGTH && singleCount >= SINGLE_COUNT && (fitsNarrow(length) || fitsWide(length));
 }
 
 /** Notes a mapping that has got its own ArrayBuffer. */
 export function countSingle(length: number): void {
-  singleCount += isLong(length) ? 1 : 0;
+  singleCount += length >= MIN_LENGTH ? Math.max(Math.floor(length / COUNTED_LENGTH), 1) : 0;
 }
 
 /** @returns undefined if the mapping needs no arena, or if none can be reserved. */
@@ -97,19 +113,38 @@ export function takeSlot(length: number): Slot | undefined {
     return undefined;
   }
   const slotLength = Math.ceil(length / SLOT_ALIGNMENT) * SLOT_ALIGNMENT;
-  const slot = free !== undefined && free.memoryOffset + slotLength <= ARENA_LENGTH ? free : newArena();
-  free = slot && advanced(slot, slotLength);
+  const hasRoom = free !== undefined && free.memoryOffset + slotLength <= free.memory.byteLength;
+  const slot = hasRoom ? free : newArenaFor(length);
+  free = slot === undefined ? free : advanced(slot, slotLength);
   return slot;
 }
 
-function newArena(): Slot | undefined {
+function newArenaFor(length: number): Slot | undefined {
+  wideArenas = wideArenas.filter((arena) => arena.deref() !== undefined);
+  const wantsWide = narrowCount >= NARROW_COUNT || !fitsNarrow(length);
+  if (wantsWide && fitsWide(length) && wideArenas.length < MAX_WIDE_COUNT) {
+    const slot = newArena(WIDE_ARENA_LENGTH, MIN_WIDE_ADDRESS);
+    if (slot !== undefined) {
+      wideArenas.push(new WeakRef(slot.memory));
+      return slot;
+    }
+  }
+  narrowCount++;
+  return fitsNarrow(length) ? newArena(ARENA_LENGTH, 0n) : undefined;
+}
+
+function newArena(length: number, minAddress: bigint): Slot | undefined {
   const native = nativeMemory();
-  const address = native instanceof Error ? undefined : native.reserveAddresses?.(ARENA_LENGTH);
+  const address = native instanceof Error ? undefined : native.reserveAddresses?.(length);
   if (native instanceof Error || address === undefined) {
     return undefined;
   }
-  const memory = native.view(address, ARENA_LENGTH);
-  unmapWith(memory, native, address, ARENA_LENGTH);
+  if (address < minAddress) {
+    native.unmap(address, length);
+    return undefined;
+  }
+  const memory = native.view(address, length);
+  unmapWith(memory, native, address, length);
   return advanced({ address, memory, memoryOffset: 0 }, Number(-address & BigInt(SLOT_ALIGNMENT - 1)));
 }
 
@@ -117,6 +152,12 @@ function advanced({ address, memory, memoryOffset }: Slot, length: number): Slot
   return { address: address + BigInt(length), memory, memoryOffset: memoryOffset + length };
 }
 
-function isLong(length: number): boolean {
-  return length >= MIN_LENGTH && length <= ARENA_LENGTH / 4;
+function fitsNarrow(length: number): boolean {
+  return length <= ARENA_LENGTH / 4;
+}
+
+function fitsWide(length: number): boolean {
+  canBeWide ??=
+    constants.MAX_LENGTH >= WIDE_ARENA_LENGTH && !areAddressesScarce((path) => readFileSync(path, 'latin1'));
+  return canBeWide && length <= WIDE_ARENA_LENGTH / 4;
 }

@@ -3,6 +3,7 @@
  * Properties of real mappings that the conformance suite can't test: released pages, sizes beyond 2 GiB, threads, and
  * providers.
  */
+import { constants } from 'node:buffer';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,6 +13,7 @@ import { runInNewContext } from 'node:vm';
 import { Worker } from 'node:worker_threads';
 import { hasMapped } from '../../../../../../tests/support/proc.ts';
 import { itUnless, NOT_LINUX } from '../../../../../../tests/support/skips.ts';
+import { AtomicBuffer } from '../../../buffer/atomic-buffer.ts';
 import { codeOf } from '../../conformance/subjects.ts';
 import type { FileMapper } from '../../platform.ts';
 import { chooseMapper } from './choose-mapper.ts';
@@ -116,10 +118,10 @@ describe('files beyond 2 GiB', () => {
       const path = join(directory, `${provider}.dat`);
       const mapper = chooseMapper({ provider, mmapIoModule });
       const mapped = mapper.create(path, 3 * GIB, { sparse: true });
-      new Uint8Array(mapped.memory)[3 * GIB - 1] = 5;
+      new Uint8Array(mapped.memory, mapped.memoryOffset, mapped.length)[3 * GIB - 1] = 5;
       const end = mapper.map(path, { access: 'read-only', offset: 3 * GIB - 65536, length: 65536 });
       const whole = mapper.map(path, { access: 'read-only' });
-      expect([mapped.memory.byteLength, whole.length]).toEqual([3 * GIB, 3 * GIB]);
+      expect([mapped.length, whole.length]).toEqual([3 * GIB, 3 * GIB]);
       expect(new Uint8Array(end.memory)[65535]).toBe(5);
       for (const each of [mapped, end, whole]) {
         each.unmap();
@@ -201,3 +203,26 @@ itUnless(NOT_LINUX)('many long mappings share few ArrayBuffers, and each is rele
   }
   expect(isMapped(directory)).toBe(false);
 });
+
+const NO_WIDE_ARENAS = constants.MAX_LENGTH > 4 * GIB ? undefined : 'the test needs Node 22';
+
+// Each new ArrayBuffer of this length costs a full garbage collection.
+itUnless(NOT_LINUX ?? NO_WIDE_ARENAS).each([128, 1024])(
+  '60 logs with terms of %i MiB share few ArrayBuffers',
+  (termMiB) => {
+    const length = 3 * termMiB * 2 ** 20 + 4096;
+    const mapper = chooseMapper({ mmapIoModule });
+    const paths = Array.from({ length: 60 }, (_, index) => join(directory, `${index}.log`));
+    const files = paths.map((path) => mapper.create(path, length, { sparse: true }));
+    expect(new Set(files.map(({ memory }) => memory)).size).toBeLessThan(10);
+    for (const [index, { memory, memoryOffset }] of files.entries()) {
+      new AtomicBuffer(memory, memoryOffset + length - 4096, 4096).putInt32(0, index + 1);
+    }
+    const ends = paths.map((path) => mapper.map(path, { access: 'read-only', offset: length - 4096, length: 4096 }));
+    expect(ends.map(({ memory }) => new Int32Array(memory)[0])).toEqual(paths.map((_, index) => index + 1));
+    for (const file of [...files, ...ends]) {
+      file.unmap();
+    }
+    expect(isMapped(directory)).toBe(false);
+  },
+);
