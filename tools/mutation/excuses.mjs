@@ -388,6 +388,31 @@ const HAS_BOTH = 'A gateway has keys exactly if it has a provider. The other che
 const IS_SAME_LIMIT = 'The same limit is set again, or a lower one, which only makes the publisher wait.';
 
 const DATA = {
+  'compare-end.ts': [
+    {
+      within: 'isInSource',
+      from: 'span[1] - span[0]',
+      to: 'span[1] + span[0]',
+      reason: 'The comparison stops at the end of the span, and closes the longer replay.',
+    },
+    {
+      within: 'isInSource',
+      from: 'isWithinFrame(error)',
+      to: 'true',
+      reason: 'The replication fails in both cases, only with another error.',
+    },
+  ],
+  'open-claims.ts': [
+    { within: 'tryClaim', from: 'result > 0', to: 'result >= 0', reason: 'A claim never ends at the position 0.' },
+  ],
+  'producer.ts': [
+    {
+      within: '#onError',
+      from: 'batch.attemptCount < MAX_REGISTRATIONS',
+      to: 'batch.attemptCount <= MAX_REGISTRATIONS',
+      reason: 'One more retry of a batch that was not applied only delays the error.',
+    },
+  ],
   'retention.ts': [
     { within: 'reachedAgeLimitsOf', from: '[]', to: '["Stryker was here"]', reason: IS_NO_LIMIT },
     { within: 'reachedAgeLimitsOf', from: '[]', to: '["Stryker was here"]', reason: IS_NO_LIMIT },

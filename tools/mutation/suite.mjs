@@ -20,6 +20,7 @@ export async function compileSuite({ testPaths, tablePath }, plugins = []) {
     packages: 'external',
     platform: 'node',
     target: 'node20',
+    define: { __filename: JSON.stringify(import.meta.filename) }, // Jest defines it, and simulations use it
     logLevel: 'error',
     write: false,
     plugins,

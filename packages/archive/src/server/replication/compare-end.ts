@@ -24,6 +24,7 @@ import {
 } from '../../client/following/fingerprint.ts';
 import { DEFAULT_REPLAY_STREAM_ID } from '../../client/following/recording-messages.ts';
 import { openReplay } from '../../client/replay/open-replay.ts';
+import type { Replay } from '../../client/replay/replay.ts';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { isFrameOf } from '../../replayer/frame-search.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
@@ -82,27 +83,36 @@ function* isInSource(
   const target = { recordingId, replayChannel, replayStreamId: DEFAULT_REPLAY_STREAM_ID, params };
   try {
     const replay = yield* openReplay(source, target);
-    const statusId = isMultiDestination ? replay.subscription.channelStatusId : NULL_COUNTER_ID;
-    const counters = source.aeron.countersReader;
-    const status = statusId < 0 ? undefined : new GuardedCounter(counters, counterReference(counters, statusId));
-    let isSame: boolean | undefined;
-    try {
-      isSame = yield* compareSpans(replay.image, [span], 'fragment');
-    } finally {
-      replay.close();
-    }
-    // Wait until the socket of this replay's subscription is closed. The replication may add a destination at the same
-    // endpoint, and a destination can't share the socket of a subscription.
-    while (status?.isOurs === true) {
-      yield 'CLOSE_SOCKET';
-    }
-    return isSame;
+    return yield* compareAndClose(source, replay, span, isMultiDestination);
   } catch (error) {
     if (isWithinFrame(error)) {
       return false;
     }
     throw error;
   }
+}
+
+function* compareAndClose(
+  source: ArchiveSession,
+  replay: Replay,
+  span: MessageSpan,
+  isMultiDestination: boolean,
+): Task<boolean | undefined> {
+  const statusId = isMultiDestination ? replay.subscription.channelStatusId : NULL_COUNTER_ID;
+  const counters = source.aeron.countersReader;
+  const status = statusId < 0 ? undefined : new GuardedCounter(counters, counterReference(counters, statusId));
+  let isSame: boolean | undefined;
+  try {
+    isSame = yield* compareSpans(replay.image, [span], 'fragment');
+  } finally {
+    replay.close();
+  }
+  // Wait until the socket of this replay's subscription is closed. The replication may add a destination at the same
+  // endpoint, and a destination can't share the socket of a subscription.
+  while (status?.isOurs === true) {
+    yield 'CLOSE_SOCKET';
+  }
+  return isSame;
 }
 
 /**
