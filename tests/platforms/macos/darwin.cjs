@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Preloaded on Linux, this module shows our code the platform `darwin`, without /proc, /sys and /dev/shm. Node and other
-// packages still see Linux, so that they load the right binaries. It needs darwin.c, which translates the constants.
+// Preloaded on Linux, this module shows our code the platform `darwin`, without /proc, /sys and /dev/shm. Node and
+// other packages still see Linux, so that they load the right binaries. darwin.c translates the constants.
 const fs = require('node:fs');
 
 const HIDDEN = /^\/(proc|sys|dev\/shm)(\/|$)/;
