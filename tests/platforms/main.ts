@@ -24,8 +24,8 @@ import { bundleSuitePrograms } from '../support/clients/bundles.ts';
 import { MAC_USER, prepareMacEmulation } from './macos/emulation.ts';
 import { MAC_SOURCES, PLATFORMS, type Platform, type Trial } from './platforms.ts';
 
-/** The cluster demo takes five minutes under QEMU on a busy machine. */
-const LIMIT_MS = 15 * 60_000;
+/** The cluster demo under QEMU and `npm test` on the emulated Mac each take many minutes on a busy machine. */
+const LIMIT_MS = 30 * 60_000;
 const CONFORMANCE = 'conformance.cjs';
 const CLONE = 'clone';
 const NPM = process.env['npm_execpath'] ?? 'npm';
@@ -46,7 +46,7 @@ const environment = {
 const PROGRAMS: Readonly<Record<Trial, readonly (readonly string[])[]>> = {
   conformance: [[CONFORMANCE]],
   clock: [['clock.mjs']],
-  clone: ['start', 'test'].map((script) => [NPM, '--prefix', CLONE, script]),
+  clone: ['start', 'test'].map((script) => [NPM, script]),
   transport: [['transport.mjs']],
   archive: [['archive.mjs']],
   cluster: [['cluster.mjs']],
@@ -81,7 +81,7 @@ function tryPlatform(platform: Platform): boolean[] {
     .map((args) => {
       const startMs = Date.now();
       const command = [...platform.command(tools), ...(args[0] === CONFORMANCE ? testOptions(platform) : []), ...args];
-      const problem = run(project, command, emulation(platform, project));
+      const problem = run(args[0] === NPM ? join(project, CLONE) : project, command, emulation(platform, project));
       const name = `${platform.name} ${args[0] === NPM ? `npm ${args.at(-1)}` : args[0]} (${Math.round((Date.now() - startMs) / 1000)} s)`;
       console.log(problem === undefined ? `ok     ${name}` : `FAILED ${name}: ${problem}`);
       return problem === undefined;

@@ -66,6 +66,7 @@ export class FrameCursor {
   #bufferPosition = 0;
   #bufferLength = 0;
   #knowsHoles = false;
+  #trustsHoles = false;
 
   /**
    * @param position the position at which the first frame starts.
@@ -103,20 +104,22 @@ export class FrameCursor {
     }
     this.isPadding = this.buffer.getUint16(this.offset + DATA_HEADER_TYPE_OFFSET) === PADDING_FRAME_TYPE;
     const isWritten = this.isPadding || this.#load(alignFrame(this.frameLength));
-    this.isWritten = isWritten && !this.#knowsHoles ? undefined : isWritten;
+    this.isWritten = isWritten && !this.#trustsHoles ? undefined : isWritten;
     this.#nextPosition = this.position + alignFrame(this.frameLength);
     return true;
   }
 
   /**
-   * Whether the frame reaches into a page of zeros, which is how a lost page reads. A page that also holds a frame
-   * header was written, so zeros at the end of a message count only if no frame follows in that page.
+   * Whether the frame's bytes in some page are all zeros, which is how a lost write reads. The page with the frame's
+   * header is not checked. A file system that reports holes loses only whole pages. There, zeros at the end of a
+   * message count only if no frame follows in that page.
    */
   hasZeroPage(): boolean {
     const firstPage = PAGE_LENGTH - (this.fileOffset % PAGE_LENGTH);
     for (let start = firstPage; start < this.frameLength; start += PAGE_LENGTH) {
       this.#load(start + PAGE_LENGTH);
-      const end = Math.min(this.offset + start + PAGE_LENGTH, this.#bufferLength);
+      const limit = this.#knowsHoles ? this.#bufferLength : this.offset + this.frameLength;
+      const end = Math.min(this.offset + start + PAGE_LENGTH, limit);
       if (this.buffer.bytes.subarray(this.offset + start, end).every((byte) => byte === 0)) {
         return true;
       }
@@ -141,7 +144,8 @@ export class FrameCursor {
         this.readsAhead ? READ_LENGTH : length,
         (hole ?? Number.MAX_SAFE_INTEGER) - this.position,
       );
-      this.#knowsHoles = hole !== undefined && (!this.mayHaveMissingBlocks || this.#reader.areHolesExact);
+      this.#knowsHoles = hole !== undefined;
+      this.#trustsHoles = this.#knowsHoles && (!this.mayHaveMissingBlocks || this.#reader.areHolesExact);
       this.#bufferPosition = this.position;
       this.#bufferLength = 0; // empty the buffer first, in case the read throws
       this.#bufferLength = this.#reader.read(this.position, this.buffer.bytes, 0, readLength);

@@ -9,7 +9,6 @@ import {
   cncSections,
   cncVersionVolatile,
   DRIVER_TIMEOUT_MS,
-  hasDriverProcessEnded,
   readCncMetadata,
 } from '@aeron/codecs/internal';
 import {
@@ -57,8 +56,8 @@ export function readCncHeader({ clock, host }: ObserverPlatform, file: OpenFile)
   }
   const trailer = copyRange(file, toClients.offset - RING_BUFFER_TRAILER_LENGTH, RING_BUFFER_TRAILER_LENGTH);
   const ageMs = clock.epochMs() - trailer.getInt64(CONSUMER_HEARTBEAT_OFFSET);
-  const pidNamespace = header.getInt32(CNC_PID_NAMESPACE_OFFSET) >>> 0;
-  const hasEnded = hasDriverProcessEnded({ pid: metadata.pid, pidNamespace }, host);
+  const namespace = header.getInt32(CNC_PID_NAMESPACE_OFFSET) >>> 0;
+  const hasEnded = namespace !== 0 && namespace === host.pidNamespace && !host.isProcessAlive(metadata.pid);
   return { ...metadata, isRunning: ageMs <= DRIVER_TIMEOUT_MS && !hasEnded };
 }
 
