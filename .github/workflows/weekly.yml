@@ -42,7 +42,7 @@ jobs:
       # Network namespaces and loop devices need root.
       - run: sudo -E env "PATH=$PATH" npm run weekly -- --shard=${{ matrix.shard }}/3
         env:
-          # The runner is disposable, so the step `docker` may use and restart its daemons.
+          # The runner is disposable, so the steps `docker` and `docker-clusters` may use and restart its daemons.
           AERON_TEST_USE_HOST_DAEMONS: 'true'
       - uses: ./.github/actions/keep-traces
         if: failure() || cancelled()
