@@ -153,29 +153,33 @@ it('a busy standby does not blame its own recording when the log of the leader e
     expect(standby.errors.join()).not.toContain('recording');
   }));
 
-it('a distant or stopped standby does not slow the answers', () =>
-  run({ stepMs: 2 }, async (cluster, client) => {
-    const p99Ms = async (): Promise<number> => {
+// The simulator pauses agents at random. That alone moves the percentile by more than the tolerance, but not the mean.
+it.each([
+  ['99th percentile', true, (waits: number[]) => waits.sort((a, b) => a - b)[593] as number],
+  ['mean with random pauses', false, (waits: number[]) => waits.reduce((a, b) => a + b) / waits.length],
+])('a distant or stopped standby does not slow the answers: %s', (_, hasFixedOrder, statisticOf) =>
+  run({ stepMs: 2, hasFixedOrder }, async (cluster, client) => {
+    const latencyMs = async (): Promise<number> => {
       const waits: number[] = [];
-      // With 200 answers, the percentile varied by more than the tolerance while the mean did not.
       for (let i = 0; i < 600; i++) {
         const startMs = cluster.nowMs;
         await client.request('x'.repeat(5000), () => true);
         waits.push(cluster.nowMs - startMs);
       }
       expect(Math.max(...waits)).toBeLessThan(150);
-      return waits.sort((a, b) => a - b)[593] as number;
+      return statisticOf(waits);
     };
-    const limitMs = 1.1 * (await p99Ms());
+    const limitMs = 1.1 * (await latencyMs());
     const standby = await join(cluster, client, true);
     await count(client);
     const { leadershipTermId } = await cluster.awaitLeader();
     cluster.distance(standby, 150);
-    expect(await p99Ms()).toBeLessThanOrEqual(limitMs);
+    expect(await latencyMs()).toBeLessThanOrEqual(limitMs);
     standby.pause();
-    expect(await p99Ms()).toBeLessThanOrEqual(limitMs);
+    expect(await latencyMs()).toBeLessThanOrEqual(limitMs);
     expect(cluster.leader?.leadershipTermId).toBe(leadershipTermId);
-  }));
+  }),
+);
 
 it('refuses a change that would cost the quorum, and replaces a dead member', () =>
   run({ allowsNodeFailures: true }, async (cluster, client) => {
