@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Decides whether a regular expression can backtrack exponentially. */
-import { type Concatenation, type Element, isDisjointWith, JS, NFA, type NoParent } from 'refa';
+import { type Concatenation, type Element, isDisjointWith, JS, NFA, type NoParent, visitAst } from 'refa';
 import { analyse } from 'scslre';
 
 type Sequence = readonly NoParent<Element>[];
 
-/** A group with at most this many repetitions has too few combinations to matter. */
-const MAX_HARMLESS_REPETITIONS = 8;
+/**
+ * A group with few repetitions has too few combinations to matter, unless it contains long repetitions itself:
+ * `(\w+\s?){1,8}` hangs on 200 characters. Two repetitions cost at most quadratic time.
+ */
+const HARMLESS_REPETITIONS = { always: 2, own: 8, nested: 32 };
+/** A wider range of repetitions counts as unbounded, because its automaton would be too large. */
+const MAX_BOUNDED_RANGE = 256;
 /** Bounds the work for one automaton. It is a count, so the verdict does not depend on the machine. */
 const MAX_NODES = 5000;
 const MAX_CODE_POINT = 0x10ffff;
@@ -19,6 +24,13 @@ export function isExponential(pattern: RegExp): boolean {
     }
     // scslre sees only repeated single characters, so it misses `(\w|\d)+` and `((ab)+)+`.
     const { expression, maxCharacter } = JS.Parser.fromLiteral(pattern).parse({ backreferences: 'unknown' });
+    visitAst(expression, {
+      onQuantifierEnter(quantifier) {
+        if (quantifier.max - quantifier.min > MAX_BOUNDED_RANGE) {
+          quantifier.max = Number.POSITIVE_INFINITY;
+        }
+      },
+    });
     // refa reports too small a maximum for the flag `v`.
     const maximum = pattern.flags.includes('v') ? MAX_CODE_POINT : maxCharacter;
     return expression.alternatives.some(({ elements }) => hasAmbiguousLoop(elements, maximum));
@@ -40,7 +52,7 @@ function hasAmbiguousLoop(elements: Sequence, maxCharacter: number): boolean {
     if (element.alternatives.some((each) => hasAmbiguousLoop(each.elements, maxCharacter))) {
       return true;
     }
-    if (element.type !== 'Quantifier' || element.max <= MAX_HARMLESS_REPETITIONS) {
+    if (element.type !== 'Quantifier' || isHarmless(element.max, repetitionsOf(element))) {
       return false;
     }
     const rest = { ...element, min: 0, max: Number.POSITIVE_INFINITY };
@@ -67,6 +79,18 @@ function hasAmbiguousLoop(elements: Sequence, maxCharacter: number): boolean {
     }
     return false;
   });
+}
+
+function isHarmless(ownCount: number, nestedCount: number): boolean {
+  const { always, own, nested } = HARMLESS_REPETITIONS;
+  return ownCount <= always || (ownCount <= own && nestedCount <= nested);
+}
+
+/** How often the most repeated part of an element can repeat in all. */
+function repetitionsOf(element: NoParent<Element>): number {
+  const parts = 'alternatives' in element ? element.alternatives.flatMap(({ elements }) => elements) : [];
+  const count = Math.max(1, ...parts.map(repetitionsOf));
+  return element.type === 'Quantifier' ? Math.max(element.max, 1) * count : count;
 }
 
 /** For each choice that the engine has within a sequence, yields two sequences that decide it differently. */

@@ -16,6 +16,10 @@ it.each([
   ['^(\\w+\\s?)*$', ''],
   ['^(\\w+\\s?)*$', 'iu'],
   ['^(\\w+\\s?){1,40}$', ''],
+  ['^(\\w+\\s?){1,8}$', ''],
+  ['^((a|a){8}){8}$', ''],
+  ['^(\\w{1,5000}\\s?)*$', ''],
+  ['^(x[^x]{0,6000})*(\\w|\\d)+$', ''],
   ['^(\\p{L}+ ?)*$', 'u'],
   ['^(a|a)*$', ''],
   ['^(a|A)*$', 'i'],
@@ -39,6 +43,9 @@ it.each([
   '^(a|A)*$',
   '^"([^"\\\\]|\\\\.)*"$',
   '^(\\d{1,3}\\.){3}\\d{1,3}$',
+  '^((25[0-5]|2[0-4]\\d|[01]?\\d\\d?)\\.){3}\\d+$',
+  '^(\\w+ ){1,8}$',
+  '^(\\w{1,5000} )*$',
   '^(a?b?c)*$',
   '^((?!ab).|ab)*$',
   '^\\s*(ab)*\\s*$',
@@ -49,13 +56,19 @@ it('accepts all built-in patterns of Valibot', () =>
   check(v.tuple(Object.values<unknown>(v).flatMap((each) => (each instanceof RegExp ? [textOf(each)] : [])))));
 
 const tree = (): v.GenericSchema => v.object({ left: v.lazy(tree), right: v.lazy(tree), name: v.lazy(() => words) });
+const chain = (length: number): v.GenericSchema => (length === 0 ? words : v.lazy(() => chain(length - 1)));
+const arkJson = { value: { pattern: [WORDS.source] } };
+const arkAlias = { kind: 'alias', resolution: { json: arkJson, references: [] as unknown[] } };
+arkAlias.resolution.references.push(arkAlias);
 const standard = { '~standard': words['~standard'] };
 
 it.each<[string, unknown]>([
   ['nested schemas', v.object({ all: v.array(v.optional(v.union([v.number(), v.record(words, v.null())]))) })],
   ['an endless lazy schema', tree()],
   ['the form of Zod 4', Object.defineProperty({ ...standard }, '_zod', { value: { def: { pattern: WORDS } } })],
-  ['the form of ArkType', Object.assign(() => 1, standard, { json: { value: { pattern: [WORDS.source] } } })],
+  ['the form of ArkType', Object.assign(() => 1, standard, { json: arkJson })],
+  ['a cyclic scope of ArkType', Object.assign(() => 1, standard, { json: {}, references: [arkAlias] })],
+  ['a long chain of lazy schemas', chain(20)],
 ])('finds a pattern in %s', (_, schema) => expect(check(schema)).rejects.toMatchObject(rejection({ name: 'rename' })));
 
 it.each([

@@ -18,8 +18,8 @@ export interface PatternCheckOptions {
 
 /** Only a group with a quantifier can backtrack exponentially. */
 const REPEATED_GROUP = /\)[*+{]/;
-/** A lazy schema can create new schemas without end. */
-const MAX_LAZY_DEPTH = 4;
+/** A lazy schema can create new schemas without end, so the search of one schema resolves at most this many. */
+const MAX_LAZY_COUNT = 2000;
 /** The functions by which Valibot and Zod defer a part of a schema. */
 const LAZY_KEYS: readonly PropertyKey[] = ['getter', 'shape'];
 /** Reading the default value of a Zod schema would call the application's function. */
@@ -37,7 +37,7 @@ export async function checkPatterns(rules: Rules, { uncheckedPatterns = [] }: Pa
   // The newest version comes first, so that an error names it if it still has the pattern.
   for (const each of versionsOf(rules).reverse()) {
     for (const [kind, name, schema] of schemasOf(each)) {
-      for (const pattern of patternsIn(schema, visited)) {
+      for (const pattern of patternsOf(schema, visited)) {
         if (skipped.has(String(pattern)) || !REPEATED_GROUP.test(pattern.source)) {
           continue;
         }
@@ -73,8 +73,20 @@ function* schemasOf(rules: Rules): Generator<[kind: string, name: string, schema
   }
 }
 
-/** Standard Schema has no introspection, so this searches the objects that a schema consists of. */
-function* patternsIn(value: unknown, visited: Set<unknown>, lazyDepth = 0): Generator<RegExp> {
+/** Resolves lazy schemas breadth first, so that an endless one does not hide the others. */
+function* patternsOf(schema: unknown, visited: Set<unknown>): Generator<RegExp> {
+  const deferred = [() => schema];
+  for (let index = 0; index < deferred.length && index <= MAX_LAZY_COUNT; index++) {
+    yield* patternsIn(deferred[index]?.(), visited, deferred);
+  }
+}
+
+/**
+ * Standard Schema has no introspection, so this searches the objects that a schema consists of.
+ *
+ * @param deferred receives the lazy parts.
+ */
+function* patternsIn(value: unknown, visited: Set<unknown>, deferred: (() => unknown)[]): Generator<RegExp> {
   if (Object(value) !== value || visited.has(value) || ArrayBuffer.isView(value)) {
     return;
   }
@@ -82,7 +94,7 @@ function* patternsIn(value: unknown, visited: Set<unknown>, lazyDepth = 0): Gene
   if (isRegExp(value)) {
     yield value;
   } else if (typeof value === 'function') {
-    yield* arkTypePatterns((value as { json?: unknown }).json);
+    yield* arkTypeNodePatterns(value as ArkTypeNode, visited);
   } else {
     // Zod 4 hides its definition in a property that is not enumerable.
     const holder = (value as { _zod?: { def?: object } })._zod?.def ?? (value as object);
@@ -90,9 +102,9 @@ function* patternsIn(value: unknown, visited: Set<unknown>, lazyDepth = 0): Gene
       const { get, value: member, enumerable } = Object.getOwnPropertyDescriptor(holder, key) ?? {};
       const lazy = get ?? (LAZY_KEYS.includes(key) && typeof member === 'function' ? member : undefined);
       if (lazy === undefined) {
-        yield* patternsIn(member, visited, lazyDepth);
-      } else if (enumerable && !IGNORED_GETTERS.includes(key) && (key === 'shape' || lazyDepth < MAX_LAZY_DEPTH)) {
-        yield* patternsIn(resolve(holder, lazy), visited, key === 'shape' ? lazyDepth : lazyDepth + 1);
+        yield* patternsIn(member, visited, deferred);
+      } else if (enumerable && !IGNORED_GETTERS.includes(key)) {
+        deferred.push(() => resolve(holder, lazy));
       }
     }
   }
@@ -111,7 +123,23 @@ function resolve(holder: object, lazy: () => unknown): unknown {
   }
 }
 
-/** A schema of ArkType is a function, which describes itself in JSON. A pattern is a string there, or has flags. */
+interface ArkTypeNode {
+  readonly json?: unknown;
+  readonly references?: readonly { readonly kind: string; readonly resolution: ArkTypeNode }[];
+}
+
+/** A schema of ArkType is a function, which describes itself in JSON. That only names the types of a cyclic scope. */
+function* arkTypeNodePatterns({ json, references }: ArkTypeNode, visited: Set<unknown>): Generator<RegExp> {
+  yield* arkTypePatterns(json);
+  for (const reference of Array.isArray(references) ? references : []) {
+    if (reference?.kind === 'alias' && !visited.has(reference.resolution)) {
+      visited.add(reference.resolution);
+      yield* arkTypeNodePatterns(reference.resolution, visited);
+    }
+  }
+}
+
+/** In ArkType's JSON, a pattern is a string, or has flags. */
 function* arkTypePatterns(json: unknown): Generator<RegExp> {
   for (const [key, member] of typeof json === 'object' && json !== null ? Object.entries(json) : []) {
     if (key === 'pattern' && Array.isArray(member)) {
