@@ -9,6 +9,7 @@ export {
   setLimit,
 } from './client/service-client.ts';
 export {
+  hasTimeLimit,
   type Interrupter,
   inputSizeProblem,
   requireBoundedValidation,

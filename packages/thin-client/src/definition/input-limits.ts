@@ -36,6 +36,11 @@ export function inputSizeProblem(input: unknown, maxInputValues: number): string
     : undefined;
 }
 
+/** Whether `withinTimeLimit` limits the time for this input. */
+export function hasTimeLimit(input: unknown): boolean {
+  return !isSmall(input, MAX_DEPTH);
+}
+
 /**
  * Runs the schema for an input. If the input is large, the schema gets a time limit that grows with the input's size.
  * Never call it for an entry of the log, because the members would differ.
@@ -45,7 +50,7 @@ export function inputSizeProblem(input: unknown, maxInputValues: number): string
  * @throws AeronError INVALID_ARGUMENT at the limit.
  */
 export function withinTimeLimit<Result>(host: Interrupter, input: unknown, run: () => Result): Result {
-  if (isSmall(input, MAX_DEPTH)) {
+  if (!hasTimeLimit(input)) {
     return run();
   }
   const size = valueCountOf(input, Number.POSITIVE_INFINITY, MAX_DEPTH, VALUES_PER_MS / BYTES_PER_MS);

@@ -134,6 +134,16 @@ describe('a long text', () => {
     const passes = (input: string) => ann.validate(ann.command('put', input)).passes;
     expect([hostile, text, `!${text}`].map(passes)).toEqual([false, true, true]);
   });
+
+  it('never runs without a time limit in a version that has not begun, whose permission is unknown', () => {
+    const check = jest.fn(() => true);
+    const service = new TestService(quick);
+    const guarded = quick.upgrade({ version: 2 }).command('put', v.custom(check), () => 2);
+    service.replaceCode(guarded.allow('put', () => false));
+    const ann = service.connect('ann');
+    expect(ann.validate(ann.command('put', 'short')).passes).toBe(true);
+    expect(check).not.toHaveBeenCalled();
+  });
 });
 
 it('Valibot stops at the first issue of a large input, and any other library after a number of reads', () => {

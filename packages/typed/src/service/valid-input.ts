@@ -3,6 +3,7 @@
 import {
   FrozenCopier,
   type Handler,
+  hasTimeLimit,
   type Interrupter,
   isSame,
   MAX_VALUE_LENGTH,
@@ -38,6 +39,10 @@ export function validInputOf(
 
 /** Tries the schema of a version that has not begun. It may refuse the input. @throws Rejection INVALID_INPUT. */
 export function requireTimelyEnd(host: Interrupter, schema: Schema, input: unknown, maxInputValues: number): void {
+  // That version's permission can't be asked before its migration, so its schema must never run without a time limit.
+  if (!hasTimeLimit(input)) {
+    return;
+  }
   const attempt = (): void => {
     try {
       outputOf(schema, input, maxInputValues);
