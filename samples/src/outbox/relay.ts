@@ -34,9 +34,10 @@ export async function* relay(cluster: ClusterClient, archive: ArchiveClient): As
       if (deletedSequence !== durableSequence) {
         throw new Error(`the feed does not continue the outbox: feed=${durableSequence} outbox=${deletedSequence}`);
       }
-      for (const sale of sales) {
-        position = await publication.offerAsync(SaleFlyweight.encode(sale));
-        durableSequence = sale.sequence;
+      for (const { sequence, event } of sales) {
+        // Forward the bytes. Decoding and encoding them would drop the fields that are newer than this relay.
+        position = await publication.offerAsync(event);
+        durableSequence = sequence;
       }
       yield sales.length;
     }

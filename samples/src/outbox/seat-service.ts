@@ -60,7 +60,10 @@ export function createService(): ClusteredService {
       outbox = outbox.filter(({ sequence }) => sequence > durableSequence);
     }
     const deletedSequence = sold.size - outbox.length;
-    session?.send(BatchFlyweight.encode({ requestId, deletedSequence, sales: outbox.slice(0, MAX_BATCH_COUNT) }));
+    const sales = outbox
+      .slice(0, MAX_BATCH_COUNT)
+      .map((sale) => ({ sequence: sale.sequence, event: SaleFlyweight.encode(sale) }));
+    session?.send(BatchFlyweight.encode({ requestId, deletedSequence, sales }));
   }
 
   const requests = new SbeRouter(SEATS_SCHEMA, { Buy: buy, Fetch: fetch });

@@ -12,6 +12,10 @@
       <type name="blockLength" primitiveType="uint16"/>
       <type name="numInGroup" primitiveType="uint16"/>
     </composite>
+    <composite name="varData">
+      <type name="length" primitiveType="uint16"/>
+      <type name="varData" primitiveType="uint8" length="0"/>
+    </composite>
     <enum name="Result" encodingType="uint8">
       <validValue name="SOLD">1</validValue>
       <validValue name="TAKEN">2</validValue>
@@ -41,7 +45,7 @@
     <field name="deletedSequence" id="2" type="uint32" description="The last sale that has left the outbox."/>
     <group name="sales" id="3">
       <field name="sequence" id="4" type="uint32"/>
-      <field name="seat" id="5" type="uint16"/>
+      <data name="event" id="5" type="varData" description="An encoded Sale, which the relay forwards unchanged."/>
     </group>
   </sbe:message>
   <sbe:message name="SoldSeat" id="6" description="Only in snapshots.">

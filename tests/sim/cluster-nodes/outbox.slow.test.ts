@@ -1,11 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The sample with an outbox and deduplication, on a simulated cluster. The archive of member 0 also holds the feed. */
+
 import { ArchiveClient } from '@aeron/archive/client';
 import { Aeron } from '@aeron/client';
+import type { ClusteredService } from '@aeron/cluster';
 import type { ClusterClient } from '@aeron/cluster/client';
 import { type SimulatedCluster, simulate } from '@aeron/cluster/testing';
 import { AtomicBuffer } from '@aeron/codecs/sbe';
-import { AnswerFlyweight, BuyFlyweight, Result, SaleFlyweight } from '../../../samples/src/outbox/generated/index.ts';
+import {
+  AnswerFlyweight,
+  BatchFlyweight,
+  BuyFlyweight,
+  FetchFlyweight,
+  Result,
+  SaleFlyweight,
+} from '../../../samples/src/outbox/generated/index.ts';
 import { FEED_STREAM_ID, relay } from '../../../samples/src/outbox/relay.ts';
 import { createService, REMEMBER_MS } from '../../../samples/src/outbox/seat-service.ts';
 import { variants } from '../../support/variants.ts';
@@ -85,6 +94,34 @@ it.each(variants([1, 2, 3, 4, 5], (seed) => seed === 1))(
       await expect(relayBatches(cluster, 1)).rejects.toThrow(`feed=0 outbox=${seats.length}`);
     }),
 );
+
+it('an old relay forwards the fields that a newer service has added', () => {
+  // The same message with a longer block, in schema version 1.
+  const event = Uint8Array.of(...SaleFlyweight.encode({ sequence: 1, seat: 7 }), 42);
+  event[0] = (event[0] as number) + 1;
+  event[6] = 1;
+  const service = (): ClusteredService => ({
+    onSessionMessage(session, _timestamp, buffer, offset, length) {
+      const { requestId, durableSequence } = FetchFlyweight.decode(buffer.subarray(offset, length));
+      const sales = durableSequence === 0 ? [{ sequence: 1, event }] : [];
+      session?.send(BatchFlyweight.encode({ requestId, deletedSequence: durableSequence, sales }));
+    },
+    onTakeSnapshot: () => [],
+  });
+  return simulate({ service, nodes: 1, stepMs: 8 }, async (cluster) => {
+    await relayBatches(cluster, 2);
+    await relayBatches(cluster, 2);
+    const feed: number[][] = [];
+    await withArchive(cluster, async (archive) => {
+      for await (const { recordingId } of archive.recordings({ streamId: FEED_STREAM_ID })) {
+        for await (const { data } of archive.replay(recordingId)) {
+          feed.push([...data]);
+        }
+      }
+    });
+    expect(feed).toEqual([[...event]]);
+  });
+});
 
 it('an answer is forgotten only when no copy of its request can be handled', () => {
   const service = createService();
