@@ -72,6 +72,7 @@ console.log(JSON.stringify({
     const child = start(save('platform.mjs', program));
     expect(JSON.parse((await child.ended).stdout || JSON.stringify(child.output))).toMatchObject({
       operatingSystem: 'darwin',
+      entryScriptName: 'platform.mjs',
       pageSize: 16_384,
       hasSharedMemoryDirectory: false,
       canFreePages: false,

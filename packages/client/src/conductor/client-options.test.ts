@@ -24,6 +24,16 @@ describe('client options', () => {
     expect(Object.isFrozen(config)).toBe(true);
   });
 
+  it.each([
+    ['prices.mjs', undefined, 'prices.mjs'],
+    ['prices.mjs', 'mine', 'mine'],
+    [`\u00e9${'x'.repeat(200)}`, undefined, `?${'x'.repeat(99)}`],
+  ])('name the client after the entry script %s, unless it has a name: %s', (entryScriptName, clientName, expected) => {
+    const platform = new SimulatedWorld(1).platform('host');
+    Object.assign(platform.host, { entryScriptName });
+    expect(resolveClientOptions({ platform, clientName }).settings.clientName).toBe(expected);
+  });
+
   it('come from options, then the environment, then properties', () => {
     const environment = { AERON_DIR: '/env', AERON_DRIVER_TIMEOUT: '222', AERON_CLIENT_NAME: 'env' };
     const properties = { 'aeron.dir': '/props', 'aeron.client.resource.linger.duration': '7s' };

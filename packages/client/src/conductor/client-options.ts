@@ -30,7 +30,7 @@ import {
   splitOptions,
 } from '@aeron/core/internal';
 import type { AvailableImageHandler, UnavailableImageHandler } from '../subscription/subscription.ts';
-import { type ClientSettings, clientSettings } from './client-settings.ts';
+import { type ClientSettings, clientSettings, MAX_CLIENT_NAME_LENGTH } from './client-settings.ts';
 
 /** Called when any client adds a counter. Client calls inside the handler fail with REENTRANT_CALL. */
 export type AvailableCounterHandler = (counters: CountersReader, registrationId: number, counterId: number) => void;
@@ -152,8 +152,10 @@ export function resolveClientOptions(options: AeronOptions): ClientConfig {
   if (dependencies.driverAgentInvoker !== undefined && dependencies.useConductorAgentInvoker !== true) {
     throw new ConfigurationError('driverAgentInvoker needs useConductorAgentInvoker=true');
   }
+  // A counter's label holds only ASCII.
+  const scriptName = (platform.host.entryScriptName ?? '').replace(/[^ -~]/g, '?').slice(0, MAX_CLIENT_NAME_LENGTH);
   return Object.freeze({
-    settings,
+    settings: Object.freeze({ ...settings, clientName: settings.clientName || scriptName }),
     dependencies: Object.freeze(dependencies),
     platform,
     logger: new ComponentLogger(

@@ -41,7 +41,7 @@ export const clientSettings = settingsTable(
       isBasic: true,
       default: '',
       maxLength: MAX_CLIENT_NAME_LENGTH,
-      doc: 'Name of this client. It appears in the label of the heartbeat counter.',
+      doc: 'Name of this client. It appears in the label of the heartbeat counter, in log lines and in the tools. By default, it is the file name of the entry script.',
     }),
     idleSleepDurationNs: duration({
       property: 'aeron.client.idle.sleep.duration',

@@ -57,8 +57,6 @@ export interface ConnectConfig<Settings> {
   readonly logger?: Logger | undefined;
   /** Invoked while the client waits. */
   readonly agentInvoker: Pick<AgentInvoker, 'invoke'> | undefined;
-  /** @internal The name for the Aeron client that this client connects itself, if the settings give no name. */
-  readonly defaultClientName?: string;
 }
 
 const DEPENDENCIES: OptionKinds<ConnectDependencies> = {

@@ -23,11 +23,10 @@ export interface ConnectAttempt<Opened> extends Connecting<Opened> {
  * The options with which a client of an archive or a cluster connects an Aeron client of its own.
  */
 export function ownAeronOptions(config: Config, signal?: AbortSignal) {
-  const { settings, platform, errorHandler, logger, defaultClientName = '' } = config;
-  const clientName = settings.clientName || defaultClientName;
+  const { settings, platform, errorHandler, logger } = config;
   return {
     aeronDirectoryName: settings.aeronDirectoryName,
-    clientName,
+    clientName: settings.clientName,
     platform,
     errorHandler,
     logger,

@@ -52,7 +52,6 @@ export function resolveConnecting(
   const config = resolveConnectOptions('cluster', clusterClientSettings, options, ownKinds);
   return Object.freeze({
     ...config,
-    defaultClientName: 'cluster-client',
     channels: clusterChannels(config.settings, config.platform),
   });
 }

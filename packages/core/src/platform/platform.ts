@@ -503,6 +503,8 @@ export interface Host {
   readonly userName: string;
   /** The name of the machine, or of its container. */
   readonly hostName: string;
+  /** The file name of the script that this process was started with. Undefined if there is none, as in a REPL. */
+  readonly entryScriptName?: string | undefined;
   readonly temporaryDirectory: string;
   /** `linux`, `darwin`, `win32`, … */
   readonly operatingSystem: string;

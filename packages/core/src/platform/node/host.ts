@@ -4,6 +4,7 @@
 import { randomBytes } from 'node:crypto';
 import * as fs from 'node:fs';
 import * as os from 'node:os';
+import { basename, isAbsolute } from 'node:path';
 import { getHeapStatistics } from 'node:v8';
 import { getEnvironmentData, isMainThread, resourceLimits, setEnvironmentData } from 'node:worker_threads';
 import { consoleLogger, errorRecord, passRecord, realTime, toError } from '@aeron/base/internal';
@@ -39,6 +40,7 @@ export class NodeHost implements Host {
   readonly pid = process.pid;
   readonly userName = userName();
   readonly hostName = os.hostname();
+  readonly entryScriptName = entryScriptName();
   readonly temporaryDirectory = os.tmpdir();
   readonly operatingSystem = process.platform;
   readonly hasSharedMemoryDirectory =
@@ -178,6 +180,12 @@ function linkedNumber(path: string, pattern: RegExp): number {
   } catch {
     return 0;
   }
+}
+
+/** Node makes the path of a script absolute. With `--eval`, that argument is the user's own, and may be a secret. */
+function entryScriptName(): string | undefined {
+  const [, path = ''] = process.argv;
+  return isAbsolute(path) ? basename(path) : undefined;
 }
 
 function userName(): string {
