@@ -39,6 +39,7 @@ export const CLUSTER_VALUES: Rows = {
   'aeron.cluster.service.count': simulated([2, 3]),
   'aeron.cluster.consensus.module.extension': none('An extension replaces the services, whose state every run checks.'),
   'aeron.cluster.app.version': scripted([66051, 16777215]),
+  'aeron.cluster.accept.snapshot.version': anywhere([66051]),
   'aeron.cluster.accept.changed.code': anywhere([true]),
   'aeron.cluster.app.version.strict': anywhere([false]),
   'aeron.cluster.app.version.validator': PLUGIN,

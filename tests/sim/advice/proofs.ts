@@ -111,7 +111,10 @@ export const OTHER_ADVICE: Readonly<Record<string, OtherTest>> = {
   'Restore the earlier definitions, and make the change in a new version': by(UPGRADES, 'but no new command'),
   'Restore these tables in the definition': by(UPGRADES, 'stops a member whose code has renamed it'),
   'Undo the last deployment': by('tests/sim/cluster-nodes/divergence.test.ts', 'when the deployment is undone'),
-  'give it readsSnapshotsUpTo': by('tests/sim/cluster-nodes/upgrades.test.ts', 'unless its service reads it'),
+  'set aeron.cluster.accept.snapshot.version': by(
+    'tests/sim/cluster-nodes/upgrades.test.ts',
+    'unless the operator accepts it',
+  ),
   'To run without one, delete this file first': by('tests/sim/cluster-nodes/policy.test.ts', 'lose its authenticator'),
   'Delete data, or add space': by('tests/sim/topics/log.slow.test.ts', 'at a full disk refuses to publish'),
   'send SIGTERM to that process': by('tests/system/aeronmd.test.ts', 'refuses a directory that is in use'),

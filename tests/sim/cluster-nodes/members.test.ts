@@ -114,6 +114,7 @@ it('a standby neither votes nor is waited for, until it is promoted', () =>
       'reachable',
       expect.any(String),
       expect.any(String),
+      '0.0.1',
       SUPPORTED_LEVELS.build,
       `${SUPPORTED_LEVELS.newestLevel}`,
     ];

@@ -73,7 +73,8 @@ it('a minor upgrade needs no shutdown if the clients are gone before a snapshot,
 describe('a snapshot of a newer version', () => {
   const newer = { service: createCounter, appVersion: '1.0.1', allowsNodeFailures: true, stepMs: 4 };
   const older = { service: createCounter, appVersion: '1.0.0' };
-  const REFUSAL = /is of a newer version.* snapshotVersion=1.0.1 appVersion=1.0.0.* readsSnapshotsUpTo: '1.0.1'/;
+  const REFUSAL = /requires a newer version.* snapshotVersion=1.0.1 minReaderVersion=1.0.1 appVersion=1.0.0/;
+  const ACCEPT = 'aeron.cluster.accept.snapshot.version';
   const follower = ({ nodes }: Counters) => nodes.find(({ role }) => role === 'FOLLOWER') as Counters['nodes'][0];
   type Counters = SimulatedCluster<ReturnType<typeof createCounter>>;
 
@@ -89,7 +90,7 @@ describe('a snapshot of a newer version', () => {
     'as a standby': (cluster) => cluster.addNode({ standby: true }),
   };
 
-  it.each(Object.entries(WAYS))('is refused by a member that gets it %s, unless its service reads it', (_, way) => {
+  it.each(Object.entries(WAYS))('is refused by a member that gets it %s, unless the operator accepts it', (_, way) => {
     const properties = { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' };
     return simulate({ ...newer, properties }, async (cluster) => {
       await count(await cluster.connect());
@@ -103,40 +104,81 @@ describe('a snapshot of a newer version', () => {
       const versions: (string | undefined)[] = [];
       const service = (): ReturnType<typeof createCounter> => ({
         ...createCounter(),
-        readsSnapshotsUpTo: '1.0.1',
         onStart(own, snapshot) {
           versions.push(snapshot?.version);
           return createCounter().onStart?.call(this, own, snapshot);
         },
       });
+      node.properties[ACCEPT] = '1.0.1';
       cluster.deploy(node, { ...older, service });
       await cluster.until(() => node.service.count === 1);
       expect(versions).toEqual(['1.0.1']);
     });
   });
 
-  it('is refused whatever a validator says, and also just above what the service reads', () => {
-    const module = () => ({ appVersionValidator: () => true });
-    return simulate({ ...newer, appVersion: '1.0.2', module, nodes: 1 }, async (cluster) => {
+  it.each(Object.entries(WAYS))(
+    'is loaded by the unchanged older code that gets it %s, if its writer allows that',
+    (_, way) => {
+      const properties = { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' };
+      const service = () => ({ ...createCounter(), minReaderVersion: '1.0.0' });
+      return simulate({ ...newer, service, properties }, async (cluster) => {
+        await count(await cluster.connect());
+        await cluster.snapshot();
+        const node = way(cluster as Counters);
+        (cluster as Counters).deploy(node, older);
+        await cluster.until(() => node.service.count === 1);
+      });
+    },
+  );
+
+  it('has the minReaderVersion of the state that it holds', () => {
+    const service = () => ({
+      ...createCounter(),
+      minReaderVersion(): string {
+        return this.count > 1 ? '1.0.1' : '1.0.0';
+      },
+    });
+    return simulate<ReturnType<typeof createCounter>>({ ...newer, service, nodes: 1 }, async (cluster) => {
       const node = await cluster.awaitLeader();
-      await cluster.snapshot();
-      for (const [readsSnapshotsUpTo, refusal] of [
-        ['1.0.1', 'snapshotVersion=1.0.2'],
-        ['1.0', 'invalid version: readsSnapshotsUpTo=1.0'],
-      ] as const) {
-        cluster.deploy(node, { ...older, service: () => ({ ...createCounter(), readsSnapshotsUpTo }) });
-        await cluster.until(() => !node.isRunning);
-        expect(node.failure?.message).toContain(refusal);
+      for (const isReadable of [true, false]) {
+        await count(await cluster.connect());
+        await cluster.snapshot();
+        cluster.deploy(node, older);
+        await cluster.until(() => node.isReady || !node.isRunning);
+        expect(node.failure?.message).toEqual(isReadable ? undefined : expect.stringMatching(REFUSAL));
+        cluster.deploy(node, { service, appVersion: '1.0.1' });
       }
     });
   });
 
-  it('is refused by an extension, unless that reads it', () => {
-    let readsSnapshotsUpTo: string | undefined;
+  it('is refused whatever a validator says, and also just beyond what is declared or accepted', () => {
+    const module = () => ({ appVersionValidator: () => true });
+    const service = () => ({ ...createCounter(), minReaderVersion: '1.0.1' });
+    return simulate<ReturnType<typeof createCounter>>(
+      { ...newer, service, appVersion: '1.0.2', module, nodes: 1 },
+      async (cluster) => {
+        const node = await cluster.awaitLeader();
+        await cluster.snapshot();
+        node.properties[ACCEPT] = '1.0.1';
+        for (const [appVersion, minReaderVersion, refusal] of [
+          ['1.0.0', undefined, 'snapshotVersion=1.0.2 minReaderVersion=1.0.1'],
+          ['1.0.2', '1.0', 'invalid version: minReaderVersion=1.0'],
+          ['1.0.2', () => '1.0.3', 'minReaderVersion=1.0.3 appVersion=1.0.2'],
+        ] as const) {
+          cluster.deploy(node, { appVersion, service: () => ({ ...createCounter(), minReaderVersion }) });
+          await cluster.until(() => !node.isRunning);
+          expect(node.failure?.message).toContain(refusal);
+        }
+      },
+    );
+  });
+
+  it.each(['declared', 'accepted'])('is refused by an extension, unless it is %s as readable', (how) => {
+    let minReaderVersion: string | undefined;
     let version: string | undefined;
     const module = () => ({
       extension: {
-        readsSnapshotsUpTo,
+        minReaderVersion,
         onStart: (_: unknown, snapshot?: { readonly version: string }) => {
           version = snapshot?.version;
         },
@@ -151,8 +193,17 @@ describe('a snapshot of a newer version', () => {
       cluster.deploy(node, { ...older, service: [] });
       await cluster.until(() => !node.isRunning);
       expect(node.failure?.message).toMatch(REFUSAL);
-      readsSnapshotsUpTo = '1.0.1';
-      await cluster.recover();
+      if (how === 'declared') {
+        minReaderVersion = '1.0.0';
+        cluster.deploy(node, { service: [], appVersion: '1.0.1' });
+        await cluster.awaitLeader();
+        await cluster.snapshot();
+      } else {
+        node.properties[ACCEPT] = '1.0.1';
+      }
+      version = undefined;
+      cluster.deploy(node, { ...older, service: [] });
+      await cluster.awaitLeader();
       expect(version).toBe('1.0.1');
     });
   });

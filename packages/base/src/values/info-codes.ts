@@ -48,6 +48,8 @@ export const INFO_CODES = /* @__PURE__ */ widenTexts({
   PAUSES:
     'A member or a service had pauses of less than 1 s, or of less than 5 s soon after a LONG_PAUSE. They are summed up once a minute.',
   CODE_CHANGED: 'In development, the code of a service was edited, or its replay of the log differs from the last run.',
+  PATCH_VERSION_DIFFERS:
+    'A service applies log entries of another patch version, as in a rolling upgrade or a rollback.',
   FEATURE_LEVEL: 'The feature level of a typed service has risen.',
   RIGHTS_CHANGED:
     'A caller has granted or revoked rights, set the access to a topic, or removed another caller. A replay logs that again.',

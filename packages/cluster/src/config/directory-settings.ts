@@ -103,6 +103,10 @@ export const directorySettings = settingsTable(
       default: true,
       doc: 'Whether a member refuses peers and log entries of another minor version, unless it has a validator. With false it applies them, as Java Aeron does, which can change confirmed results.',
     }),
+    acceptedSnapshotVersion: semanticVersion({
+      property: 'aeron.cluster.accept.snapshot.version',
+      doc: 'Lets a member load snapshots that were written by versions up to this one, whatever their `minReaderVersion` is. Use it only for a rollback to code that reads the whole snapshot, because state that the code skips is lost.',
+    }),
     acceptsChangedCode: boolean({
       property: 'aeron.cluster.accept.changed.code',
       default: false,

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Which versions of a snapshot the user's code may load. Unlike `versions.ts`, no client needs this. */
+/**
+ * Which versions of the user's code may load a snapshot. Only the writer knows whether older code can read its format,
+ * so the writer declares that. Unlike `versions.ts`, no client needs this.
+ */
 import { formatVersion } from '@aeron/codecs/internal';
-import { AeronError, joinMessages, printable, withFields } from '@aeron/core/internal';
+import { AeronError, joinMessages, printable, synchronous, withFields } from '@aeron/core/internal';
 import { directorySettings } from './directory-settings.ts';
 
 /**
@@ -18,37 +21,67 @@ export function versionOf(name: string, given: unknown): number {
   return parsed.value;
 }
 
-/** The user's code that loads snapshots: a service or an extension. */
-interface SnapshotReader {
-  readonly readsSnapshotsUpTo?: string | undefined;
+/** The user's code that writes snapshots: a service or an extension. */
+interface SnapshotOwner {
+  readonly minReaderVersion?: string | (() => string) | undefined;
+}
+
+/** The versions that a snapshot records. */
+export interface SnapshotVersions {
+  /** The version that wrote the snapshot. */
+  readonly appVersion: number;
+  /** The oldest version that can read it. */
+  readonly minReaderVersion: number;
+}
+
+/** The settings of a member that loads a snapshot. */
+export interface SnapshotReader {
+  readonly appVersion: number;
+  readonly acceptedSnapshotVersion?: number | undefined;
 }
 
 /**
- * Returns the newest version whose snapshots this code reads. A validator has no say in this. It must accept newer
- * peers for a rolling restart, which does not mean that the code understands their snapshots.
+ * Returns the versions for a snapshot of the owner's present state.
  *
- * @throws AeronError INVALID_ARGUMENT.
+ * @throws AeronError INVALID_ARGUMENT if the declaration is no version, or is newer than `appVersion`.
  */
-export function newestReadableVersion(appVersion: number, { readsSnapshotsUpTo }: SnapshotReader): number {
-  return readsSnapshotsUpTo === undefined
-    ? appVersion
-    : Math.max(appVersion, versionOf('readsSnapshotsUpTo', readsSnapshotsUpTo));
+export function declaredVersions(appVersion: number, owner: SnapshotOwner | undefined): SnapshotVersions {
+  const declared = owner?.minReaderVersion;
+  if (declared === undefined) {
+    return { appVersion, minReaderVersion: appVersion };
+  }
+  const given = typeof declared === 'function' ? synchronous('minReaderVersion', declared.call(owner)) : declared;
+  const minReaderVersion = versionOf('minReaderVersion', given);
+  if (minReaderVersion > appVersion) {
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      joinMessages([
+        withFields`minReaderVersion is newer than this code: minReaderVersion=${formatVersion(minReaderVersion)}`,
+        withFields`appVersion=${formatVersion(appVersion)}. Set aeron.cluster.app.version to the version of this release`,
+      ]),
+    );
+  }
+  return { appVersion, minReaderVersion };
 }
 
 /**
- * Refuses a snapshot that is too new. Older code may skip what it does not know, and would then run without that state.
+ * Rejects a snapshot that is too new. Older code may skip what it does not know, and would then run without that state.
+ * A validator has no say in this. It must accept newer peers for a rolling restart, which does not mean that the code
+ * understands their snapshots.
  *
  * @throws AeronError CLUSTER_APP_VERSION.
  */
-export function requireReadable(snapshotVersion: number, appVersion: number, newestReadable: number): void {
-  if (snapshotVersion > newestReadable) {
-    const found = formatVersion(snapshotVersion);
+export function requireReadable(snapshot: SnapshotVersions, reader: SnapshotReader): void {
+  const { appVersion, acceptedSnapshotVersion = 0 } = reader;
+  if (snapshot.minReaderVersion > appVersion && snapshot.appVersion > acceptedSnapshotVersion) {
+    const found = formatVersion(snapshot.appVersion);
+    const needed = formatVersion(snapshot.minReaderVersion);
     throw new AeronError(
       'CLUSTER_APP_VERSION',
       joinMessages([
-        withFields`the snapshot is of a newer version, so this code could lose a part of the state: snapshotVersion=${found}`,
+        withFields`the snapshot requires a newer version of the service: snapshotVersion=${found} minReaderVersion=${needed}`,
         withFields`appVersion=${formatVersion(appVersion)}. Start this member with version ${found} again.`,
-        `Only if this code reads all that version ${found} writes, give it readsSnapshotsUpTo: '${found}' instead`,
+        `If you have verified that this code reads the whole snapshot, set aeron.cluster.accept.snapshot.version=${found} instead`,
       ]),
     );
   }

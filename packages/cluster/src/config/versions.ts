@@ -34,7 +34,12 @@ export function hasOtherRules(
   { appVersion, appVersionValidator, isAppVersionStrict }: AppVersionRule,
   foundVersion: number,
 ): boolean {
-  return isAppVersionStrict === true && appVersionValidator === undefined && appVersion >> 8 !== foundVersion >> 8;
+  return isAppVersionStrict === true && appVersionValidator === undefined && !isSameMinor(appVersion, foundVersion);
+}
+
+/** Whether two versions differ at most in their patch number. */
+export function isSameMinor(one: number, other: number): boolean {
+  return one >> 8 === other >> 8;
 }
 
 /**

@@ -61,6 +61,11 @@ export interface MemberState {
   readonly build: string;
   /** The highest feature level that this build can run; 0 if the leader does not know. */
   readonly newestLevel: number;
+  /**
+   * The `aeron.cluster.app.version` that the member last ran, as major * 65536 + minor * 256 + patch; 0 if the leader
+   * does not know.
+   */
+  readonly appVersion: number;
 }
 
 /** A member of a cluster, as its leader sees it. */

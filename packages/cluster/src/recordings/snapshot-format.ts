@@ -7,8 +7,12 @@
  * The entries are messages of the cluster's schema: the state of the consensus module, or the sessions of a service.
  * The body has the messages of the service, or of an extension.
  *
+ * The markers' `index` is `appVersion - minReaderVersion`. Java Aeron ignores that field and writes 0, which means that
+ * only the writer's version and newer ones can read the snapshot.
+ *
  * @source aeron-cluster/SnapshotTaker
  */
+
 import type { Replay } from '@aeron/archive';
 import {
   canVerify,
@@ -44,6 +48,7 @@ import {
   until,
   withFields,
 } from '@aeron/core/internal';
+import type { SnapshotVersions } from '../config/snapshot-versions.ts';
 import { type FileLists, type ListedFile, parseFileList } from '../files/service-file-list.ts';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../protocol/message-writer.ts';
 import { snapshotLength } from './archive-calls.ts';
@@ -71,10 +76,9 @@ export interface SnapshotPlace extends ReplayPlace {
 }
 
 /** The fields that the begin marker and the end marker both contain. */
-export interface SnapshotLabel {
+export interface SnapshotLabel extends SnapshotVersions {
   readonly leadershipTermId: number;
   readonly logPosition: number;
-  readonly appVersion: number;
   /** A value of `ClusterTimeUnit`. */
   readonly timeUnit: number;
 }
@@ -106,12 +110,12 @@ export interface NewSnapshot extends Omit<SnapshotLabel, 'timeUnit'> {
  * @throws Error if the snapshot failed, whatever the reason.
  */
 export function* writeSnapshot(archive: ArchiveSession, snapshot: NewSnapshot): Task<number> {
-  const { owner, leadershipTermId, logPosition, appVersion, timeUnit } = snapshot;
+  const { owner, leadershipTermId, logPosition, appVersion, minReaderVersion, timeUnit } = snapshot;
   const marker = {
     typeId: TYPE_IDS[owner],
     leadershipTermId,
     logPosition,
-    index: 0,
+    index: appVersion - minReaderVersion,
     appVersion,
     timeUnit: ClusterTimeUnit[timeUnit],
   };
@@ -322,8 +326,10 @@ export function readStoredSnapshot(
   throw new AeronError('SNAPSHOT_UNUSABLE', 'a recording is not the snapshot that recording.log names');
 }
 
-function markerRouter(): SbeRouter<typeof CLUSTER_SCHEMA.messages, void, SnapshotMarkerFields> {
-  return new SbeRouter(CLUSTER_SCHEMA, { SnapshotMarker: (marker) => marker.toObject() });
+function markerRouter(): SbeRouter<typeof CLUSTER_SCHEMA.messages, void, SnapshotMarkerFields & SnapshotLabel> {
+  return new SbeRouter(CLUSTER_SCHEMA, {
+    SnapshotMarker: (marker) => ({ ...marker.toObject(), minReaderVersion: marker.appVersion - marker.index }),
+  });
 }
 
 /**

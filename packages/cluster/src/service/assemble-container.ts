@@ -190,7 +190,18 @@ async function assemble(
     clock: platform.clock,
     isRespondingService: config.isRespondingService,
   });
-  const entries = new LogEntries({ service, link, meter, callbacks, state, tap, sessions, config, onError });
+  const entries = new LogEntries({
+    service,
+    link,
+    meter,
+    callbacks,
+    state,
+    tap,
+    sessions,
+    config,
+    logger: plan.logger,
+    onError,
+  });
   const readiness = new Readiness(counters.problems, plan.logger);
   const store = new FileStore(platform.files, serviceFilesDirectory(config.clusterDirectoryName, serviceId));
   const archiveConfig = archiveConfigOf(plan, aeron, errors);

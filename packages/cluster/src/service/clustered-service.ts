@@ -89,10 +89,14 @@ export interface ClusteredService {
    */
   readonly hasTypedCalls?: boolean;
   /**
-   * The newest version whose snapshots this code reads completely, such as `1.0.1`. By default, a member refuses to
-   * start from a snapshot of a newer version than its own `aeron.cluster.app.version`.
+   * The oldest version of this service that can read its snapshots, such as `1.0.0`. Each snapshot records it, so that
+   * you can roll back by redeploying that version unchanged. The default is this release's own
+   * `aeron.cluster.app.version`, and older code then refuses to start from the snapshot.
+   *
+   * A function is called for each snapshot. Use one if a feature flag in the state turns a new format on. It must not
+   * change the state. A version that is invalid, or newer than this release, fails the start or the snapshot.
    */
-  readonly readsSnapshotsUpTo?: string | undefined;
+  readonly minReaderVersion?: string | (() => string) | undefined;
   /**
    * Called when the node starts. This is the only callback in which the service may wait.
    *

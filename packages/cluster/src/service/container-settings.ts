@@ -61,6 +61,7 @@ const identity = settingsTable(
     }),
     appVersion: directorySettings.rows.appVersion,
     isAppVersionStrict: directorySettings.rows.isAppVersionStrict,
+    acceptedSnapshotVersion: directorySettings.rows.acceptedSnapshotVersion,
     acceptsChangedCode: directorySettings.rows.acceptsChangedCode,
     appVersionValidatorModule: directorySettings.rows.appVersionValidatorModule,
     aeronDirectoryName: directorySettings.rows.aeronDirectoryName,

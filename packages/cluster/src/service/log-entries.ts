@@ -24,13 +24,14 @@ import {
   AgentTerminationError,
   type AtomicBuffer,
   type Clock,
+  type ComponentLogger,
   type ErrorHandler,
   isAeronError,
   joinMessages,
   toError,
   withFields,
 } from '@aeron/core/internal';
-import { type AppVersionRule, acceptsAppVersion, hasOtherRules } from '../config/versions.ts';
+import { type AppVersionRule, acceptsAppVersion, hasOtherRules, isSameMinor } from '../config/versions.ts';
 import { BoundedBuffers } from '../protocol/bounded-buffers.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { isSessionMessage, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
@@ -61,6 +62,7 @@ export interface LogEntriesDependencies {
   readonly meter: CostMeter;
   readonly sessions: ClientSessions;
   readonly config: AppVersionRule & { readonly isRespondingService: boolean };
+  readonly logger: ComponentLogger;
   readonly onError: ErrorHandler;
 }
 
@@ -75,7 +77,7 @@ export class LogEntries {
 
   constructor(dependencies: LogEntriesDependencies) {
     this.#dependencies = dependencies;
-    this.versions = new VersionWatch(dependencies.config, dependencies.onError);
+    this.versions = new VersionWatch(dependencies.config, dependencies.logger, dependencies.onError);
     const { service, callbacks } = dependencies;
     this.#router = new SbeRouter(CLUSTER_SCHEMA, {
       TimerEvent: (event, header) => {
@@ -309,12 +311,14 @@ class VersionWatch {
   /** Version of the leader of the current term, or of the snapshot that was loaded. */
   logVersion: number;
   readonly #rule: AppVersionRule;
+  readonly #logger: ComponentLogger;
   readonly #onError: ErrorHandler;
   #isNewlyReported = false;
   #readyAtNs = Number.POSITIVE_INFINITY;
   #reportedVersion: number | undefined;
 
-  constructor(rule: AppVersionRule, onError: ErrorHandler) {
+  constructor(rule: AppVersionRule, logger: ComponentLogger, onError: ErrorHandler) {
+    this.#logger = logger;
     this.logVersion = rule.appVersion;
     this.#rule = rule;
     this.#onError = onError;
@@ -324,7 +328,8 @@ class VersionWatch {
     if (this.#isNewlyReported) {
       this.#isNewlyReported = false;
       this.#readyAtNs = nowNs + VOTE_DURATION_NS;
-      readiness.report(SUBJECT, 'SERVICE_OTHER_VERSION', 'it has just begun to apply entries of another version');
+      const text = 'it waits for the other members to compare its results, because their versions differ';
+      readiness.report(SUBJECT, 'SERVICE_OTHER_VERSION', text, true);
     } else if (nowNs >= this.#readyAtNs) {
       this.#readyAtNs = Number.POSITIVE_INFINITY;
       readiness.clear(SUBJECT);
@@ -354,6 +359,11 @@ class VersionWatch {
     }
     this.#reportedVersion = this.logVersion;
     this.#isNewlyReported = true;
+    if (isSameMinor(appVersion, this.logVersion)) {
+      // Each rolling upgrade does this. The members still compare their results, and report a difference.
+      this.#logger.log('PATCH_VERSION_DIFFERS', withFields`applying log entries of another patch version: ${details}`);
+      return;
+    }
     const text = withFields`the service applies entries of another version: ${details}. If its rules have changed, confirmed results change. Then ${UPGRADE_ADVICE}`;
     this.#onError(new AeronError('SERVICE_OTHER_VERSION', text));
   }

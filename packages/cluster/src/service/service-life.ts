@@ -33,7 +33,7 @@ import {
   until,
   withFields,
 } from '@aeron/core/internal';
-import { newestReadableVersion } from '../config/snapshot-versions.ts';
+import { declaredVersions } from '../config/snapshot-versions.ts';
 import { restartOnDamage, withArchive } from '../recordings/archive-calls.ts';
 import { CLUSTER_ROLES, type ClusterRole } from '../state/service-log-state.ts';
 import type { RecoveryInfo } from '../status/cluster-counter-details.ts';
@@ -113,16 +113,17 @@ export class ServiceLife {
     Object.assign(state, { logPosition, time: timestamp, leadershipTermId });
     let failure: Error | undefined;
     try {
-      const newestReadable = newestReadableVersion(config.appVersion, this.#dependencies.service);
       const recordingId = snapshotRecordingIds[config.serviceId];
       if (recordingId === undefined) {
         yield* this.#dependencies.files.load([]);
         yield* this.#start(undefined);
       } else {
         yield* withArchive(aeron, archiveConfig, (archive) =>
-          restartOnDamage(archive, this.#load(archive, recordingId, newestReadable)),
+          restartOnDamage(archive, this.#load(archive, recordingId)),
         );
       }
+      // An invalid declaration must fail the deployment, and not only the next snapshot.
+      declaredVersions(config.appVersion, this.#dependencies.service);
     } catch (error) {
       failure = toError(error);
     }
@@ -154,9 +155,9 @@ export class ServiceLife {
     }
   }
 
-  *#load(archive: ArchiveSession, recordingId: number, newestReadable: number): Task<void> {
+  *#load(archive: ArchiveSession, recordingId: number): Task<void> {
     const { state, sessions, config } = this.#dependencies;
-    const snapshot = yield* loadSnapshot(archive, { ...config, recordingId }, newestReadable);
+    const snapshot = yield* loadSnapshot(archive, { ...config, recordingId });
     try {
       for (const session of snapshot.sessions) {
         sessions.add(session);

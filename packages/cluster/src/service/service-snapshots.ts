@@ -25,7 +25,7 @@ import {
   until,
   withFields,
 } from '@aeron/core/internal';
-import { requireReadable } from '../config/snapshot-versions.ts';
+import { declaredVersions, requireReadable, type SnapshotReader } from '../config/snapshot-versions.ts';
 import { type AppVersionRule, acceptsAppVersion } from '../config/versions.ts';
 import type { ListedFile } from '../files/service-file-list.ts';
 import { enumNames } from '../protocol/enum-names.ts';
@@ -209,7 +209,7 @@ export class ServiceSnapshots {
    * list of the files.
    */
   #head(): Omit<NewSnapshot, 'bodyLengths' | 'writeBody'> {
-    const { config, files, sessions, state } = this.#dependencies;
+    const { config, files, service, sessions, state } = this.#dependencies;
     const entries = sessions.infos().map((info): SnapshotEntry => ['ClientSession', info]);
     return {
       owner: 'service',
@@ -217,7 +217,7 @@ export class ServiceSnapshots {
       streamId: config.snapshotStreamId,
       leadershipTermId: state.leadershipTermId,
       logPosition: state.logPosition,
-      appVersion: config.appVersion,
+      ...declaredVersions(config.appVersion, service),
       timeUnit: state.timeUnit ?? 'MILLIS',
       entries: [...entries, ...files.list()],
     };
@@ -412,13 +412,11 @@ export interface LoadedSnapshot {
 /**
  * Reads a snapshot up to the point where the service's own messages begin.
  *
- * @param newestReadable the newest version whose snapshots the service reads.
  * @throws AeronError SNAPSHOT_UNUSABLE or CLUSTER_APP_VERSION if this service can't use the snapshot.
  */
 export function* loadSnapshot(
   archive: ArchiveSession,
-  place: ReplayPlace & AppVersionRule,
-  newestReadable: number,
+  place: ReplayPlace & AppVersionRule & SnapshotReader,
 ): Task<LoadedSnapshot> {
   const sessions: ClientSessionInfo[] = [];
   const router = new SbeRouter(CLUSTER_SCHEMA, { ClientSession: (session) => sessions.push(session.toObject()) });
@@ -426,7 +424,7 @@ export function* loadSnapshot(
     archive,
     { ...place, owner: 'service' },
     {
-      onBegin: (found) => checkVersion(place, found, newestReadable),
+      onBegin: (found) => checkVersion(place, found),
       onEntry: (buffer, offset, length) => router.route(buffer, offset, length, undefined),
     },
   );
@@ -463,7 +461,8 @@ export function* loadSnapshot(
   };
 }
 
-function checkVersion(rule: AppVersionRule, { appVersion }: SnapshotLabel, newestReadable: number): void {
+function checkVersion(rule: AppVersionRule & SnapshotReader, label: SnapshotLabel): void {
+  const { appVersion } = label;
   if (!acceptsAppVersion(rule, appVersion)) {
     const versions = withFields`appVersion=${formatVersion(rule.appVersion)} snapshot=${formatVersion(appVersion)}`;
     throw new AeronError(
@@ -471,7 +470,7 @@ function checkVersion(rule: AppVersionRule, { appVersion }: SnapshotLabel, newes
       withFields`the snapshot is of an incompatible version of the service: ${versions}`,
     );
   }
-  requireReadable(appVersion, rule.appVersion, newestReadable);
+  requireReadable(label, rule);
 }
 
 async function* messagesOf(

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `members`, `list-members` and `is-leader`. */
+import { formatVersion } from '@aeron/codecs/internal';
 import type { OperatorResponseFields } from '@aeron/codecs/internal-cluster';
 import { columns, durationText, EXIT_SUCCESS, NS_PER_MS, readCounters, sizeText } from '@aeron/core/internal';
 import { addressOf, memberWith } from '../config/cluster-members.ts';
@@ -9,7 +10,7 @@ import { SERVICE_METRIC_TYPE_ID } from '../status/service-metrics.ts';
 import { askModule, isJavaMember, type LiveNode, nodeCounter, withNode } from './live-node.ts';
 import { type ClusterToolCall, fail, fieldsText } from './tool-call.ts';
 
-const HEADING = ['ID', 'ADDRESS', 'ROLE', 'STATE', 'BEHIND', 'LAST HEARD', 'BUILD', 'NEWEST LEVEL'];
+const HEADING = ['ID', 'ADDRESS', 'ROLE', 'STATE', 'BEHIND', 'LAST HEARD', 'APP VERSION', 'BUILD', 'NEWEST LEVEL'];
 const QUERY_TIMEOUT_MS = 5000;
 /**
  * A Java member counts as unreachable after this much silence. It is five of Java Aeron's default heartbeat intervals.
@@ -80,7 +81,7 @@ type MemberRow = Pick<ClusterMemberInfo, 'address' | 'id' | 'isLeader'> & {
   readonly [Name in 'role' | 'isReachable' | 'isInStep' | 'silentMs' | 'behindBytes' | 'build' | 'newestLevel']:
     | ClusterMemberInfo[Name]
     | null;
-};
+} & { readonly appVersion: string | null };
 
 export async function showMembers(call: ClusterToolCall): Promise<number> {
   const shown = await withNode(call, async (node) => {
@@ -166,14 +167,15 @@ function statesOf({ activeMembers, currentTimeNs, leaderMemberId, memberId, pass
 function rowOf(member: KnownMember): MemberRow {
   const { id, address, role = null, isLeader = false, isReachable = null, isInStep = null } = member;
   const known = (amount = -1): number | null => (amount < 0 ? null : amount);
-  const code = { build: member.build || null, newestLevel: member.newestLevel || null };
+  const appVersion = member.appVersion ? formatVersion(member.appVersion) : null;
+  const code = { appVersion, build: member.build || null, newestLevel: member.newestLevel || null };
   const amounts = { silentMs: known(member.silentMs), behindBytes: known(member.behindBytes) };
   return { id, address, role, isLeader, isReachable, isInStep, ...amounts, ...code };
 }
 
 /** Formats one member for people to read. The address is printed in the form that the other commands accept. */
 function cellsOf(member: MemberRow): unknown[] {
-  const { id, address, role, isLeader, silentMs, behindBytes, build, newestLevel } = member;
+  const { id, address, role, isLeader, silentMs, behindBytes, appVersion, build, newestLevel } = member;
   return [
     id,
     address,
@@ -181,6 +183,7 @@ function cellsOf(member: MemberRow): unknown[] {
     stateText(member),
     isLeader || behindBytes === null ? '-' : sizeText(behindBytes),
     isLeader || silentMs === null ? '-' : `${durationText(silentMs)} ago`,
+    appVersion ?? '-',
     build ?? '-',
     newestLevel ?? '-',
   ];

@@ -139,8 +139,9 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
 
   const service: ClusteredService = {
     hasTypedCalls: true,
-    // A snapshot states its own format, feature level and version, and loading it checks each of them.
-    readsSnapshotsUpTo: '255.255.255',
+    // The state records the oldest definition and feature level that can read it, and loading checks both. They rise
+    // only through the log, so the application version does not matter.
+    minReaderVersion: '0.0.1',
     async onStart(given, snapshot) {
       cluster = given;
       rules = options.rules(cluster);

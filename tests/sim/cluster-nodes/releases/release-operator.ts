@@ -15,10 +15,12 @@ const WAIT_MS = 120_000;
 const MAX_REMEDY_COUNT = 4;
 const ALARM = /has diverged|of the service disagree|another minor version of the services/;
 
+const NEWER_SNAPSHOT = /Start this member with version \S+ again.* aeron.cluster.accept.snapshot.version/;
+
 /** The words by which the operator recognises each remedy. */
 const REMEDIES = [
   ['shutdown', /cluster-tool CLUSTER_DIR shutdown/],
-  ['newer snapshot', /Start this member with version \S+ again.* readsSnapshotsUpTo/],
+  ['newer snapshot', NEWER_SNAPSHOT],
   ['newer code', /Deploy the newer code/],
   ['restore', /Restore (them|these tables|the code)/],
   ['undo', /[Uu]ndo the last deployment/],
@@ -72,7 +74,14 @@ export class ReleaseOperator {
       await this.#remedy(refusal, 'new');
     } else if (rollbackAfter !== undefined) {
       this.#note('rollback');
-      await this.#remedy(await this.#take(this.#deployment('old', rollbackMethod)), 'old');
+      const { declaresReader, kind } = this.#plan;
+      const mustLoad = kind === 'typed' || (declaresReader && this.#shop.isReadableByOld());
+      const rejection = await this.#take(this.#deployment('old', rollbackMethod));
+      ok(
+        !(mustLoad && NEWER_SNAPSHOT.test(rejection ?? '')),
+        `the previous build rejects a readable snapshot: ${rejection}`,
+      );
+      await this.#remedy(rejection, 'old');
     }
     const { version, change, kind } = this.#plan;
     const needsShutdown = kind === 'sbe' && change === 'rule' && method === 'rolling';
@@ -132,17 +141,17 @@ export class ReleaseOperator {
       this.#note(`remedy: ${remedy}`);
       const refused = last;
       if (remedy === 'newer snapshot' && this.#shop.isReadableByOld()) {
-        last = 'old-reading';
+        last = 'old-accepting';
       } else {
         last = remedy === 'newer snapshot' || remedy === 'newer code' || last !== 'new' ? 'new' : 'old';
       }
-      // The old code with its promise replaces only the old code. The other members then follow one by one.
-      const isReplaced = (code?: Code): boolean => (last === 'old-reading' ? code === 'old' : code !== last);
+      // The old code with the setting replaces only the old code. The other members then follow one by one.
+      const isReplaced = (code?: Code): boolean => (last === 'old-accepting' ? code === 'old' : code !== last);
       for (const node of this.#cluster.nodes.filter(({ id }) => isReplaced(this.#codes[id]))) {
         this.#deploy(node, last);
       }
       refusal = await this.#watch();
-      if (refusal === undefined && (remedy === 'shutdown' || last === 'old-reading')) {
+      if (refusal === undefined && (remedy === 'shutdown' || last === 'old-accepting')) {
         last = remedy === 'shutdown' ? refused : last;
         refusal = await this.#take(this.#deployment(last, remedy === 'shutdown' ? 'shutdown' : 'rolling'));
       }

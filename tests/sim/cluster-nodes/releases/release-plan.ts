@@ -20,6 +20,8 @@ export interface ReleasePlan {
   readonly rollbackMethod: Method;
   /** Whether the old code with SBE skips the messages of a snapshot that it does not know. */
   readonly skipsUnknown: boolean;
+  /** Whether the new code with SBE declares a true `minReaderVersion`. A typed service needs no declaration. */
+  readonly declaresReader: boolean;
 }
 
 export function chooseReleasePlan(seed: number): ReleasePlan {
@@ -38,6 +40,7 @@ export function chooseReleasePlan(seed: number): ReleasePlan {
     rollbackMethod: method(),
     // Nothing can protect code that skips messages and has also kept its version.
     skipsUnknown: version !== 'forgotten' && random.chance(0.5),
+    declaresReader: random.chance(0.6),
   };
 }
 
@@ -46,8 +49,8 @@ export interface Sale {
   readonly fee: number;
 }
 
-/** `old-reading` is the old code with `readsSnapshotsUpTo`. */
-export type Code = 'old' | 'old-reading' | 'new';
+/** `old-accepting` is the old code with the setting `aeron.cluster.accept.snapshot.version`. */
+export type Code = 'old' | 'old-accepting' | 'new';
 
 /** A shop that sells each seat once, in two releases. */
 export interface Shop {

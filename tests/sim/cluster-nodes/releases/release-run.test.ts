@@ -12,6 +12,7 @@ const RIGHT: ReleasePlan = {
   rollbackAfter: undefined,
   rollbackMethod: 'rolling',
   skipsUnknown: true,
+  declaresReader: true,
 };
 const RENAMED: ReleasePlan = { ...RIGHT, kind: 'typed', change: 'table', version: 'forgotten', method: 'shutdown' };
 
@@ -23,6 +24,21 @@ it.each([4, 7])('seed %i keeps all confirmed sales', async (seed) => {
 
 it.each<[string, ReleasePlan, string[]]>([
   ['a new SBE field behind a switch needs no remedy', RIGHT, ['ends with new']],
+  [
+    'the previous build is redeployed unchanged',
+    { ...RIGHT, rollbackAfter: 3, rollbackMethod: 'shutdown' },
+    ['rollback', 'ends with old'],
+  ],
+  [
+    'without a declaration, it needs the setting',
+    { ...RIGHT, declaresReader: false, rollbackAfter: 3, rollbackMethod: 'shutdown' },
+    ['rollback', 'remedy: newer snapshot', 'ends with old-accepting'],
+  ],
+  [
+    'the previous build of a typed service is redeployed unchanged',
+    { ...RIGHT, kind: 'typed', rollbackAfter: 2, rollbackMethod: 'shutdown' },
+    ['rollback', 'ends with old'],
+  ],
   [
     'old code that skips messages refuses a new snapshot format',
     { ...RIGHT, change: 'snapshot', rollbackAfter: 5 },

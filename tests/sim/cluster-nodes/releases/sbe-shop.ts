@@ -37,7 +37,13 @@ function createOld({ skipsUnknown }: ReleasePlan): ClusteredService {
   };
 }
 
-function createNew({ change, version }: ReleasePlan): ClusteredService {
+/** Whether the old code reads all that the new code writes. */
+function isReadableByOld({ change, version }: ReleasePlan, isSwitched: boolean): boolean {
+  return !isSwitched && (change === 'rule' || change === 'message' || (change !== 'snapshot' && version !== 'patch'));
+}
+
+function createNew(plan: ReleasePlan, appVersion: string): ClusteredService {
+  const { change, declaresReader, version } = plan;
   const sales = new Map<number, Sale>();
   const lastSeats = new Map<number, number>();
   let isSwitched = false;
@@ -72,6 +78,7 @@ function createNew({ change, version }: ReleasePlan): ClusteredService {
     },
   });
   return {
+    minReaderVersion: declaresReader ? () => (isReadableByOld(plan, isSwitched) ? OLD_VERSION : appVersion) : undefined,
     async onStart(_, snapshot) {
       for await (const { data } of snapshot ?? []) {
         rows.routeStrictly(data);
@@ -94,8 +101,7 @@ export const runSbeShop: RunShop = (plan, options, script) => {
   const appVersion = version === 'forgotten' ? OLD_VERSION : raised;
   const releases = {
     old: { appVersion: OLD_VERSION, service: () => createOld(plan) },
-    'old-reading': { appVersion: OLD_VERSION, service: () => ({ ...createOld(plan), readsSnapshotsUpTo: appVersion }) },
-    new: { appVersion, service: () => createNew(plan) },
+    new: { appVersion, service: () => createNew(plan, appVersion) },
   };
   return simulate({ ...options, ...releases.old }, async (cluster) => {
     const client = await cluster.connect({ keyOf: ({ data }) => v2.SaleFlyweight.decode(data).seat });
@@ -107,7 +113,10 @@ export const runSbeShop: RunShop = (plan, options, script) => {
     let isSwitched = false;
     await script({
       cluster,
-      deploy: (node, code) => cluster.deploy(node, releases[code]),
+      deploy(node, code) {
+        node.properties['aeron.cluster.accept.snapshot.version'] = code === 'old-accepting' ? appVersion : OLD_VERSION;
+        cluster.deploy(node, code === 'new' ? releases.new : releases.old);
+      },
       book(seat, buyer) {
         const bytes =
           isSwitched && change === 'message' && seat % 2 === 0
@@ -123,10 +132,7 @@ export const runSbeShop: RunShop = (plan, options, script) => {
           isSwitched = true;
         }
       },
-      isReadableByOld: () =>
-        change === 'rule' || change === 'message'
-          ? !isSwitched
-          : change !== 'snapshot' && !isSwitched && version !== 'patch',
+      isReadableByOld: () => isReadableByOld(plan, isSwitched),
     });
   });
 };

@@ -9,6 +9,7 @@ import { cluster, LEADERSHIP_TERM_ID } from './common.layout.ts';
 const SENDER = i32.about('The sender.');
 const BUILD = ascii.about('The release and its commit. It is empty if that is unknown.');
 const NEWEST_LEVEL = i32.about('The highest feature level of that build, or 0.');
+const APP_VERSION = i32.about('Its aeron.cluster.app.version, or 0 if that is unknown.');
 const ENDPOINTS = ascii.about('As in aeron.cluster.member.endpoints.');
 
 export const memberConfiguration = message(
@@ -70,6 +71,7 @@ export const memberResponse = message(
       isReachable: boolean32.at(24),
       isInStep: boolean32.at(28),
       newestLevel: NEWEST_LEVEL.at(32),
+      appVersion: APP_VERSION.at(36),
       build: BUILD,
     }),
     text: ascii,
@@ -101,7 +103,7 @@ export const memberBuild = message(
   cluster,
   1014,
   'MemberBuild',
-  { memberId: SENDER.at(0), newestLevel: NEWEST_LEVEL.at(4), build: BUILD },
+  { memberId: SENDER.at(0), newestLevel: NEWEST_LEVEL.at(4), appVersion: APP_VERSION.at(8), build: BUILD },
   { doc: 'A member tells its leader which code it runs, so that an operator can see that. It decides nothing.' },
 );
 

@@ -19,8 +19,8 @@ import type { ClusterRole, SessionCloseReason } from '../../state/service-log-st
  * @source aeron-cluster/ConsensusModuleExtension
  */
 export interface ConsensusModuleExtension {
-  /** As `ClusteredService.readsSnapshotsUpTo`. */
-  readonly readsSnapshotsUpTo?: string | undefined;
+  /** As `ClusteredService.minReaderVersion`. */
+  readonly minReaderVersion?: string | (() => string) | undefined;
   /**
    * The member starts.
    *

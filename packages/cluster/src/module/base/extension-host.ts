@@ -28,7 +28,7 @@ import {
   workCountOf,
 } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
-import { newestReadableVersion, requireReadable } from '../../config/snapshot-versions.ts';
+import { declaredVersions, requireReadable, type SnapshotVersions } from '../../config/snapshot-versions.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Effect } from '../../consensus/effects.ts';
 import type { Input } from '../../consensus/inputs.ts';
@@ -53,7 +53,6 @@ export class ExtensionHost {
   readonly onLogFragment: FragmentHandler;
   /** The snapshot that the member has loaded for `start`. */
   #snapshot: (readonly Buffer[] & { readonly version: string }) | undefined;
-  readonly #newestReadable: number;
   readonly #extension: ConsensusModuleExtension;
   readonly #dependencies: ExtensionHostDependencies;
   #subscription: PendingResource<Subscription> | undefined;
@@ -68,7 +67,6 @@ export class ExtensionHost {
   constructor(extension: ConsensusModuleExtension, dependencies: ExtensionHostDependencies) {
     this.#extension = extension;
     this.#dependencies = dependencies;
-    this.#newestReadable = newestReadableVersion(dependencies.config.appVersion, extension);
     const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, number>(CLUSTER_SCHEMA, {
       SessionOpenEvent: ({ clusterSessionId }) =>
         synchronous('onSessionOpened', extension.onSessionOpened?.(clusterSessionId)),
@@ -124,15 +122,16 @@ export class ExtensionHost {
   }
 
   /** @throws AeronError CLUSTER_APP_VERSION if the snapshot is too new for the extension. */
-  onSnapshotLoaded(messages: readonly Buffer[], snapshotVersion: number): void {
-    requireReadable(snapshotVersion, this.#dependencies.config.appVersion, this.#newestReadable);
-    this.#snapshot = Object.assign([...messages], { version: formatVersion(snapshotVersion) });
+  onSnapshotLoaded(messages: readonly Buffer[], versions: SnapshotVersions): void {
+    requireReadable(versions, this.#dependencies.config);
+    this.#snapshot = Object.assign([...messages], { version: formatVersion(versions.appVersion) });
   }
 
   start(control: Omit<ConsensusModuleControl, 'archive'>): void {
     assert(this.#archive !== undefined, 'the extension has no archive client');
     synchronous('onStart', this.#extension.onStart?.({ ...control, archive: this.#archive }, this.#snapshot));
     this.#snapshot = undefined;
+    this.snapshotVersions(); // An invalid declaration must fail the deployment, and not only the next snapshot.
   }
 
   *join({ role, channel, streamId, sessionId, position }: ServiceLog): Task<void> {
@@ -211,6 +210,11 @@ export class ExtensionHost {
     } catch (error) {
       throw failure(error);
     }
+  }
+
+  /** @throws AeronError INVALID_ARGUMENT. */
+  snapshotVersions(): SnapshotVersions {
+    return declaredVersions(this.#dependencies.config.appVersion, this.#extension);
   }
 
   takeSnapshot(): Iterable<Uint8Array> {

@@ -6,12 +6,14 @@
  *
  * @source aeron-cluster/ConsensusModuleSnapshotTaker, aeron-cluster/ConsensusModuleSnapshotAdapter
  */
+
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { DRIVER_COUNTERS, readStreamCounterKey } from '@aeron/codecs/internal';
 import { CLUSTER_SCHEMA, CloseReason } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { readCounters, type Task } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
+import type { SnapshotVersions } from '../../config/snapshot-versions.ts';
 import { SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
 import { type ReplayPlace, readReplay } from '../../recordings/read-recording.ts';
 import { openSnapshot, type SnapshotEntry } from '../../recordings/snapshot-format.ts';
@@ -63,14 +65,14 @@ export function moduleEntries(state: ReplicatedState, leadershipTermId: number, 
 /**
  * Loads the snapshot into a new state.
  *
- * @returns the messages that an extension has written to the snapshot, and the snapshot's application version.
+ * @returns the messages that an extension has written to the snapshot, and the snapshot's versions.
  * @throws AeronError if the snapshot is incomplete, or is another kind of snapshot.
  */
 export function* loadModuleSnapshot(
   archive: ArchiveSession,
   place: ReplayPlace & EntryFormat,
   target: { readonly state: ReplicatedState; readonly nowMs: number; readonly logPosition: number },
-): Task<{ readonly body: readonly Buffer[]; readonly appVersion: number }> {
+): Task<{ readonly body: readonly Buffer[]; readonly versions: SnapshotVersions }> {
   const { state, nowMs, logPosition } = target;
   const sessions: SessionRecord[] = [];
   const services: ServiceMessages[] = [];
@@ -114,7 +116,7 @@ export function* loadModuleSnapshot(
   for (const service of services) {
     state.serviceMessages[service.serviceId]?.load(service);
   }
-  return { body, appVersion: label.appVersion };
+  return { body, versions: label };
 }
 
 // The code below tells a slow snapshot from a stuck snapshot. It watches the positions of the streams that record the

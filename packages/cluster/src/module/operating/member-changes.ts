@@ -59,7 +59,7 @@ const UNSAFE_LIMIT_NS = 3e9;
 /** The interval at which a follower tells the leader its build. It repeats the message because one can be lost. */
 const BUILD_INTERVAL_NS = 5e9;
 const BUILD_PATTERN = /^[\w.+-]{1,64}$/;
-const UNKNOWN_BUILD = { build: '', newestLevel: 0 };
+const UNKNOWN_BUILD = { build: '', newestLevel: 0, appVersion: 0 };
 const ELECTING = 'the cluster elects a leader';
 const NEEDS_LEADER =
   'A change needs a leader. Start the members that are down. The troubleshooting guide has further steps';
@@ -201,8 +201,8 @@ export class MemberChanges {
   /** @throws AeronError INVALID_MESSAGE. */
   onMessage(message: ChangeMessage, { identity }: Origin): void {
     if (message.type === 'MemberBuild') {
-      const { build, memberId, newestLevel } = message;
-      this.#builds.set(memberId, BUILD_PATTERN.test(build) ? { build, newestLevel } : UNKNOWN_BUILD);
+      const { appVersion, build, memberId, newestLevel } = message;
+      this.#builds.set(memberId, BUILD_PATTERN.test(build) ? { appVersion, build, newestLevel } : UNKNOWN_BUILD);
       return;
     }
     const { correlationId, memberId } = message;
@@ -321,15 +321,18 @@ export class MemberChanges {
     const { leadershipTermId } = view;
     const isDue = leadershipTermId !== this.#told.leadershipTermId || nowNs >= this.#told.atNs + BUILD_INTERVAL_NS;
     if (isDue && view.role === 'FOLLOWER' && view.electionState === 'CLOSED') {
-      const { build, newestLevel } = SUPPORTED_LEVELS;
       this.#told = { leadershipTermId, atNs: nowNs };
       this.#peers.links.send(view.leaderMemberId, {
         type: 'MemberBuild',
         memberId: membership.memberId,
-        build,
-        newestLevel,
+        ...this.#ownBuild(),
       });
     }
+  }
+
+  #ownBuild(): typeof UNKNOWN_BUILD {
+    const { build, newestLevel } = SUPPORTED_LEVELS;
+    return { build, newestLevel, appVersion: this.#dependencies.config.appVersion };
   }
 
   #states(): MemberState[] {
@@ -348,11 +351,9 @@ export class MemberChanges {
       const isCurrent = isReachable || (role === 'LEADER' && silentMs <= view.settledMs + maxSilentMs);
       const position = isSelf || isLeader ? commitPosition : this.#progresses.get(id).logPosition;
       const isInStep = isLeader || followerIdsInStep.includes(id);
-      const { build, newestLevel } = isSelf ? SUPPORTED_LEVELS : (this.#builds.get(id) ?? UNKNOWN_BUILD);
       return {
         id,
-        build,
-        newestLevel,
+        ...(isSelf ? this.#ownBuild() : (this.#builds.get(id) ?? UNKNOWN_BUILD)),
         isLeader,
         isReachable,
         isInStep,

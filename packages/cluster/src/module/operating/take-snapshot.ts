@@ -2,6 +2,7 @@
 /** Decides when a member takes a set of snapshots, and writes, verifies and registers the set. */
 
 import { AeronError, assert, NS_PER_MS, type Task, until, withFields } from '@aeron/core/internal';
+import { declaredVersions } from '../../config/snapshot-versions.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { TakeSnapshot } from '../../consensus/effects.ts';
 import { CONSENSUS_MODULE_ID, type RecordingLogEntry } from '../../files/recording-log-entry.ts';
@@ -66,7 +67,7 @@ export function freezeSnapshotSet(
     streamId: config.snapshotStreamId,
     leadershipTermId,
     logPosition,
-    appVersion: config.appVersion,
+    ...(extension?.snapshotVersions() ?? declaredVersions(config.appVersion, undefined)),
     timeUnit: config.timeUnit,
     entries,
     bodyLengths: {

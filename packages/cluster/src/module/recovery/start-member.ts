@@ -160,9 +160,9 @@ export function* startMember(
     dependencies.clusterClock.advanceTo(snapshotTime(dependencies, plan));
     const target = { state, logPosition: snapshots.logPosition, nowMs: platform.clock.nanoTime() / NS_PER_MS };
     const loading = loadModuleSnapshot(archive, { ...config, recordingId: snapshots.moduleRecordingId }, target);
-    const { body, appVersion } = yield* polling(archive, restartOnDamage(archive, loading));
-    state.logVersions.push(appVersion);
-    dependencies.extension?.onSnapshotLoaded(body, appVersion);
+    const { body, versions } = yield* polling(archive, restartOnDamage(archive, loading));
+    state.logVersions.push(versions.appVersion);
+    dependencies.extension?.onSnapshotLoaded(body, versions);
   }
   if (dependencies.extension !== undefined) {
     yield* polling(archive, dependencies.extension.connectArchive(archive));

@@ -12,7 +12,7 @@ import {
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1014;
-const BLOCK_LENGTH = 8;
+const BLOCK_LENGTH = 12;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
@@ -23,6 +23,7 @@ const EMPTY_TAIL = new Uint8Array(4);
 export interface MemberBuildFields {
   readonly memberId: number;
   readonly newestLevel: number;
+  readonly appVersion: number;
   readonly build: string;
 }
 
@@ -85,6 +86,15 @@ export class MemberBuildFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 4, value);
   }
 
+  /** Its aeron.cluster.app.version, or 0 if that is unknown. */
+  get appVersion(): number {
+    return this.buffer.getInt32(this.offset + 8);
+  }
+
+  set appVersion(value: number) {
+    this.buffer.putInt32(this.offset + 8, value);
+  }
+
   /** Where the bytes of `build` start in the buffer. */
   get buildOffset(): number {
     return this.offset + this.actingBlockLength + 4;
@@ -105,7 +115,7 @@ export class MemberBuildFlyweight implements SbeFlyweight {
 
   /** Bytes of a message with its header, for variable-length fields of these lengths. */
   static computeLength(buildLength: number): number {
-    return 20 + buildLength;
+    return 24 + buildLength;
   }
 
   get encodedLength(): number {
@@ -115,7 +125,7 @@ export class MemberBuildFlyweight implements SbeFlyweight {
 
   validate(length: number): string | undefined {
     const limit = this.messageStart + length;
-    const required = 8;
+    const required = 12;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
       return tooShort(length);
@@ -132,6 +142,7 @@ export class MemberBuildFlyweight implements SbeFlyweight {
     return {
       memberId: this.memberId,
       newestLevel: this.newestLevel,
+      appVersion: this.appVersion,
       build: this.build,
     };
   }
@@ -140,6 +151,7 @@ export class MemberBuildFlyweight implements SbeFlyweight {
   set(values: MemberBuildFields): this {
     this.memberId = values.memberId;
     this.newestLevel = values.newestLevel;
+    this.appVersion = values.appVersion;
     this.build = values.build;
     return this;
   }

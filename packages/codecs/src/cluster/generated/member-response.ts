@@ -19,7 +19,7 @@ const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
 /** The empty groups and data behind the fixed fields of a MemberResponse. */
-const EMPTY_TAIL = Uint8Array.of(36, 0, 0, 0, 0, 0, 0, 0);
+const EMPTY_TAIL = Uint8Array.of(40, 0, 0, 0, 0, 0, 0, 0);
 
 /** The empty groups and data behind the fixed fields of an element of MemberResponseStates. */
 const MEMBER_RESPONSE_STATES_EMPTY_TAIL = new Uint8Array(8);
@@ -33,6 +33,7 @@ export interface MemberResponseStatesFields {
   readonly isReachable: boolean;
   readonly isInStep: boolean;
   readonly newestLevel: number;
+  readonly appVersion: number;
   readonly build: string;
 }
 
@@ -41,7 +42,7 @@ export class MemberResponseStates {
   buffer: AtomicBuffer = NO_BUFFER;
   /** Where the current element starts. */
   offset = 0;
-  actingBlockLength = 36;
+  actingBlockLength = 40;
   actingVersion = 17;
   /** Number of elements. */
   count = 0;
@@ -183,6 +184,15 @@ export class MemberResponseStates {
     this.buffer.putInt32(this.offset + 32, value);
   }
 
+  /** Its aeron.cluster.app.version, or 0 if that is unknown. */
+  get appVersion(): number {
+    return this.buffer.getInt32(this.offset + 36);
+  }
+
+  set appVersion(value: number) {
+    this.buffer.putInt32(this.offset + 36, value);
+  }
+
   /** Where the bytes of `build` start in the buffer. */
   get buildOffset(): number {
     return this.offset + this.actingBlockLength + 4;
@@ -212,6 +222,7 @@ export class MemberResponseStates {
       isReachable: this.isReachable,
       isInStep: this.isInStep,
       newestLevel: this.newestLevel,
+      appVersion: this.appVersion,
       build: this.build,
     };
   }
@@ -225,6 +236,7 @@ export class MemberResponseStates {
     this.isReachable = values.isReachable;
     this.isInStep = values.isInStep;
     this.newestLevel = values.newestLevel;
+    this.appVersion = values.appVersion;
     this.build = values.build;
     return this;
   }
@@ -236,7 +248,7 @@ export class MemberResponseStates {
     }
     const blockLength = buffer.view.getUint16(start, true);
     const count = buffer.view.getUint16(start + 2, true);
-    if (count > 0 && blockLength < 36) {
+    if (count > 0 && blockLength < 40) {
       return -1;
     }
     let end = start + 4;
