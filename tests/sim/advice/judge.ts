@@ -66,6 +66,7 @@ const ALL: Conditions = {
   CLUSTER_ELECTION: hasAnyFault,
   COPY_FAILED: hasAnyFault,
   QUORUM_BEHIND: hasAnyFault,
+  SUBSCRIBER_BLOCKS: hasAnyFault,
   TIMEOUT: hasAnyFault,
 };
 

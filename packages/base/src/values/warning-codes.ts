@@ -29,6 +29,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
 
   // The media driver.
   LONG_DATAGRAMS_DROPPED: 'A long datagram was lost again and again, while short ones arrived.',
+  SUBSCRIBER_BLOCKS: 'A subscriber has not read for 30 s, and its window is at least three quarters full.',
   MULTICAST_INTERFACE: 'The interface of a multicast channel has gone, or is back.',
   IMAGE_REJECTED: 'A receiver has rejected a stream of this driver.',
   NAME_UNRESOLVED: 'The last lookup of a host name has failed.',
@@ -98,7 +99,8 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   // A service.
   SERVICE_HANGS: 'A service has spent longer than its limit on one entry. It may still finish.',
   SERVICE_BEHIND: 'A service has not applied entries that were committed seconds ago.',
-  SERVICE_OTHER_VERSION: 'A service applies entries that were appended under another version of it.',
+  SERVICE_OTHER_VERSION:
+    'A service applies entries that were appended under another version of it. It is a warning only if more than the patch differs.',
   SERVICE_UNKNOWN_SESSION: 'The log closes a session that the service does not know as open.',
   SERVICE_NOT_ANNOUNCED: 'A member could not yet tell the cluster which version of a typed service it runs.',
   SERVICE_HEAP_SMALL: 'The limits of a typed service allow more state than the heap of this member holds.',

@@ -15,6 +15,7 @@ import {
   MODULE_STATE_NAMES,
   ROLE_NAMES,
 } from '../status/cluster-counters.ts';
+import { clientNameInLabel } from '../status/counter-identity.ts';
 import {
   readChannelCounterKey,
   readHeartbeatKey,
@@ -219,13 +220,13 @@ function labelsOf(counters: CountersReader, id: number, { typeId, label, row }: 
       return { registration_id, counter_id: String(id), ...bound };
     }
     case 'heartbeat':
-      return { client_id: String(readHeartbeatKey(key)), client_name: clientName(label) };
+      return { client_id: String(readHeartbeatKey(key)), client_name: clientNameInLabel(label) };
     case 'archive':
       return { archive_id: String(readArchiveId(key)) };
     case 'agent':
       return { archive_id: String(readArchiveId(key)), agent: label.split(' ', 1)[0] ?? '' };
     case 'controlSession':
-      return { archive_id: String(readArchiveId(key)), counter_id: String(id), client_name: clientName(label) };
+      return { archive_id: String(readArchiveId(key)), counter_id: String(id), client_name: clientNameInLabel(label) };
     case 'recording': {
       const recording = readRecordingCounterKey(key);
       if (recording === undefined) {
@@ -264,10 +265,4 @@ function labelsOf(counters: CountersReader, id: number, { typeId, label, row }: 
 function recordedStream(label: string): CounterLabels {
   const [, streamId, channel] = /^\S+ \S+ \S+ (\S+) (\S+)/.exec(label) ?? [];
   return streamId === undefined || channel === undefined ? {} : { stream_id: streamId, channel };
-}
-
-/** The client's name, which it has appended to the label of its heartbeat or session counter. */
-function clientName(label: string): string {
-  const rest = / name=(.*)/.exec(label)?.[1] ?? '';
-  return rest.slice(0, Math.max(0, rest.indexOf(' version=')));
 }

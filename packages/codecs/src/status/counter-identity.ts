@@ -115,6 +115,12 @@ export function heartbeatLabelSuffix(clientName: string, version: string, commit
   return ` name=${clientName} ${formatVersionInfo(version, commit)}`;
 }
 
+/** The client's name, which it has appended to the label of its heartbeat or session counter. */
+export function clientNameInLabel(label: string): string {
+  const rest = / name=(.*)/.exec(label)?.[1] ?? '';
+  return rest.slice(0, Math.max(0, rest.indexOf(' version=')));
+}
+
 /** The key of a system counter. @source aeron-driver/SystemCounterDescriptor */
 export function systemCounterKey(systemCounterId: number): Uint8Array {
   const buffer = AtomicBuffer.allocate(SYSTEM_COUNTER_KEY_BLOCK_LENGTH);

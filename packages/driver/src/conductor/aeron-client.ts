@@ -6,13 +6,14 @@
  * The heartbeat is a wall-clock time, which may jump, so the driver measures the client's silence with the monotonic
  * clock. A client in the driver's own process never times out. Conductor only.
  */
-import { hasClientThreadEnded, isClientInProcess } from '@aeron/codecs/internal';
+import { clientNameInLabel, hasClientThreadEnded, isClientInProcess } from '@aeron/codecs/internal';
 import {
   type AtomicCounter,
   type ManagedResource,
   ManagedResources,
   NO_WAIT_QUEUE,
   NS_PER_MS,
+  printable,
   type Watch,
 } from '@aeron/core/internal';
 import { newClientHeartbeat } from '../status/driver-counters.ts';
@@ -51,6 +52,11 @@ export class AeronClient implements ManagedResource {
     this.#dependencies = dependencies;
     this.#heartbeatMs = heartbeat.get();
     this.#lookedAtNs = this.#aliveAtNs = dependencies.clock.nanoTime();
+  }
+
+  /** The name that the client has added to the label of its heartbeat counter, if any. */
+  get name(): string {
+    return printable(clientNameInLabel(this.#dependencies.counters.getCounterLabel(this.#heartbeat.id)));
   }
 
   /** Whether its resources must be released. */

@@ -232,7 +232,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
     switch (this.state) {
       case 'INIT':
       case 'ACTIVE':
-        this.#subscribers.checkUntethered(nowNs);
+        this.#subscribers.checkSlow(nowNs);
         this.#gapWatch?.onTick(nowNs);
         break;
       case 'DRAINING':

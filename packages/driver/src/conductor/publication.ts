@@ -286,7 +286,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
       this.#onRevoked(nowNs);
       return;
     }
-    this.subscribers.checkUntethered(nowNs);
+    this.subscribers.checkSlow(nowNs);
     this.setConnected(this.hasConsumers);
     const published = this.flow.samplePublisherPosition();
     // An exclusive publication has one publisher, which never leaves a claim behind that blocks others.

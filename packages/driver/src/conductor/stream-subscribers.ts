@@ -3,10 +3,12 @@
  * Holds the subscribers of one stream and their position counters. It also tracks the untethered subscribers, which the
  * stream may leave behind. Conductor only.
  */
-import { type AtomicCounter, StateMachine, type Transitions } from '@aeron/core/internal';
+
+import { type AtomicCounter, type MessageText, StateMachine, type Transitions, withFields } from '@aeron/core/internal';
 import { combinedTimeouts, type UntetheredTimeouts } from '../rules/untethered-timeouts.ts';
 import { closeEach } from './all-or-nothing.ts';
 import { notifyAvailable, notifyUnavailable } from './link-subscriptions.ts';
+import { StalledSubscribers } from './stalled-subscribers.ts';
 import type { StreamDependencies } from './stream-dependencies.ts';
 import type { SubscribedFlow } from './subscribed-flow.ts';
 import type { Subscribable, SubscriptionLink } from './subscription-link.ts';
@@ -19,7 +21,8 @@ export class StreamSubscribers {
   readonly #timeouts: UntetheredTimeouts;
   readonly #untethered: UntetheredSubscriptions<SubscriptionLink, AtomicCounter>;
   /** Includes resting subscribers, which flow control ignores. */
-  readonly #positions = new Set<AtomicCounter>();
+  readonly #positions = new Map<AtomicCounter, SubscriptionLink>();
+  readonly #stalled: StalledSubscribers;
 
   /** @param timeouts apply to untethered subscriptions whose URI does not set them. */
   constructor(
@@ -32,6 +35,7 @@ export class StreamSubscribers {
     this.#flow = flow;
     this.#dependencies = dependencies;
     this.#timeouts = timeouts;
+    this.#stalled = new StalledSubscribers(dependencies.resources.logger, (position) => this.#describe(position));
     this.#untethered = new UntetheredSubscriptions({
       notifyUnavailable: (link) => notifyUnavailable(stream, link, dependencies),
       stopFlowControl: (position) => flow.removeSubscriber(position),
@@ -54,7 +58,7 @@ export class StreamSubscribers {
   }
 
   add(link: SubscriptionLink, position: AtomicCounter): void {
-    this.#positions.add(position);
+    this.#positions.set(position, link);
     this.#flow.addSubscriber(position);
     const timeouts = combinedTimeouts(link.params.ownUntethered, this.#timeouts);
     this.#untethered.add(link, position, timeouts, this.#dependencies.clock.nanoTime());
@@ -67,13 +71,24 @@ export class StreamSubscribers {
     this.#close(position);
   }
 
+  /** Deals with the subscribers that stay in the oldest quarter of the window. Call it at each tick. */
+  checkSlow(nowNs: number): void {
+    const { usableWindowLength, endPosition } = this.#flow;
+    for (const [position, link] of this.#positions) {
+      if (link.isTether) {
+        this.#stalled.check(position, endPosition - 0.75 * usableWindowLength, nowNs);
+      }
+    }
+    this.#checkUntethered(nowNs);
+  }
+
   /**
-   * Leaves behind the untethered subscribers that stay in the oldest quarter of the window. Call it at each tick.
+   * Leaves behind the slow untethered subscribers.
    *
    * The window normally ends at the fastest subscriber. If all subscribers are untethered, it ends at the end of the
    * stream instead, so that they can't block the stream by all being slow.
    */
-  checkUntethered(nowNs: number): void {
+  #checkUntethered(nowNs: number): void {
     if (this.#untethered.count === 0) {
       return;
     }
@@ -83,7 +98,7 @@ export class StreamSubscribers {
     this.#dependencies.tickWithin(this.#untethered.checkIntervalNs);
   }
 
-  /** Replaces `checkUntethered` while the stream drains. */
+  /** Replaces `checkSlow` while the stream drains. */
   checkUntetheredDraining(nowNs: number): void {
     this.#untethered.checkDraining(nowNs);
   }
@@ -91,9 +106,15 @@ export class StreamSubscribers {
   /** Removes all subscribers and frees their counters. */
   closeAll(): void {
     this.#untethered.clear();
-    for (const position of [...this.#positions]) {
+    for (const position of [...this.#positions.keys()]) {
       this.#close(position);
     }
+  }
+
+  #describe(position: AtomicCounter): MessageText {
+    const { channel, client, registrationId } = this.#positions.get(position) as SubscriptionLink;
+    const { streamId, sessionId } = this.#stream;
+    return withFields`clientName=${client.name} subscriptionId=${registrationId} channel=${channel} streamId=${streamId} sessionId=${sessionId}`;
   }
 
   #release(link: SubscriptionLink, position: AtomicCounter): void {
@@ -109,6 +130,7 @@ export class StreamSubscribers {
 
   #close(position: AtomicCounter): void {
     this.#flow.removeSubscriber(position);
+    this.#stalled.forget(position);
     this.#positions.delete(position);
     closeEach([position], this.#dependencies.onError);
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Names the clients of a driver. */
 
-import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
+import { clientNameInLabel, DRIVER_COUNTERS } from '@aeron/codecs/internal';
 import type { CounterTable } from './counter-table.ts';
 import type { ClientState } from './driver-state.ts';
 import { ifReadable } from './file-copies.ts';
@@ -14,7 +14,7 @@ export function readClients(platform: ObserverPlatform, table: CounterTable, kno
   return new Map(
     table.of(DRIVER_COUNTERS.CLIENT_HEARTBEAT).map((counter) => {
       const id = counter.keyInt64(0);
-      const name = / name=(.*)/.exec(counter.label)?.[1]?.split(' version=')[0] ?? '';
+      const name = clientNameInLabel(counter.label);
       return [id, { id, name, pid: known.get(id)?.pid ?? processOf(platform, counter.referenceId) }];
     }),
   );
