@@ -78,7 +78,7 @@ export const LIMITS = {
     owner: 'driver',
     what: 'bytes of page tables',
     each: { setting: 'aeron.driver.peer.max.memory.bytes', fallback: 'fifteen sixteenths of all' },
-    all: { fallback: 'half of the memory above 512m, but at least an eighth of the memory' },
+    all: { fallback: 'an eighth of a small memory, rising to 768m at 2g, and a quarter of the memory from 3g' },
     doc: 'The stream is rejected. Each stream reserves the page tables of its whole log, which is a 57th of its term length. They count against the memory of the container or the machine, and not against the file system.',
   },
   LONG_TERMS: {

@@ -43,6 +43,12 @@ const MEASUREMENT_FRACTION = 1 / 64;
 /** A publisher that waits for memory asks again within this time. */
 const REQUEST_LIFETIME_NS = 2 * NS_PER_SECOND;
 
+/**
+ * Shared memory and the page tables of peers together may take half of a container's memory limit, because the heap may
+ * take the other half. A smaller container gives them up to two thirds, so that 2 GiB hold 1,200 sessions.
+ */
+const CONTAINER_SHARE = { fraction: 1 / 2, smallFraction: 2 / 3, smallLength: 1365 * 1024 * 1024 };
+
 export type Purpose = keyof typeof LEVELS;
 
 /** The bytes of one log, or of all. The others are parts of `booked`. */
@@ -61,10 +67,14 @@ export class MemoryBudget {
   /** The length of the budget if nothing else takes shared memory. A file system or a limit can change its size. */
   maxLength: number;
   logCount = 0;
+  /** The page tables that are reserved for peers. They shrink the budget in a container. */
+  pageTablesLength = 0;
   readonly #resources: Resources;
   readonly #clock: Pick<Clock, 'nanoTime'>;
   readonly #total = { booked: 0, used: 0, ahead: 0, requested: 0 };
-  #length = Number.POSITIVE_INFINITY;
+  #spaceLength = Number.POSITIVE_INFINITY;
+  /** What the logs and their page tables may take together. */
+  #containerLength = Number.POSITIVE_INFINITY;
   #measuredAtNs = Number.NEGATIVE_INFINITY;
   #bookedSinceMeasurement = 0;
   #messageRefusedAtNs = Number.NEGATIVE_INFINITY;
@@ -73,6 +83,10 @@ export class MemoryBudget {
     this.#resources = resources;
     this.#clock = clock;
     this.maxLength = this.#allowedLength();
+  }
+
+  get #length(): number {
+    return Math.min(this.#spaceLength, this.#containerLength - this.pageTablesLength);
   }
 
   /** The bytes that a log may book without having shown that it needs them. */
@@ -124,12 +138,17 @@ export class MemoryBudget {
     return requested === 0 || requested + length <= (this.#length - used) * REQUESTED_FRACTION;
   }
 
-  /** @returns why a new log that needs `length` bytes is refused, or undefined if it fits. */
-  refusal(length: number, purpose: Purpose): MessageText | undefined {
+  /** @returns why a new log that needs `length` bytes and these page tables is refused, or undefined if it fits. */
+  refusal(length: number, purpose: Purpose, pageTablesLength = 0): MessageText | undefined {
     this.measure();
-    return this.fits(length, purpose)
-      ? undefined
-      : withFields`insufficient usable storage for new log of length=${length}, because ${this.shortage}`;
+    this.pageTablesLength += pageTablesLength;
+    try {
+      return this.fits(length, purpose)
+        ? undefined
+        : withFields`insufficient usable storage for new log of length=${length}, because ${this.shortage}`;
+    } finally {
+      this.pageTablesLength -= pageTablesLength;
+    }
   }
 
   /** Replaces the lengths of one log. */
@@ -153,7 +172,11 @@ export class MemoryBudget {
     if (config.performStorageChecks) {
       const freeLength = platform.files.usableSpace(config.aeronDirectoryName);
       this.maxLength = this.#allowedLength();
-      this.#length = Math.min(this.maxLength, this.#total.used + freeLength);
+      this.#spaceLength = Math.min(this.maxLength, this.#total.used + freeLength);
+      const limitBytes = platform.files.memoryLimit(config.aeronDirectoryName)?.limitBytes ?? Number.POSITIVE_INFINITY;
+      const { fraction, smallFraction, smallLength } = CONTAINER_SHARE;
+      const shareLength = Math.max(limitBytes * fraction, Math.min(limitBytes * smallFraction, smallLength));
+      this.#containerLength = Math.max(shareLength - cncFileLength(config), 0);
     }
   }
 
@@ -166,7 +189,8 @@ export class MemoryBudget {
     const totalLength = platform.files.totalSpace(directory);
     const limit = platform.files.memoryLimit(directory);
     const advice = 'close unused publications and subscriptions';
-    return limit !== undefined && limit.freeBytes <= platform.files.usableSpace(directory)
+    const isShrunk = this.#length < this.#spaceLength;
+    return limit !== undefined && (isShrunk || limit.freeBytes <= platform.files.usableSpace(directory))
       ? withFields`the memory limit of the media driver's container (cgroup) allows no more shared memory: memoryLimit=${formatSize(limit.limitBytes)}: ${advice}, or raise that limit`
       : withFields`the file system is full: size=${formatSize(totalLength)} directory=${directory}: ${advice}, or increase the file system`;
   }

@@ -105,6 +105,31 @@ it('a limit of 2 GiB holds 1,200 quiet sessions from one address, and a long ans
   expect(replies[0]?.tryBookMessage(2 * MIB, false)).toBe(true);
 });
 
+it.each([
+  [1024, 2 / 3],
+  [2048, 2 / 3],
+  [3072, 1 / 2],
+  [5120, 1 / 2],
+])('the logs and their page tables leave memory for the heap: limit=%im', (limitMiB, fraction) => {
+  for (const termMiBs of [
+    [128, 0.5],
+    [0.5, 128],
+  ]) {
+    const { budgets, config } = driverWith(limitMiB, limitMiB);
+    const logs: LogBooking[] = [];
+    // Long terms take page tables, and logs that are not sparse take shared memory.
+    for (const termMiB of termMiBs) {
+      const wish = { ...IMAGE, termLength: termMiB * MIB, isSparse: termMiB > 1 };
+      countUntilRefused(() => logs.push(budgets.admit(`client:${logs.length % 8}`, 'image', wish)));
+    }
+    const tablesLength = logs.reduce((sum, { pageTablesLength }) => sum + pageTablesLength, 0);
+    expect(countUntilRefused(() => logs.push(budgets.admitLocal(PUBLICATION)))).toBeGreaterThan(100);
+    const length = logs.reduce((sum, { bookedLength }) => sum + bookedLength, cncFileLength(config) + tablesLength);
+    expect(length / (limitMiB * MIB)).toBeLessThanOrEqual(fraction);
+    expect(() => budgets.admitLocal(PUBLICATION)).toThrow('memoryLimit=');
+  }
+});
+
 it('all peers together leave a reserve for local streams and their longest messages', () => {
   const { budgets, config } = driverWith(512);
   const log = begun(budgets.admitLocal(PUBLICATION));

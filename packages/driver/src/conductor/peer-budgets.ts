@@ -37,9 +37,10 @@ const MODEST_PEERS_FRACTION = 7 / 8;
 const SHORT_REPLY_LENGTH = 256 * 1024;
 /**
  * The page tables of all peers may take half of the memory beyond `PROCESS_MEMORY_LENGTH`, but at least an eighth of
- * all. One peer may take most of that, so that 2 GiB hold 1,200 sessions from one address.
+ * all. One peer may take most of that, so that 2 GiB hold 1,200 sessions from one address. Beyond `length` they get
+ * only a quarter of the memory, because they shrink the memory budget.
  */
-const PAGE_TABLES = { ofRest: 1 / 2, atLeast: 1 / 8, ofOnePeer: 15 / 16 };
+const PAGE_TABLES = { ofRest: 1 / 2, atLeast: 1 / 8, length: 768 * 1024 * 1024, ofLarge: 1 / 4, ofOnePeer: 15 / 16 };
 const PROCESS_MEMORY_LENGTH = 512 * 1024 * 1024;
 const SETUP_WARNING_INTERVAL_MS = 1000;
 
@@ -107,7 +108,7 @@ export class PeerBudgets {
         streams.refusal(identity, streams.heldBy(identity) + weight, streams.total + weight) ??
         memory.refusal(identity, memory.heldBy(identity) + bookedLength + leftLength) ??
         tables.refusal(identity, tables.heldBy(identity) + tablesLength, tables.total + tablesLength) ??
-        this.memoryBudget.refusal(bookedLength, purpose),
+        this.memoryBudget.refusal(bookedLength, purpose, isTrusted(identity) ? 0 : pageTablesLength),
     );
     const delay = wish.termLength > LONG_TERM_LENGTH ? this.#longTerms.trySpend(identity, this.#nowMs) : undefined;
     if (delay !== undefined) {
@@ -188,7 +189,10 @@ export class PeerBudgets {
       isModest,
       mayBook,
       book: (length) => memory.take(identity, length),
-      reservePageTables: (length) => this.#pageTables.take(identity, isExempt ? 0 : length),
+      reservePageTables: (length) => {
+        this.#pageTables.take(identity, isExempt ? 0 : length);
+        this.memoryBudget.pageTablesLength = this.#pageTables.total;
+      },
       onShort: () => memory.count(),
       onLongWait: (length) => {
         if (this.mayWarn(identity)) {
@@ -260,7 +264,8 @@ export class PeerBudgets {
 function allowedPageTablesLength({ config, platform }: Resources): number {
   const limitBytes = platform.files.memoryLimit(config.aeronDirectoryName)?.limitBytes ?? Number.POSITIVE_INFINITY;
   const length = Math.min(platform.host.memoryBytes, limitBytes);
-  return Math.floor(Math.max(length * PAGE_TABLES.atLeast, (length - PROCESS_MEMORY_LENGTH) * PAGE_TABLES.ofRest));
+  const wanted = Math.max(length * PAGE_TABLES.atLeast, (length - PROCESS_MEMORY_LENGTH) * PAGE_TABLES.ofRest);
+  return Math.floor(Math.min(wanted, Math.max(PAGE_TABLES.length, length * PAGE_TABLES.ofLarge)));
 }
 
 function purposeOf(identity: string, logKind: LogKind, { termLength }: LogWish): Purpose {
