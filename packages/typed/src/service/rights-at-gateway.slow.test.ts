@@ -254,3 +254,26 @@ it('the schema of a version that is not running never checks an input', async ()
   expect(await call('/commands/order', []).finally(close)).toMatchObject({ body: { code: 'UNAVAILABLE' } });
   expect(check).not.toHaveBeenCalled();
 });
+
+it('only a command that has no permission in any version saves its precheck', async () => {
+  const first = defineService({ version: 1 })
+    .command('open', v.null(), () => 1)
+    .command('guardedLater', v.null(), () => 1);
+  const client = new TestService(first).connect('eve');
+  const queries = jest.spyOn(client, 'askLeader');
+  const second = first.upgrade({ version: 2 }).allow('guardedLater', () => false);
+  const { call, close } = await gatewayTo(client, second.rules);
+  const queryCountOf = async (name: string): Promise<number> => {
+    queries.mockClear();
+    for (let i = 0; i < 20; i++) {
+      expect((await call(`/commands/${name}`, null)).status).toBe(200);
+    }
+    return queries.mock.calls.length;
+  };
+  try {
+    expect(await queryCountOf('open')).toBeLessThan(20);
+    expect(await queryCountOf('guardedLater')).toBe(20);
+  } finally {
+    await close();
+  }
+});

@@ -13,6 +13,7 @@ import {
   type Request,
   SET_LIMIT,
   STATUS,
+  type TopicLink,
 } from '@aeron/thin-client/internal';
 import type { CallDescription, ServiceDescription } from '../plan/service-description.ts';
 import { JSON_TYPE } from './exchange.ts';
@@ -52,6 +53,9 @@ const DEFAULTS: Readonly<Record<string, unknown>> = {
 };
 /** A shorter input of a query costs less to parse than a precheck does. */
 const MIN_PRECHECKED_LENGTH = 1024;
+/** How long the gateway remembers the running version, for commands that need no permission. */
+const VERSION_LIFETIME_MS = 1000;
+const knownVersions = new WeakMap<TopicLink, { readonly version: number; readonly untilMs: number }>();
 const KEY = idempotencyKey('Commands of this caller with the same key run once, and all get the first result.');
 
 export const BUILT_IN_ROUTES = Object.entries<CallRow>(BUILT_IN_CALLS)
@@ -97,7 +101,7 @@ export function serviceRoutes(
       async run(call, { 'idempotency-key': idempotencyKey }) {
         const { link, signal, exchange } = call;
         const { name } = described;
-        const version = await precheckCommand(call, name, idempotencyKey);
+        const version = await precheckCommand(call, described, idempotencyKey);
         const ask = () => ({ version, name, input: inputOf(call), hasKey: idempotencyKey !== undefined });
         const stored = await checker.check(exchange, ask);
         return toJson(await link.calls.command(name, undefined, stored, { signal, idempotencyKey }));
@@ -160,13 +164,23 @@ async function precheck({ link, signal, exchange }: RouteCall, name: string, key
   return version;
 }
 
-/** Like {@link precheck}. Before the first version has begun, there are no permissions to ask, so it waits for that. */
-async function precheckCommand(call: RouteCall, name: string, key: string | undefined): Promise<number> {
+/**
+ * Like {@link precheck}. Before the first version has begun, there are no permissions to ask, so it waits for that. It
+ * saves the round trip for a command that has no permission in any version.
+ */
+async function precheckCommand(call: RouteCall, command: CallDescription, key: string | undefined): Promise<number> {
+  const { link } = call;
+  const { name, isUnguarded } = command;
+  const known = knownVersions.get(link);
+  if (isUnguarded && known !== undefined && link.nowMs() < known.untilMs) {
+    return known.version;
+  }
   const version = await precheck(call, name, key);
   if (version > 0) {
+    knownVersions.set(link, { version, untilMs: link.nowMs() + VERSION_LIFETIME_MS });
     return version;
   }
   // The service registers a client only once it has a version.
-  await call.link.calls.register(() => ({ signal: call.signal }));
+  await link.calls.register(() => ({ signal: call.signal }));
   return precheck(call, name, key);
 }

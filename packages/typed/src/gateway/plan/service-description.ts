@@ -6,6 +6,8 @@ import { toJsonSchema } from '@valibot/to-json-schema';
 export interface CallDescription {
   readonly name: string;
   readonly input: JsonSchema;
+  /** Whether all versions have the same schema for the call, and no permission that runs before it. */
+  readonly isUnguarded: boolean;
 }
 
 export interface ServiceDescription {
@@ -44,7 +46,13 @@ const TAGGED = new Map([
 
 export function describeService(rules: Rules): ServiceDescription {
   const callsOf = (kind: 'commands' | 'queries') =>
-    Array.from(rules[kind], ([name, { schema }]) => ({ name, input: jsonSchemaOf(schema) }));
+    Array.from(rules[kind], ([name, { schema }]) => ({
+      name,
+      input: jsonSchemaOf(schema),
+      isUnguarded: [rules, ...versionsOf(rules)].every(
+        (each) => each[kind].get(name)?.schema === schema && !each.permissions.has(name) && !each.permissions.has('*'),
+      ),
+    }));
   const errors = [...rules.errors.keys()];
   const maxInputValues = Math.max(...[rules, ...versionsOf(rules)].map(({ limits }) => limits.maxInputValues));
   return { version: rules.version, maxInputValues, commands: callsOf('commands'), queries: callsOf('queries'), errors };
