@@ -57,7 +57,7 @@ export class FrameCursor {
    */
   mayGrow = false;
   /** Set this after a power failure. `isWritten` is then true only if the file system's holes are exact. */
-  mayHaveMissingBlocks = false;
+  needsExactHoles = false;
   readonly #info: FrameInfo;
   readonly #verifier: FrameVerifier;
   readonly #reader: SegmentReader;
@@ -145,7 +145,7 @@ export class FrameCursor {
         (hole ?? Number.MAX_SAFE_INTEGER) - this.position,
       );
       this.#knowsHoles = hole !== undefined;
-      this.#trustsHoles = this.#knowsHoles && (!this.mayHaveMissingBlocks || this.#reader.areHolesExact);
+      this.#trustsHoles = this.#knowsHoles && (!this.needsExactHoles || this.#reader.areHolesExact);
       this.#bufferPosition = this.position;
       this.#bufferLength = 0; // empty the buffer first, in case the read throws
       this.#bufferLength = this.#reader.read(this.position, this.buffer.bytes, 0, readLength);

@@ -77,6 +77,7 @@ export function inspectPlain(
   store: SegmentStore,
   known: Pick<PlainInfo, 'descriptor' | 'mark' | 'boot' | 'lastSegmentPosition'>,
   checksum: Checksum | undefined,
+  mayBeAcknowledged = false,
 ): PlainInfo {
   const { descriptor, mark, boot, lastSegmentPosition } = known;
   const mayHaveMissingBlocks = mark !== undefined && mark.boot !== boot;
@@ -91,7 +92,7 @@ export function inspectPlain(
     if (mayHaveMissingBlocks && mark.boot !== FAILED_SYNC_BOOT) {
       store.dropCache(descriptor, Math.max(descriptor.startPosition, from));
     }
-    end = findIntactEnd(store, descriptor, from, mayHaveMissingBlocks, checksum);
+    end = findIntactEnd(store, descriptor, from, mayHaveMissingBlocks, checksum, mayBeAcknowledged);
   }
   return { ...known, isProtected: false, mayHaveMissingBlocks, intactPosition: end.position, flaw: end.damage };
 }
@@ -195,6 +196,8 @@ export interface IntactEnd {
  * @param mayHaveMissingBlocks true after a power failure, when any frame may lack a part. After a kill, only the last
  * frame may.
  * @param checksum the checksum with which the frames were recorded, if any.
+ * @param mayBeAcknowledged whether clients may have learned that these frames are on the disk. Reported holes are then
+ * trusted even if they are not exact, because a message that consists of zeros must not be lost.
  * @returns the end of the intact frames, and in `frameEnd` the end of the last frame that was examined.
  */
 export function findIntactEnd(
@@ -203,10 +206,11 @@ export function findIntactEnd(
   from: number,
   mayHaveMissingBlocks = false,
   checksum?: Checksum,
+  mayBeAcknowledged = false,
 ): IntactEnd & { readonly frameEnd: number } {
   frameBuffer ??= createFrameBuffer();
   const frame = new FrameCursor(store, recording, Math.max(recording.startPosition, from), frameBuffer);
-  frame.mayHaveMissingBlocks = mayHaveMissingBlocks;
+  frame.needsExactHoles = mayHaveMissingBlocks && (checksum !== undefined || !mayBeAcknowledged);
   let doubtfulPosition: number | undefined;
   try {
     while (!(mayHaveMissingBlocks && doubtfulPosition !== undefined) && frame.next() && frame.isWritten !== false) {

@@ -68,8 +68,8 @@ function recordAndDie(length: number): SentFrame[] {
   return frames;
 }
 
-function recover(bootId?: string): readonly RecordingRepair[] {
-  const config = { archiveDirectoryName: DIRECTORY };
+function recover(bootId?: string, fileSyncLevel = 0): readonly RecordingRepair[] {
+  const config = { archiveDirectoryName: DIRECTORY, fileSyncLevel };
   return recoverRecordings(catalog, { ...platform, config, bootId });
 }
 
@@ -117,6 +117,12 @@ describe('after a power failure on a system without posix_fallocate', () => {
     file.close();
     recover('the next boot');
     expect(catalog.find(0)?.stopPosition).toBe(positions[keptCount]);
+  });
+
+  it.each([1, 2])('messages with pages of zeros are kept at sync level %i, where they may be acknowledged', (level) => {
+    const positions = record(new Uint8Array(8192), Uint8Array.of(1));
+    recover('the next boot', level);
+    expect(catalog.find(0)?.stopPosition).toBe(positions.at(-1));
   });
 
   it('messages of zeros are kept if a frame follows in their last page', () => {

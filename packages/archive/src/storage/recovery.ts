@@ -52,7 +52,7 @@ export interface RecordingRepair {
 export interface RecoveryDependencies {
   readonly files: Files;
   readonly clock: Pick<Clock, 'epochMs'>;
-  readonly config: Pick<ArchiveConfig, 'archiveDirectoryName'>;
+  readonly config: Pick<ArchiveConfig, 'archiveDirectoryName'> & Partial<Pick<ArchiveConfig, 'fileSyncLevel'>>;
   /** The payload checksum with which the frames were recorded, if any. */
   readonly checksum?: Checksum | undefined;
   readonly bootId?: string | undefined;
@@ -131,7 +131,9 @@ class Recovery {
     const { recordingId, stopPosition: oldStopPosition } = descriptor;
     const mark = this.#catalog.recoveryMark(recordingId);
     const known = { descriptor, mark, boot: this.#boot, lastSegmentPosition: segments.at(-1) ?? 0 };
-    const info = inspectPlain(this.#store, known, this.#dependencies.checksum);
+    const { checksum, config } = this.#dependencies;
+    // Above sync level 0, clients learn that data is on the disk before the catalog does.
+    const info = inspectPlain(this.#store, known, checksum, (config.fileSyncLevel ?? 0) > 0);
     const { stopPosition, rewritePosition, isDurable, mayHaveRemains } = planPlainRepair(info);
     this.#checkCut(descriptor, { position: info.intactPosition, damage: info.flaw });
     if (rewritePosition !== undefined) {
