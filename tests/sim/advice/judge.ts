@@ -38,6 +38,10 @@ const ALL: Conditions = {
   NO_QUORUM_HEARD: (claim) =>
     claim.namesOnly('silentIds=', (host) => isSilent(claim, host)) ||
     (claim.text.includes('may follow a leader') && claim.has(['network', 'keys', 'slow'])),
+  NO_LEADER: (claim) =>
+    !claim.text.includes('silentIds=')
+      ? claim.hasAnyFault
+      : claim.namesOnly('silentIds=', (host) => isSilent(claim, host)),
   LONG_DATAGRAMS_DROPPED: (claim) => claim.has(['network']) && claim.text.includes('Heavy loss'),
   // The possible causes that the text lists must include a true one.
   SECURITY_NO_ANSWER: (claim) =>
@@ -48,6 +52,7 @@ const ALL: Conditions = {
   SECURITY_REFUSED: isKeyMissing,
   ARCHIVE: (claim) => (claim.text.includes('damaged') ? claim.has(['damage'], claim.host) : claim.hasAnyFault),
   REPAIR_NEEDED: (claim) => claim.has(['damage'], claim.host),
+  DATA_DISCARDED: (claim) => claim.has(['damage', 'space'], claim.host),
   CLUSTER_CLOCK: (claim) =>
     claim.namesOnly(
       'of member ',

@@ -13,7 +13,7 @@ export const INFO_CODES = /* @__PURE__ */ widenTexts({
   STOPPED: 'A component has ended. If it has failed, an error stands before this record.',
   SETTINGS: 'The settings were asked for, or one of them has an effect that may surprise.',
   LAST_RUN: 'A start has found traces of the last run in its directory.',
-  WAITING: 'A component waits for something that is usual at a start or a stop. A warning follows if that lasts.',
+  WAITING: 'A component waits for something that is usual at a start or a stop. The message says what it waits for.',
   PROBLEM_OVER: 'A problem has ended. `problem` is the code that has reported it, and `durationMs` how long it lasted.',
 
   // The media driver.

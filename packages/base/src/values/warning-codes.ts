@@ -65,12 +65,15 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   // A member that waits for others.
   WRONG_ADDRESS:
     'A starting member or backup has found a mistake in its addresses, such as its own name on loopback. The doctor makes the same checks before a start.',
-  WAITING_FOR_MEMBERS: 'A starting member lacks the answers that it needs to decide. Nothing is known to be lost.',
+  WAITING_FOR_MEMBERS:
+    "A start or an election can't complete without the members in `memberIds`. No committed entry is known to be lost.",
   WAITING_FOR_RESTORE: 'This member was restored, and has not yet heard a majority with the same backup.',
   RESTORE_MISMATCH: 'This member was restored, and so many voters run without its backup that the rest is no majority.',
   MAJORITY_LOST: 'A majority of the voters has lost its data. Waiting does not help.',
   NO_INTACT_COPY: "This member is damaged. All other voters have answered, and can't repair it.",
   NO_QUORUM_HEARD: 'For 5 s, neither a leader nor the voters in `silentIds` were heard, and the rest is no majority.',
+  NO_LEADER:
+    'For 5 s, this member has heard a majority of the voters, but no leader. The message says what it waits for.',
   MOVED_MEMBER_ALONE: 'This member has a new address, and has not reached another member since its start.',
   JOIN_UNKNOWN_MEMBER: 'A new member was called by a member that `aeron.cluster.join` does not name.',
 
@@ -93,6 +96,8 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   REPAIR_NEEDED: 'The data of this member is damaged or incomplete, or too old to catch up from the log.',
   COPY_FAILED: 'Snapshots or files could not be copied from another member this time.',
   SNAPSHOT_DISCARDED: "A snapshot can't be read, and is no longer used.",
+  DATA_DISCARDED:
+    'A member discards its own log or snapshots, and rebuilds its state from older data or from other members.',
   FILE_DAMAGED: 'A file was unreadable or had wrong content. The message says whether it has been replaced.',
   BACKUP_NO_SOURCE: 'No member sends the log to a backup at present.',
 

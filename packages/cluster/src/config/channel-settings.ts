@@ -8,7 +8,8 @@ export const channelSettings = settingsTable(
       property: 'aeron.cluster.members',
       isBasic: true,
       doc:
-        'The members that found the cluster, the same on each of them, separated by `|`. Later only the entry of this member counts. A member is ' +
+        'The members that bootstrap the cluster, separated by `|`. Keep the list the same on all of them: a member calls the others at these addresses, ' +
+        'and rejects a peer with another list. Once members have been added or removed, only the entry of this member counts. A member is ' +
         '`id,ingress,consensus,log,catchup,archive`, each endpoint as host:port. An archive response endpoint and an egress response ' +
         'endpoint may follow.',
     }),

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The versions that members and clients compare: the application version and the protocol versions. */
-import { majorVersion } from '@aeron/codecs/internal';
-import { createConfigured, synchronous } from '@aeron/core/internal';
+import { formatVersion, majorVersion } from '@aeron/codecs/internal';
+import { createConfigured, type MessageText, synchronous, withFields } from '@aeron/core/internal';
 
 // The compatibility of application versions.
 
@@ -24,6 +24,19 @@ export function acceptsAppVersion(
   foundVersion: number,
 ): boolean {
   return synchronous('appVersionValidator', appVersionValidator(appVersion, foundVersion)) === true;
+}
+
+/** Completes "… has": both versions and what to do, for a version that `acceptsAppVersion` rejects. */
+export function incompatibleVersionText(
+  { appVersion, appVersionValidator }: AppVersionRule,
+  foundVersion: number,
+): MessageText {
+  const versions = withFields`found=${formatVersion(foundVersion)} own=${formatVersion(appVersion)}`;
+  const advice =
+    appVersionValidator === undefined
+      ? "The major versions must be equal, and an unset version is 0.0.1. Keep the major version of the cluster's data, or accept both with aeron.cluster.app.version.validator"
+      : 'Deploy a version that aeron.cluster.app.version.validator accepts, or change that validator';
+  return withFields`an incompatible version of the services (aeron.cluster.app.version): ${versions}. ${advice}`;
 }
 
 /**

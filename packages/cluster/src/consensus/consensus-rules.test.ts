@@ -59,9 +59,6 @@ it('waits longer after each failure in a row', () => {
     member.step({ type: 'logFailed', reason: 'the port is taken', isEndOfStream: false });
   }
   expect(pausesMs).toEqual([10, 10, 100, 200, 400, 800, 1600, 3200, 6400]);
-  // The member has ignored its leader during the pause, so that time does not count as silence.
-  expect(member.step({ type: 'tick' }, SETTINGS.leaderHeartbeatTimeoutMs).rules.problem).toBeUndefined();
-  expect(member.step({ type: 'tick' }, 5000).rules.problem?.code).toBe('NO_QUORUM_HEARD');
 });
 
 it('takes a suspension back that was not committed', () => {

@@ -22,6 +22,8 @@ export interface WaitInfo {
   readonly sourceId: number | undefined;
   /** Whether a leader was heard during the last probes. A leader has all committed entries. */
   readonly hasLeader: boolean;
+  /** Why this member has rejected the messages of a peer during the last probe, if it has. */
+  readonly rejection?: MessageText | undefined;
 }
 
 export interface Wait {
@@ -36,9 +38,12 @@ export interface Wait {
 }
 
 export function explainWait(info: WaitInfo): Wait {
-  const { disks, hasLeader, memberId, repairCause, row, sourceId, voters } = info;
+  const { disks, hasLeader, memberId, rejection, repairCause, row, sourceId, voters } = info;
   const silentIds = voters.otherIds.filter((id) => !disks.some((disk) => disk.memberId === id));
   const incarnationIds = new Set(disks.map((disk) => disk.incarnationId).filter((id) => id !== NO_INCARNATION));
+  if (rejection !== undefined && silentIds.length > 0) {
+    return { code: 'CLUSTER_PEER_REFUSED', text: rejection };
+  }
   if (sourceId !== undefined) {
     return explainRestore(info, silentIds);
   }

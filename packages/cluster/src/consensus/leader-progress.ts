@@ -24,10 +24,6 @@ import { failElection } from './start-election.ts';
  * timeout, which grows on slow machines.
  */
 const MISSED_CLIENTS_TIMEOUTS = 2;
-/**
- * Missing voters are reported only after this time. A restart of the other members is shorter, so it causes no report.
- */
-const SILENT_VOTERS_MS = 5000;
 
 export function watchLeadership(member: Member, { hasHeardClient, publishedPosition }: LocalStatus): void {
   const { asLeader: leader, log, module, nowMs, settings } = member;
@@ -127,10 +123,8 @@ export function defersToOthers(member: Member): boolean {
   return nowMs - asElector.sinceMs < patienceMs && (hasRival || haveOthersQuorum(member));
 }
 
-const SILENCE_CAUSES = 'They may be down or cut off, or may follow a leader that this member does not hear';
-
 export interface Problem {
-  readonly code: 'LEADER_LACKS_ENTRIES' | 'STORAGE_SPACE' | 'NO_QUORUM_HEARD' | 'LOG_STALLED';
+  readonly code: 'LEADER_LACKS_ENTRIES' | 'STORAGE_SPACE' | 'LOG_STALLED';
   readonly text: MessageText;
 }
 
@@ -141,31 +135,14 @@ export function problemOf(member: Member): Problem | undefined {
     return { code: 'LEADER_LACKS_ENTRIES', text: role.refusal.reason };
   }
   if (member.diskLevel !== DISK_OK && electionState !== 'CLOSED') {
-    const text = `member ${member.memberId} waits for an election, which its low disk may hold up (aeron.cluster.storage.reserve.bytes)`;
+    const text = `member ${member.memberId} is low on disk space (aeron.cluster.storage.reserve.bytes), which may keep it from joining a leader. Add disk space`;
     return { code: 'STORAGE_SPACE', text };
-  }
-  if (electionState === 'CANVASS') {
-    return missingVoters(member);
   }
   if (electionState !== 'CLOSED' || member.stalledMs < settings.leaderHeartbeatTimeoutMs / 2) {
     return undefined;
   }
   const text = role.name === 'LEADER' ? stallReason(member) : 'the follower does not receive or record the log';
   return { code: 'LOG_STALLED', text };
-}
-
-function missingVoters({ backoff, nowMs, peers, timeInStateMs, voters }: Member): Problem | undefined {
-  const silent = peers.voters.filter(({ lastHeardMs }) => nowMs - lastHeardMs >= SILENT_VOTERS_MS);
-  // A member ignores its leader while it backs off after a failure, so silence counts only from the end of that pause.
-  const wasPaused = backoff.isPaused(nowMs - SILENT_VOTERS_MS);
-  if (wasPaused || timeInStateMs < SILENT_VOTERS_MS || voters.ids.length - silent.length >= voters.quorum) {
-    return undefined;
-  }
-  const details = withFields`voterIds=${voters.ids} silentIds=${silent.map(({ memberId }) => memberId)}`;
-  return {
-    code: 'NO_QUORUM_HEARD',
-    text: withFields`the member hears no leader and no majority of the voters: ${details}. ${SILENCE_CAUSES}`,
-  };
 }
 
 function stallReason(member: Member): string {

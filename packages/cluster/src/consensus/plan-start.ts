@@ -106,7 +106,8 @@ export function identify(settings: StartSettings, record: StartRecord): Identity
   const expectedId = namesInitialMembers ? member.id : memberLike(members, member)?.id;
   const memberId = record.memberId ?? expectedId;
   if (memberId === undefined) {
-    return refuse('NOT_IN_DIRECTORY', `endpoints=${formatEndpoints(member)}`);
+    const listed = members.map((each) => addressOf(memberWith(each))).join(' ');
+    return refuse('NOT_IN_DIRECTORY', `endpoints=${formatEndpoints(member)} storedMembers=[${listed}]`);
   }
   return (
     ownClusterRefusal(settings, stored) ??

@@ -21,12 +21,14 @@ import {
   withFields,
 } from '@aeron/core/internal';
 import { longestParkNs } from '../config/consensus-module-config.ts';
+import { NO_INCARNATION } from '../consensus/plan-rejoin.ts';
 import { ActiveMember, type MemberDependencies } from './active-member.ts';
 import type { ServiceRouter, ToolRequestHandlers } from './base/service-link.ts';
 import { serviceRequestHandlers } from './log/service-requests.ts';
 import { pauseAfterDivergence } from './operating/divergence-guard.ts';
 import { Operator } from './operating/maintenance.ts';
 import { type StartedMember, startMember } from './recovery/start-member.ts';
+import { StepReporter } from './recovery/step-reporter.ts';
 
 const SLOW_WORK_INTERVAL_NS = 10_000_000;
 const MARK_FILE_INTERVAL_NS = 1_000_000_000;
@@ -41,6 +43,7 @@ export class ConsensusModuleAgent implements Agent {
   readonly #toolHandlers: ToolRequestHandlers;
   /** Routes the requests of services and tools until the member is active. */
   readonly #startRouter: ServiceRouter;
+  readonly #steps: StepReporter;
   #starting: Task<StartedMember> | undefined;
   #member: ActiveMember | undefined;
   readonly #slowJob: Job;
@@ -57,6 +60,7 @@ export class ConsensusModuleAgent implements Agent {
     this.#archiveConfig = archiveConfig;
     const { shared, serviceLink } = dependencies;
     const { aeron, config, counters, platform } = shared;
+    this.#steps = new StepReporter(shared.readiness);
     const { valuesBuffer } = aeron.countersReader;
     const tracker = new DutyCycleTracker({
       maxCycleTime: new AtomicCounter(valuesBuffer, counters.maxCycleTime.id),
@@ -150,6 +154,7 @@ export class ConsensusModuleAgent implements Agent {
     shared.aeron.conductorAgentInvoker?.invoke();
     try {
       const { done, value } = this.#starting.next();
+      this.#steps.onStep(done === true ? undefined : value, shared.platform.clock.nanoTime());
       if (done === true) {
         this.#startJob.close();
         this.#member = new ActiveMember(this.#dependencies, value, this.#slowJob, this.#toolHandlers);
@@ -164,6 +169,9 @@ export class ConsensusModuleAgent implements Agent {
   }
 
   *#newStart(): Task<StartedMember> {
+    const { counters, memberFiles } = this.#dependencies.shared;
+    // Tools group members by this id, and a start that includes a repair can be long.
+    counters.incarnationId.set(memberFiles.record.incarnationId ?? NO_INCARNATION);
     yield* pauseAfterDivergence(this.#dependencies.shared);
     const connecting = new AsyncConnect(this.#dependencies.shared.aeron, this.#archiveConfig);
     return yield* startMember(this.#dependencies.shared, this.#dependencies, (): ArchiveSession | undefined =>

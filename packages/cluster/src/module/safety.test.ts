@@ -69,6 +69,7 @@ function start(onSend: (message: object) => void = nothing) {
       electionTimeoutNs: 1e9,
     },
     counters: { diskLevel: { get: () => 0 }, commitPosition: { get: () => 0 } },
+    readiness: { clear: () => undefined, textOf: () => undefined },
     clusterClock: { time: () => 1 },
     syncLevel: 1,
     reader: { image: { position: 640, lag: 640 } },

@@ -31,7 +31,13 @@ import {
   toError,
   withFields,
 } from '@aeron/core/internal';
-import { type AppVersionRule, acceptsAppVersion, hasOtherRules, isSameMinor } from '../config/versions.ts';
+import {
+  type AppVersionRule,
+  acceptsAppVersion,
+  hasOtherRules,
+  incompatibleVersionText,
+  isSameMinor,
+} from '../config/versions.ts';
 import { BoundedBuffers } from '../protocol/bounded-buffers.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { isSessionMessage, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
@@ -184,10 +190,9 @@ export class LogEntries {
     const { service, callbacks, state, config } = this.#dependencies;
     const { leadershipTermId, timestamp, appVersion } = event;
     if (!acceptsAppVersion(config, appVersion)) {
-      const versions = withFields`appVersion=${formatVersion(config.appVersion)} leader=${formatVersion(appVersion)}`;
       throw new AeronError(
         'CLUSTER_APP_VERSION',
-        withFields`the leader runs an incompatible version of the service: ${versions}`,
+        withFields`the leader has ${incompatibleVersionText(config, appVersion)}`,
       );
     }
     this.#advance(header, event);

@@ -26,7 +26,7 @@ import {
   withFields,
 } from '@aeron/core/internal';
 import { declaredVersions, requireReadable, type SnapshotReader } from '../config/snapshot-versions.ts';
-import { type AppVersionRule, acceptsAppVersion } from '../config/versions.ts';
+import { type AppVersionRule, acceptsAppVersion, incompatibleVersionText } from '../config/versions.ts';
 import type { ListedFile } from '../files/service-file-list.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { withArchive } from '../recordings/archive-calls.ts';
@@ -464,10 +464,9 @@ export function* loadSnapshot(
 function checkVersion(rule: AppVersionRule & SnapshotReader, label: SnapshotLabel): void {
   const { appVersion } = label;
   if (!acceptsAppVersion(rule, appVersion)) {
-    const versions = withFields`appVersion=${formatVersion(rule.appVersion)} snapshot=${formatVersion(appVersion)}`;
     throw new AeronError(
       'CLUSTER_APP_VERSION',
-      withFields`the snapshot is of an incompatible version of the service: ${versions}`,
+      withFields`the snapshot has ${incompatibleVersionText(rule, appVersion)}`,
     );
   }
   requireReadable(label, rule);

@@ -6,18 +6,44 @@
 import type { Counter } from '@aeron/client';
 import { CLUSTER_COUNTERS, NOT_READY_MARK, problemInLabel } from '@aeron/codecs/internal';
 import type { AeronErrorCode, CountersReader } from '@aeron/core';
-import { type ComponentLogger, type MessageText, plainText, readCounters, withFields } from '@aeron/core/internal';
+import {
+  type ComponentLogger,
+  MAX_COUNTER_LABEL_LENGTH,
+  type MessageText,
+  plainText,
+  readCounters,
+  withFields,
+} from '@aeron/core/internal';
 import { CLUSTER_KEY, findClusterCounter } from './cluster-counter-details.ts';
 
 /** A wait that is usual at a start or a stop becomes a warning after this long. */
 export const USUAL_WAIT_MS = 60_000;
 
+/** The subject of problems with elections and with the progress of the log. */
+export const CONSENSUS_SUBJECT = 'consensus';
+
+/** `WAITING` is for a step that may rightly take any time, such as a replay. It never becomes a warning. */
+export type ProblemCode = AeronErrorCode | 'WAITING';
+
+/** These codes can follow from any other code, and from those before them. So the label lists them last. */
+const SYMPTOMS: readonly ProblemCode[] = [
+  'REPAIR_NEEDED',
+  'WAITING_FOR_MEMBERS',
+  'LOG_STALLED',
+  'NO_QUORUM_HEARD',
+  'NO_LEADER',
+  'WAITING',
+];
+/** A reason that would be cut to fewer characters is left out of the label. */
+const SHORTEST_TEXT_LENGTH = 40;
+
 interface OpenProblem {
-  readonly reason: string;
+  readonly code: ProblemCode;
+  readonly text: string;
   readonly isWarned: boolean;
   readonly elapsedMs: () => number;
   /** Logs the end, for each code that the subject has had. */
-  readonly ends: Map<AeronErrorCode, () => void>;
+  readonly ends: Map<ProblemCode, () => void>;
 }
 
 export class Readiness {
@@ -40,30 +66,53 @@ export class Readiness {
    * @param isUsual whether a healthy start or stop explains it. Then it is no warning, until a later call finds that it
    * lasts.
    */
-  report(subject: string, code: AeronErrorCode, text: MessageText, isUsual = false): void {
+  report(subject: string, code: ProblemCode, text: MessageText, isUsual = false): void {
     const logger = this.#logger;
-    const reason = `${text} [${code}]`;
     const problem = this.#problems.get(subject) ?? {
-      reason: '',
+      code,
+      text: '',
       isWarned: false,
       elapsedMs: logger.startTimer(),
       ends: new Map(),
     };
     // Only the first report of a code decides, because the signs of a start or a stop fade before the wait is over.
-    const isWarned = problem.isWarned || (!isUsual && !problem.ends.has(code)) || problem.elapsedMs() >= USUAL_WAIT_MS;
-    if (problem.reason === reason && problem.isWarned === isWarned) {
+    const isWarned =
+      code !== 'WAITING' &&
+      (problem.isWarned || (!isUsual && !problem.ends.has(code)) || problem.elapsedMs() >= USUAL_WAIT_MS);
+    if (problem.code === code && problem.text === plainText(text) && problem.isWarned === isWarned) {
       return;
     }
-    this.#problems.set(subject, { ...problem, reason, isWarned });
+    this.#problems.set(subject, { ...problem, code, text: plainText(text), isWarned });
     if (!problem.ends.has(code)) {
       const logEnd = logger.beginProblem(code);
       problem.ends.set(code, () => logEnd(`this problem is over: ${plainText(text).split('. ')[0]}`));
     }
     logger.log(
       isWarned ? code : 'WAITING',
-      withFields`not ready, because ${text}${isWarned ? '' : withFields` (problem=${code})`}`,
+      withFields`not ready, because ${text}${isWarned || code === 'WAITING' ? '' : withFields` (problem=${code})`}`,
     );
     this.#publish();
+  }
+
+  /** The text of the subject's problem, if it has one. */
+  textOf(subject: string): string | undefined {
+    return this.#problems.get(subject)?.text;
+  }
+
+  /** Whether there is any problem that is more than a `WAITING`. */
+  get hasFault(): boolean {
+    return this.#problems.size > 0 && [...this.#problems.values()].some(({ code }) => code !== 'WAITING');
+  }
+
+  /** Passes a problem on to a subject that decides when it is over. No-op if `from` has no problem. */
+  transfer(from: string, to: string): void {
+    const problem = this.#problems.get(from);
+    if (problem !== undefined) {
+      const ends = new Map([...problem.ends, ...(this.#problems.get(to)?.ends ?? [])]);
+      this.#problems.delete(from);
+      this.#problems.set(to, { ...problem, ends });
+      this.#publish();
+    }
   }
 
   /** No-op if the subject has no problem. */
@@ -78,11 +127,20 @@ export class Readiness {
     }
   }
 
+  /** A label is short, so the cause comes first, and a text is cut before its code is. */
   #publish(): void {
-    const reasons = Array.from(this.#problems.values(), ({ reason }) => reason);
+    const problems = [...this.#problems.values()].sort((a, b) => SYMPTOMS.indexOf(a.code) - SYMPTOMS.indexOf(b.code));
+    let label = this.#label;
+    for (const { code, text } of problems) {
+      const start = label + (label === this.#label ? NOT_READY_MARK : '; ');
+      const room = MAX_COUNTER_LABEL_LENGTH - `${start} [${code}]`.length;
+      if (room >= Math.min(text.length, SHORTEST_TEXT_LENGTH)) {
+        label = `${start}${text.length > room ? `${text.slice(0, room - 3)}...` : text} [${code}]`;
+      }
+    }
     if (!this.#counter.isClosed) {
-      this.#counter.updateLabel(reasons.length === 0 ? this.#label : this.#label + NOT_READY_MARK + reasons.join('; '));
-      this.#counter.set(reasons.length);
+      this.#counter.updateLabel(label);
+      this.#counter.set(problems.length);
     }
   }
 }

@@ -86,7 +86,7 @@ export class ComponentLogger implements Logger {
   }
 
   /** Call it when a problem is reported. @returns the function that logs its end. */
-  beginProblem(code: AeronErrorCode): (message: MessageText) => void {
+  beginProblem(code: LogCode): (message: MessageText) => void {
     const elapsedMs = this.startTimer();
     return (message) => this.log('PROBLEM_OVER', withFields`${message} (problem=${code} durationMs=${elapsedMs()})`);
   }

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Checks that a log, a snapshot or another member uses the same format as this member. */
 
-import { formatVersion } from '@aeron/codecs/internal';
 import { ClusterTimeUnit } from '@aeron/codecs/internal-cluster';
 import { AgentTerminationError } from '@aeron/core';
 import { type MessageText, withFields } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
-import { acceptsAppVersion } from '../../config/versions.ts';
+import { acceptsAppVersion, incompatibleVersionText } from '../../config/versions.ts';
 import { enumNames } from '../../protocol/enum-names.ts';
 
 export type EntryFormat = Pick<ConsensusModuleConfig, 'appVersion' | 'appVersionValidator' | 'timeUnit'>;
@@ -25,7 +24,7 @@ export function formatDifference(own: EntryFormat, { appVersion, timeUnit }: Fou
     return withFields`another time unit (aeron.cluster.clock): found=${timeUnitName(timeUnit) ?? timeUnit} own=${own.timeUnit}`;
   }
   if (!acceptsAppVersion(own, appVersion)) {
-    return withFields`an incompatible version of the services (appVersion): found=${formatVersion(appVersion)} own=${formatVersion(own.appVersion)}`;
+    return incompatibleVersionText(own, appVersion);
   }
   return undefined;
 }

@@ -238,6 +238,10 @@ export class DivergenceGuard {
     try {
       const previous = memberFiles.record.divergence;
       const divergence = { logPosition: own.logPosition, count: (previous?.count ?? 0) + 1, otherVersion };
+      if (recordingLog.snapshots.some(({ logPosition }) => logPosition > own.startPosition)) {
+        const text = withFields`member ${own.memberId} discards the snapshots of its diverged state: afterPosition=${own.startPosition}`;
+        this.#dependencies.logger.log('DATA_DISCARDED', text);
+      }
       memberFiles.change({ divergence }, () => recordingLog.removeSnapshotsAfter(own.startPosition));
       // A member that is outvoted again discards its log and copies the state of the others. It does so only if none of
       // the members that outvoted it is rebuilding too. A majority of the members must never discard their logs

@@ -32,6 +32,7 @@ import {
   memberRequestFields,
   requestOf,
 } from '../../protocol/member-request.ts';
+import { CONSENSUS_SUBJECT } from '../../status/readiness.ts';
 import { mayRequest } from '../base/request-actions.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
 import type { MemberProgresses } from '../log/service-requests.ts';
@@ -174,10 +175,8 @@ export class MemberChanges {
   decide(request: MemberRequest): MemberAnswer {
     const { config, membership, view } = this.#dependencies;
     if (view.role !== 'LEADER' || !view.isConfigurationCommitted) {
-      return {
-        code: 'ASK_AGAIN',
-        text: view.problem === undefined ? ELECTING : `${view.problem.text}. ${NEEDS_LEADER}`,
-      };
+      const problem = this.#dependencies.readiness.textOf(CONSENSUS_SUBJECT);
+      return { code: 'ASK_AGAIN', text: problem === undefined ? ELECTING : `${problem}. ${NEEDS_LEADER}` };
     }
     const info = { leaderId: membership.memberId, idsInStep: view.followerIdsInStep };
     const plan = planChange(membership.configuration, request, info);

@@ -21,8 +21,8 @@ function warningsOfRestarts(upMs: number, hasStopped: boolean, followerIdsInStep
     }
   };
   for (let imageId = 0; imageId < 6; imageId++) {
-    elapse(upMs, { imageId, hasStopped: false });
-    elapse(200, { imageId, hasStopped });
+    elapse(upMs, { imageId, hasStopped: false, isRejoining: false });
+    elapse(200, { imageId, hasStopped, isRejoining: false });
     elapse(20_000);
   }
   return warnings;

@@ -8,10 +8,12 @@ import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { ElectionStarted, ElectionStateChanged, ModuleStateChanged } from '../../consensus/effects.ts';
 import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
 import { ELECTION_STATES, MODULE_STATES, ROLES } from '../../consensus/states.ts';
+import { CONSENSUS_SUBJECT, type ProblemCode } from '../../status/readiness.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 import type { LogWatch } from '../log/log-watch.ts';
 import type { MemberInbox } from '../peers/member-inbox.ts';
 import { BlockedLogWatch } from './blocked-log.ts';
+import { ElectionWatch } from './election-watch.ts';
 import { PeerWatch } from './peer-watch.ts';
 
 /**
@@ -32,6 +34,7 @@ export class StatusDisplay {
   readonly #view: ConsensusView;
   readonly #inbox: MemberInbox;
   readonly #peers: PeerWatch;
+  readonly #election: ElectionWatch;
   readonly #blockedLog: BlockedLogWatch;
   /** The leader of the last term in which this member took part. */
   #leaderId = -1;
@@ -54,6 +57,7 @@ export class StatusDisplay {
     this.#view = view;
     this.#inbox = inbox;
     this.#peers = new PeerWatch(dependencies, view, inbox);
+    this.#election = new ElectionWatch(dependencies, view, inbox);
     this.#blockedLog = new BlockedLogWatch(dependencies.config.leaderHeartbeatTimeoutNs / 2);
     this.#electionMs = dependencies.logger.startTimer();
     this.#timeoutCount = dependencies.counters.clientTimeouts.get();
@@ -112,7 +116,10 @@ export class StatusDisplay {
     if (this.#failures !== undefined && nowNs - this.#failures.lastNs > FAILURE_GAP_NS) {
       this.#failures = undefined;
     }
-    const { electionState, problem } = this.#view;
+    const { readiness } = this.#dependencies;
+    const { electionState } = this.#view;
+    const wait = this.#election.poll(nowNs);
+    const problem = this.#view.problem ?? wait;
     const failures = this.#failures;
     const log = electionState === 'CLOSED' ? this.#dependencies.publisher.publication : undefined;
     const blockage = this.#blockedLog.poll(log, nowNs);
@@ -123,17 +130,24 @@ export class StatusDisplay {
       (problem !== undefined || electionState !== 'CLOSED')
     ) {
       const text = `the member itself keeps failing; its error log has the stack: ${failures.message}`;
-      this.#dependencies.readiness.report('consensus', 'MEMBER_FAILING', text);
-    } else if (problem === undefined && blockage !== undefined) {
-      this.#dependencies.readiness.report('consensus', 'LOG_STALLED', blockage);
-    } else if (problem === undefined) {
-      this.#dependencies.readiness.clear('consensus');
-    } else {
-      const needsQuorum = problem.code === 'NO_QUORUM_HEARD' || problem.code === 'LOG_STALLED';
-      const isUsual =
-        needsQuorum && this.#isExplainedByStops() && this.#inbox.isQuorumStoppedOrUnheard(this.#view.voters);
-      this.#dependencies.readiness.report('consensus', problem.code, problem.text, isUsual);
+      readiness.report(CONSENSUS_SUBJECT, 'MEMBER_FAILING', text);
+    } else if (problem !== undefined) {
+      readiness.report(CONSENSUS_SUBJECT, problem.code, problem.text, this.#isUsual(problem.code));
+    } else if (blockage !== undefined) {
+      readiness.report(CONSENSUS_SUBJECT, 'LOG_STALLED', blockage);
+    } else if (electionState === 'CLOSED') {
+      // A problem that has led to an election is not over before that election is.
+      readiness.clear(CONSENSUS_SUBJECT);
     }
+  }
+
+  /** Whether members that have shut down gracefully, or have not started yet, explain the problem. */
+  #isUsual(code: ProblemCode): boolean {
+    const lacksQuorum = this.#isExplainedByStops() && this.#inbox.isQuorumStoppedOrUnheard(this.#view.voters);
+    if (code === 'NO_LEADER' || code === 'WAITING_FOR_MEMBERS') {
+      return lacksQuorum || this.#election.silentIds.every((id) => this.#inbox.lastContact(id)?.hasStopped ?? true);
+    }
+    return lacksQuorum && (code === 'NO_QUORUM_HEARD' || code === 'LOG_STALLED');
   }
 
   showSessionCount(sessionCount: number, relayedCount: number): void {

@@ -17,7 +17,7 @@ import {
   majorityLevelOf,
 } from '../../consensus/disk-levels.ts';
 import type { DiskQuery } from '../../consensus/messages.ts';
-import { LOW_MEMBERS_MARK } from '../../status/readiness.ts';
+import { CONSENSUS_SUBJECT, LOW_MEMBERS_MARK } from '../../status/readiness.ts';
 import { usableBytesOf } from '../base/module-dependencies.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 
@@ -127,7 +127,8 @@ export class StorageReserve {
     this.#loggedLevel = DISK_OK;
     this.isUndecided = true;
     this.isClosed = false;
-    this.#dependencies.readiness.clear(SUBJECT);
+    // Only the end of the election shows whether the problem is over.
+    this.#dependencies.readiness.transfer(SUBJECT, CONSENSUS_SUBJECT);
     this.#show(DISK_OK, []);
   }
 

@@ -34,6 +34,7 @@ const MIN_INTERVAL_NS = 20_000_000;
 const END_DELAY_NS = 200_000_000;
 /** A member that has moved warns if it has reached no other member after this time. */
 const NOTICE_DELAY_NS = 5e9;
+const MOVED_SUBJECT = 'moved';
 
 /**
  * The part of a member that decides on the configuration. While the member starts, that is its start-up code. Later it
@@ -117,7 +118,10 @@ export class ConfigurationExchange {
       }
       throw new AgentTerminationError(reason, { isExpected });
     }
-    this.#state.hasServed ||= this.#owner.isCommitted();
+    if (!this.#state.hasServed && this.#owner.isCommitted()) {
+      this.#state.hasServed = true;
+      this.#dependencies.readiness.clear(MOVED_SUBJECT);
+    }
     if (nowNs >= this.#state.repeatAtNs) {
       this.#state.repeatAtNs = nowNs + REPEAT_INTERVAL_NS;
       const ids = this.#owner.lostIds();
@@ -167,6 +171,7 @@ export class ConfigurationExchange {
       return;
     }
     this.#state.noticeAtNs = Number.POSITIVE_INFINITY;
+    this.#dependencies.readiness.clear(MOVED_SUBJECT);
     const committedTermId = this.#committedTermId();
     const isAt = (endpoints: string): boolean =>
       memberWith({ id: membership.memberId, endpoints }).consensusEndpoint === config.member.consensusEndpoint;
@@ -213,7 +218,7 @@ export class ConfigurationExchange {
    * configuration. If all members have moved at once, only their settings say where the other members are.
    */
   #callNamedMembers(nowNs: number): void {
-    const { config, onError, membership } = this.#dependencies;
+    const { config, onError, membership, readiness } = this.#dependencies;
     const { members } = membership.configuration;
     if (members.some(({ id, moveCount }) => id === membership.memberId && moveCount > 0)) {
       for (const named of config.members.filter((each) => memberLike(members, each) === undefined)) {
@@ -222,6 +227,7 @@ export class ConfigurationExchange {
       if (nowNs >= this.#state.noticeAtNs && !this.#state.hasServed) {
         this.#state.noticeAtNs = Number.POSITIVE_INFINITY;
         const problem = withFields`this member has moved, and reaches no other: addresses=${membership.others.map(addressOf).join(' ')}`;
+        readiness.report(MOVED_SUBJECT, 'MOVED_MEMBER_ALONE', problem);
         onError(new AeronError('MOVED_MEMBER_ALONE', withFields`${problem}. ${REMEDIES.NAME_PEERS}`));
       }
     }
@@ -260,7 +266,7 @@ export class ConfigurationExchange {
     } else if (this.#state.hasServed) {
       cause = `member ${memberId} ends, because it has another address in the cluster: address=${address}. ${REMEDIES.OWN_ADDRESS}`;
     } else {
-      cause = refuse('MOVED', `memberId=${memberId} address=${address}`);
+      cause = refuse('MOVED', `memberId=${memberId} address=${address} ownAddress=${addressOf(config.member)}`);
     }
     const reason = typeof cause === 'string' ? cause : refusalError(cause, config.clusterDirectoryName).message;
     const atNs = platform.clock.nanoTime() + END_DELAY_NS;

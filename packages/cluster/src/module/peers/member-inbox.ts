@@ -27,7 +27,14 @@ import {
   type NewLeadershipTermFlyweight,
 } from '@aeron/codecs/internal-cluster';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
-import { AeronError, isAeronError, type Job, withFields } from '@aeron/core/internal';
+import {
+  AeronError,
+  type AtomicBuffer,
+  isAeronError,
+  type Job,
+  type MessageText,
+  withFields,
+} from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { Voters } from '../../consensus/configuration.ts';
 import type {
@@ -42,6 +49,7 @@ import type {
 import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
 import type { DigestMessage } from '../../divergence/digest-exchange.ts';
 import { withSecurity } from '../../protocol/client-security.ts';
+import { configurationOf } from '../../protocol/configuration-message.ts';
 import type { ClusterMessageFields } from '../../protocol/message-writer.ts';
 import { routeRequest } from '../../protocol/route-request.ts';
 import { type GateDependencies, hasTrailer, incarnationIdOfTrailer, PeerGate, wallMsOfTrailer } from './peer-gate.ts';
@@ -206,11 +214,15 @@ export interface Contact {
   readonly imageId: number;
   /** Whether the message has announced an orderly stop. */
   readonly hasStopped: boolean;
+  /** Whether its last response to a recovery probe has said that it is starting, or has lost its data. */
+  readonly isRejoining: boolean;
 }
 
 export class MemberInbox {
   /** Whether a message from a Java member has arrived. */
   hasJavaPeer = false;
+  /** The number of heartbeats and announcements that have arrived from any leader. */
+  leaderMessageCount = 0;
   readonly replicas: ReplicaGate;
   readonly #subscription: Subscription;
   readonly #reader: PeerReader;
@@ -224,6 +236,9 @@ export class MemberInbox {
 
   constructor(subscription: Subscription, dependencies: GateDependencies, assembly: PeerQuotas) {
     const router = new SbeRouter<ClusterMessages, Header>(CLUSTER_SCHEMA, routes(this.#deliver));
+    const listRouter = new SbeRouter<ClusterMessages, Header>(CLUSTER_SCHEMA, {
+      MemberConfiguration: (m, header) => this.#gate.onMemberList(configurationOf(m.toObject()), header),
+    });
     this.#subscription = subscription;
     this.#gate = new PeerGate(dependencies);
     this.replicas = new ReplicaGate(dependencies);
@@ -233,13 +248,14 @@ export class MemberInbox {
      */
     const newerSenders = new WeakSet<object>();
     const onMessage: ControlledFragmentHandler = (buffer, offset, length, header) => {
-      if (!this.#gate.admitsSender(buffer, offset, length, header)) {
+      const isAdmitted = this.#gate.admitsSender(buffer, offset, length, header);
+      if (!isAdmitted && !(this.#gate.awaitsMemberList(header) && isConfigurationMessage(buffer, offset, length))) {
         return ControlledAction.CONTINUE;
       }
       this.#wallMs = hasTrailer(buffer, offset, length) ? wallMsOfTrailer(buffer, offset, length) : undefined;
       this.#hasIncarnation = incarnationIdOfTrailer(buffer, offset, length) !== NO_INCARNATION;
       try {
-        routeRequest(router, buffer, offset, length, header);
+        routeRequest(isAdmitted ? router : listRouter, buffer, offset, length, header);
       } catch (error) {
         if (isAeronError(error, 'INVALID_MESSAGE')) {
           // The error is not thrown. If it ended the duty cycle, invalid messages could delay the heartbeats.
@@ -270,6 +286,11 @@ export class MemberInbox {
   /** See `PeerGate.stranger`. */
   get stranger(): string | undefined {
     return this.#gate.stranger;
+  }
+
+  /** See `PeerGate.takeRejection`. */
+  takeRejection(): MessageText | undefined {
+    return this.#gate.takeRejection();
   }
 
   /** Each message of the member makes a new object. Undefined if it has not been heard. */
@@ -329,7 +350,14 @@ export class MemberInbox {
     }
     const { correlationId: imageId, identity } = header.context as Image;
     if (memberId !== undefined) {
-      this.#contacts.set(memberId, { imageId, hasStopped: message.type === 'MemberStopping' });
+      const isRejoining =
+        message.type === 'DiskReport'
+          ? (message as DiskReport).isRejoining
+          : this.#contacts.get(memberId)?.isRejoining === true;
+      this.#contacts.set(memberId, { imageId, hasStopped: message.type === 'MemberStopping', isRejoining });
+    }
+    if (message.type === 'CommitPosition' || message.type === 'NewLeadershipTerm') {
+      this.leaderMessageCount++;
     }
     owners[owner]?.(message, { imageId, identity, memberId, wallMs, hasIncarnation: this.#hasIncarnation });
   };
@@ -337,4 +365,11 @@ export class MemberInbox {
 
 function lacksQuorumWithout({ ids, otherIds, quorum }: Voters, isAbsent: (memberId: number) => boolean): boolean {
   return ids.length - otherIds.filter(isAbsent).length < quorum;
+}
+
+function isConfigurationMessage(buffer: AtomicBuffer, offset: number, length: number): boolean {
+  const { header, messages } = CLUSTER_SCHEMA;
+  return (
+    hasTrailer(buffer, offset, length) && header.templateId(buffer, offset) === messages.MemberConfiguration.templateId
+  );
 }

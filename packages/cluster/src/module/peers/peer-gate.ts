@@ -8,7 +8,7 @@ import type { Header, Image } from '@aeron/client';
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import { CLUSTER_SCHEMA, ClusterTimeUnit } from '@aeron/codecs/internal-cluster';
 import { AeronError, AtomicBuffer, type ErrorHandler } from '@aeron/core';
-import { FNV_OFFSET_BASIS, fnv1a, type MessageText, withFields } from '@aeron/core/internal';
+import { FNV_OFFSET_BASIS, fnv1a, type MessageText, printable, withFields } from '@aeron/core/internal';
 import { memberWith } from '../../config/cluster-members.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { type MemberPolicy, POLICY_NAMES, policyDifference } from '../../config/member-policy.ts';
@@ -38,6 +38,12 @@ const RECOVERY_PROBE_TEMPLATE_IDS: readonly number[] = [
   CLUSTER_SCHEMA.messages.DiskReport.templateId,
 ];
 
+const OTHER_IDS = 'other ids in its member list (aeron.cluster.members); a running cluster grows by aeron.cluster.join';
+const OTHER_ENDPOINTS =
+  'other consensus endpoints in its member list (aeron.cluster.members); if that is intended, set aeron.cluster.members.check=ids';
+/** A counter's label has room for about this many differing entries of each member list. */
+const SHOWN_ENTRY_COUNT = 3;
+
 /** The fields that are checked in each message that has them. */
 interface CheckedFields {
   readonly type: string;
@@ -60,6 +66,9 @@ export class PeerGate {
    * from this member in its members or settings, or is about to begin an incarnation with different members.
    */
   stranger: string | undefined;
+  #rejection: MessageText | undefined;
+  #takenRejection: MessageText | undefined;
+  readonly #membership: GateDependencies['membership'];
   readonly #memberFiles: GateDependencies['memberFiles'];
   readonly #config: TrailerSettings;
   readonly #trailer: ClusterTrailer;
@@ -70,15 +79,18 @@ export class PeerGate {
    * The images of refused peers. A refusal applies to the whole image, because only some messages of Java Aeron carry
    * its versions. A restarted peer has a new image.
    */
-  readonly #refused = new WeakSet<Image>();
+  readonly #refused = new WeakMap<Image, MessageText>();
+  /** The peers that were refused for the hash of their member list, until they have sent the list itself. */
+  readonly #unlisted = new WeakSet<Image>();
 
   /** The peers of another incarnation that were reported. */
-  readonly #foreign = new WeakSet<Image>();
+  readonly #foreign = new WeakMap<Image, MessageText>();
   /** The peers with another policy that were reported. */
   readonly #differing = new WeakSet<Image>();
 
   constructor({ config, memberFiles, onError, policy, membership }: GateDependencies) {
     this.#memberFiles = memberFiles;
+    this.#membership = membership;
     this.#config = config;
     this.#trailer = new ClusterTrailer(config, policy);
     this.#onError = onError;
@@ -95,6 +107,7 @@ export class PeerGate {
   /** Whether a message may pass, judging by its image and its trailer. Call it before the message is decoded. */
   admitsSender(buffer: AtomicBuffer, offset: number, length: number, header: Header): boolean {
     if (this.#refused.has(header.context as Image)) {
+      this.#noteRejection(this.#refused.get(header.context as Image));
       return false;
     }
     const difference =
@@ -107,6 +120,44 @@ export class PeerGate {
       (this.hasOtherConfiguration || this.#judge(difference, header)) &&
       this.#admitsIncarnation(buffer, offset, length, header)
     );
+  }
+
+  /** @returns why a message of a mismatched peer was dropped, if one has arrived since the previous call. */
+  takeRejection(): MessageText | undefined {
+    const rejection = this.#rejection;
+    this.#takenRejection = rejection ?? this.#takenRejection;
+    this.#rejection = undefined;
+    return rejection;
+  }
+
+  /** The reason that was taken last is preferred, so that a report does not alternate between two peers. */
+  #noteRejection(reason: MessageText | undefined): void {
+    if (this.#rejection === undefined || reason === this.#takenRejection) {
+      this.#rejection = reason;
+    }
+  }
+
+  /** Whether the sender was refused for its member list, and `onMemberList` has not been called for it yet. */
+  awaitsMemberList(header: Header): boolean {
+    return this.#unlisted.has(header.context as Image);
+  }
+
+  /** Reports the entries in which the list of a refused peer differs. Its trailer has only a hash of them. */
+  onMemberList({ members }: MemberConfiguration, header: Header): void {
+    const [found, own] = [members, this.#membership.configuration.members].map((list) =>
+      list.map((member) => `${member.id},${memberWith(member).consensusEndpoint}`),
+    ) as [string[], string[]];
+    const only = (entries: string[], others: string[]): string =>
+      entries
+        .filter((entry) => !others.includes(entry))
+        .slice(0, SHOWN_ENTRY_COUNT)
+        .join('|') || 'none';
+    const values = withFields`found=${printable(only(found, own))} own=${only(own, found)}`;
+    this.#judge(
+      withFields`other entries in its member list (aeron.cluster.members): ${values}. Give all members the same list`,
+      header,
+    );
+    this.#unlisted.delete(header.context as Image);
   }
 
   /** Whether a decoded message may pass. @param senderId undefined if the message does not name its sender. */
@@ -166,17 +217,17 @@ export class PeerGate {
     }
     const image = header.context as Image;
     if (!this.#foreign.has(image)) {
-      this.#foreign.add(image);
       const problem = withFields`it belongs to another cluster: foundIncarnationId=${incarnationText(found)} ownIncarnationId=${incarnationText(own)}`;
       const advice = `If most members have the other id, this one has a wrong volume. ${REMEDIES.OWN_DIRECTORIES}`;
-      this.#onError(
-        new AeronError(
-          'CLUSTER_PEER_REFUSED',
-          withFields`the peer at ${image.sourceIdentity} is refused: ${problem}. ${advice}`,
-        ),
-      );
+      const text = withFields`the peer at ${image.sourceIdentity} is refused: ${problem}. ${advice}`;
+      this.#foreign.set(image, text);
+      this.#onError(new AeronError('CLUSTER_PEER_REFUSED', text));
     }
-    return RECOVERY_PROBE_TEMPLATE_IDS.includes(CLUSTER_SCHEMA.header.templateId(buffer, offset));
+    const isProbe = RECOVERY_PROBE_TEMPLATE_IDS.includes(CLUSTER_SCHEMA.header.templateId(buffer, offset));
+    if (!isProbe) {
+      this.#noteRejection(this.#foreign.get(image));
+    }
+    return isProbe;
   }
 
   #difference(message: CheckedFields, senderId: number | undefined): MessageText | undefined {
@@ -185,7 +236,7 @@ export class PeerGate {
         this.#memberFiles.record.incarnationId === undefined
           ? `. If this member has lost its disk, it has only guessed its id. ${REMEDIES.JOIN}`
           : '';
-      return withFields`an id that no other member has (aeron.cluster.member.id): found=${senderId}${advice}`;
+      return withFields`an id that no other member has (aeron.cluster.member.id): found=${senderId} otherIds=${[...this.#otherIds]}${advice}`;
     }
     if (!hasValidNumbers(message)) {
       return withFields`sent a term or position out of range: message=${message.type}`;
@@ -206,13 +257,13 @@ export class PeerGate {
   #judge(difference: MessageText | undefined, header: Header): boolean {
     if (difference !== undefined) {
       const image = header.context as Image;
-      this.#refused.add(image);
-      this.#onError(
-        new AeronError(
-          'CLUSTER_PEER_REFUSED',
-          withFields`the peer at ${image.sourceIdentity} is refused: it has ${difference}`,
-        ),
-      );
+      const text = withFields`the peer at ${image.sourceIdentity} is refused: it has ${difference}`;
+      this.#refused.set(image, text);
+      this.#noteRejection(text);
+      if (difference === OTHER_IDS || difference === OTHER_ENDPOINTS) {
+        this.#unlisted.add(image);
+      }
+      this.#onError(new AeronError('CLUSTER_PEER_REFUSED', text));
     }
     return difference === undefined;
   }
@@ -370,11 +421,9 @@ export class ClusterTrailer {
       return OTHER_CONFIGURATION;
     }
     if (found('ids') !== own('ids')) {
-      return 'other ids in its member list (aeron.cluster.members); a running cluster grows by aeron.cluster.join';
+      return OTHER_IDS;
     }
-    return found('endpoints') === ANY || own('endpoints') === ANY
-      ? undefined
-      : 'other consensus endpoints in its member list (aeron.cluster.members); if that is intended, set aeron.cluster.members.check=ids';
+    return found('endpoints') === ANY || own('endpoints') === ANY ? undefined : OTHER_ENDPOINTS;
   }
 }
 

@@ -71,6 +71,12 @@ export function* installSnapshot(disk: Disk, installation: Installation): Task<b
     logOrigin: undefined,
     commitPosition: 0,
   };
+  if (recordingLog.entries.length > 0 && repairCause.kind !== 'EMPTY' && !room.hasDiscarded) {
+    disk.logger.log(
+      'DATA_DISCARDED',
+      withFields`member ${disk.membership.memberId} discards its log and snapshots, and takes the data of the others: logPosition=${plan.logPosition}`,
+    );
+  }
   yield* joinIncarnationWith(disk, incarnationId, { ...cleared, vote, isRejoining, retiredRecordingIds }, () => {
     const { snapshots, logRecordingId: recordingId } = start;
     recordingLog.truncate(NULL_VALUE, 0);

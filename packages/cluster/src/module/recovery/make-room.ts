@@ -125,6 +125,10 @@ export class RepairRoom {
       return;
     }
     this.hasDiscarded = true;
+    logger.log(
+      'DATA_DISCARDED',
+      withFields`member ${membership.memberId} deletes its log and snapshots, to make room for those of the others: usableSpace=${usableBytesOf(this.#disk)}`,
+    );
     recordingLog.invalidate(({ type }) => type === 'SNAPSHOT');
     yield* this.#disk.memberFiles.storeInBackground();
     if (usableBytesOf(this.#disk) < DELETION_LENGTH) {
@@ -139,10 +143,6 @@ export class RepairRoom {
         yield* purgeSegments(archive, recordingId, segmentBasePosition(log, log.stopPosition));
       }
     }
-    logger.log(
-      'REPAIR_PROGRESS',
-      `member ${membership.memberId} has deleted its old log and snapshots, to make room for those of the others`,
-    );
   }
 
   #shortenLongestFile(): void {

@@ -39,7 +39,7 @@ import { joinIncarnation } from './join-incarnation.ts';
 import type { RecoveryProbe } from './recovery-probe.ts';
 import { canRepair, requestInstall } from './repair-member.ts';
 import { answerRewriteRequests } from './rewrite-files.ts';
-import { REPAIR_SUBJECT } from './start-dependencies.ts';
+import { DISK_FULL_REASON, REPAIR_SUBJECT } from './start-dependencies.ts';
 import { otherArchives } from './startup-file-repair.ts';
 
 const CHECK_INTERVAL_NS = 1_000_000_000;
@@ -230,8 +230,7 @@ export class RecoveryWatch {
       dependencies.counters.diskLevel.get() === DISK_EXHAUSTED &&
       canRepair(dependencies)
     ) {
-      const reason = `member ${dependencies.membership.memberId} has no disk space for the log that it lacks`;
-      throw requestInstall(dependencies, { kind: 'OUTDATED', reason });
+      throw requestInstall(dependencies, { kind: 'OUTDATED', reason: DISK_FULL_REASON });
     }
   }
 

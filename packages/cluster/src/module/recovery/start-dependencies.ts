@@ -13,6 +13,9 @@ import type { RecoveryProbe } from './recovery-probe.ts';
  */
 export const REPAIR_SUBJECT = 'repair';
 
+/** The reason of a repair whose cause is a full disk. No data is corrupt then, and waiting may not help. */
+export const DISK_FULL_REASON = "the member can't catch up: its disk is full";
+
 export type Disk = ModuleDependencies & { readonly archive: ArchiveSession };
 
 /** The parts through which a member talks to the other members. They last from its start to its end. */

@@ -66,7 +66,7 @@ import { greetServices, invalidateSnapshots } from './recovery-watch.ts';
 import { canRepair, checkHasSource, noSourceError, repairMember } from './repair-member.ts';
 import { snapshotsInTheWay } from './rewrite-files.ts';
 import { fetchStandbySnapshots } from './standby-snapshots.ts';
-import { type Disk, type Peers, REPAIR_SUBJECT } from './start-dependencies.ts';
+import { DISK_FULL_REASON, type Disk, type Peers, REPAIR_SUBJECT } from './start-dependencies.ts';
 import { StartingMember } from './starting-member.ts';
 import { StartupFileRepair } from './startup-file-repair.ts';
 
@@ -209,7 +209,10 @@ function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
     // A member that is still empty after one repair does not try again, because the others have no snapshots.
     const mayInstall = canRepair(disk) && installCount < (repairCause?.kind === 'EMPTY' ? 1 : MAX_INSTALL_COUNT);
     if (repairCause !== undefined && mayInstall) {
-      if (repairCause.kind !== 'EMPTY') {
+      if (repairCause.reason === DISK_FULL_REASON) {
+        const text = withFields`${DISK_FULL_REASON}: memberId=${disk.membership.memberId}. Add disk space. Meanwhile it tries to replace its log by newer snapshots`;
+        readiness.report(REPAIR_SUBJECT, 'STORAGE_SPACE', text);
+      } else if (repairCause.kind !== 'EMPTY') {
         onError(new AeronError('REPAIR_NEEDED', `this member needs a repair: ${repairCause.reason}`));
         readiness.report(REPAIR_SUBJECT, 'REPAIR_NEEDED', `it is being repaired: ${repairCause.reason}`);
       } else {

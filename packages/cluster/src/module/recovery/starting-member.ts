@@ -141,7 +141,7 @@ export class StartingMember {
       const waitsForSpace = counters.diskLevel.get() !== DISK_OK && disks.length > 0;
       if (askedNs >= startNs && !waitsForSpace) {
         const hasLeader = askedNs - this.#leaderHeardNs < PATIENCE * config.electionTimeoutNs;
-        this.#waitReporter.onProbe({ disks, hasLeader, repairCause, row: this.#row });
+        this.#waitReporter.onProbe({ disks, hasLeader, rejection: inbox.takeRejection(), repairCause, row: this.#row });
       }
       yield* until('ASK_MEMBERS', () => platform.clock.nanoTime() >= askedNs + config.electionTimeoutNs || undefined);
       askedNs = platform.clock.nanoTime();

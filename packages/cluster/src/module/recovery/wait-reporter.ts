@@ -8,6 +8,7 @@ import type { RepairCause } from '../../consensus/plan-recovery.ts';
 import { awaitsIncarnation } from '../../consensus/plan-start.ts';
 import { REMEDIES, remedyText } from '../../consensus/refusals.ts';
 import { fileRemedy, isFileDamage } from '../../files/service-file-list.ts';
+import { CONSENSUS_SUBJECT } from '../../status/readiness.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
 const SUBJECT = 'wait';
@@ -28,7 +29,7 @@ export class WaitReporter {
   }
 
   /** Call it after each recovery probe that has not ended the wait. */
-  onProbe(info: Pick<WaitInfo, 'disks' | 'hasLeader' | 'repairCause' | 'row'>): void {
+  onProbe(info: Pick<WaitInfo, 'disks' | 'hasLeader' | 'rejection' | 'repairCause' | 'row'>): void {
     const { memberFiles, membership, onError, readiness } = this.#dependencies;
     const { memberId, voters } = membership;
     const sourceId = awaitsIncarnation(memberFiles.record) ? memberFiles.record.origin?.sourceId : undefined;
@@ -55,7 +56,12 @@ export class WaitReporter {
   clear(): void {
     this.#code = undefined;
     this.#reportedText = '';
-    this.#dependencies.readiness.clear(SUBJECT);
+    const { readiness } = this.#dependencies;
+    // The election may have to wait for the same members, so only its end shows that the problem is over.
+    if (readiness.textOf(SUBJECT) !== undefined) {
+      readiness.report(SUBJECT, 'WAITING', 'it has the responses that it needs, but has not joined a leader yet');
+      readiness.transfer(SUBJECT, CONSENSUS_SUBJECT);
+    }
   }
 
   /** The steps that give up nothing come first. */

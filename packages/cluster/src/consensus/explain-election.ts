@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Says what a member waits for while it neither leads nor follows. The cause comes from conditions that last, such as
+ * the silence of a member, because each retry of an election resets the election state. See
+ * docs/internals/recovery.md#one-incident-one-cause.
+ */
+import { type MessageText, withFields } from '@aeron/core/internal';
+import type { Voters } from './configuration.ts';
+import { NULL_VALUE } from './messages.ts';
+import type { ElectionState } from './states.ts';
+
+export interface ElectionInfo {
+  readonly electionState: Exclude<ElectionState, 'CLOSED'>;
+  readonly voters: Voters;
+  /** The leader that this member is joining, or -1. */
+  readonly leaderId: number;
+  readonly appointedLeaderId: number;
+  /** Whether any leader was heard lately. */
+  readonly hearsLeader: boolean;
+  /** The voters from which no message of any kind has arrived lately. */
+  readonly silentIds: readonly number[];
+  /** The reachable voters that are starting or have lost their data. They may include this member. */
+  readonly rejoiningIds: readonly number[];
+  /** Why this member rejects the messages of a peer. It is set only if this member may be the misconfigured one. */
+  readonly rejection: MessageText | undefined;
+}
+
+export interface ElectionWait {
+  /** With `WAITING`, there is a leader, and each step has its own timeout. */
+  readonly code: 'CLUSTER_PEER_REFUSED' | 'NO_QUORUM_HEARD' | 'WAITING_FOR_MEMBERS' | 'NO_LEADER' | 'WAITING';
+  readonly text: MessageText;
+}
+
+const SILENCE_CAUSES = 'They may be down or cut off, or may follow a leader that this member does not hear';
+
+/** What a member with a leader waits for in each state. The states without a leader are undefined. */
+const AWAITED: Readonly<Record<ElectionInfo['electionState'], string | undefined>> = {
+  INIT: 'its archive and its services to close the log',
+  CANVASS: undefined,
+  NOMINATE: undefined,
+  CANDIDATE_BALLOT: undefined,
+  FOLLOWER_BALLOT: undefined,
+  LEADER_LOG_REPLICATION: 'a majority to store its log',
+  LEADER_REPLAY: 'its services to replay the log',
+  LEADER_INIT: 'its services to join the log',
+  LEADER_READY: 'the followers to join the log',
+  FOLLOWER_LOG_REPLICATION: "a copy of the log from the leader's archive",
+  FOLLOWER_REPLAY: 'its services to replay the log',
+  FOLLOWER_CATCHUP_INIT: 'its catch-up endpoint to open',
+  FOLLOWER_CATCHUP_AWAIT: "the leader's replay to reach its catch-up endpoint and its services",
+  FOLLOWER_CATCHUP: 'the rest of the log from the leader',
+  FOLLOWER_LOG_INIT: "the leader's log to reach its log endpoint and its services",
+  FOLLOWER_LOG_AWAIT: "the leader's log to reach its log endpoint and its services",
+  FOLLOWER_READY: 'the end of the election',
+};
+
+/** The text contains no value that changes while the cause lasts. */
+export function explainElection(info: ElectionInfo): ElectionWait {
+  const { appointedLeaderId, electionState, hearsLeader, leaderId, rejection, rejoiningIds, silentIds, voters } = info;
+  const awaited = AWAITED[electionState];
+  if (awaited !== undefined) {
+    const leader = leaderId === NULL_VALUE ? '' : withFields`: leaderId=${leaderId}`;
+    return { code: 'WAITING', text: withFields`it waits for ${awaited}${leader}` };
+  }
+  if (hearsLeader) {
+    return { code: 'WAITING', text: 'it hears a leader, and waits for its next attempt to follow it' };
+  }
+  if (rejection !== undefined) {
+    return { code: 'CLUSTER_PEER_REFUSED', text: rejection };
+  }
+  const reachableCount = voters.ids.length - silentIds.length;
+  if (reachableCount < voters.quorum) {
+    const details = withFields`voterIds=${voters.ids} silentIds=${silentIds}`;
+    return {
+      code: 'NO_QUORUM_HEARD',
+      text: withFields`the member hears no leader and no majority of the voters: ${details}. ${SILENCE_CAUSES}`,
+    };
+  }
+  const waits = withFields`the election waits for unreachable members: memberIds=${silentIds}`;
+  if (silentIds.includes(appointedLeaderId)) {
+    const text = withFields`${waits}. Only member ${appointedLeaderId} may lead (aeron.cluster.appointed.leader.id)`;
+    return { code: 'WAITING_FOR_MEMBERS', text };
+  }
+  if (reachableCount - rejoiningIds.length < voters.quorum) {
+    const rejoining = withFields`members that are starting or have lost their data: rejoiningIds=${rejoiningIds}`;
+    return silentIds.length > 0
+      ? {
+          code: 'WAITING_FOR_MEMBERS',
+          text: withFields`${waits}. They may have committed entries, and the rest is a majority only with ${rejoining}`,
+        }
+      : { code: 'NO_LEADER', text: withFields`the election waits for ${rejoining}. Their logs say what they need` };
+  }
+  const causes =
+    'The others may follow a leader that this member does not hear, or wait for aeron.cluster.startup.canvass.timeout';
+  return {
+    code: 'NO_LEADER',
+    text:
+      silentIds.length > 0
+        ? withFields`it hears a majority, but no leader: silentIds=${silentIds}. ${causes}`
+        : 'it hears all voters, and waits for a candidate to win a majority of the votes',
+  };
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Says in which step the start of a member is, if that step lasts and no other problem explains it. */
+import { type MessageText, withFields } from '@aeron/core/internal';
+import type { ModuleDependencies } from '../base/module-dependencies.ts';
+
+const SUBJECT = 'start';
+const LASTING_NS = 5e9;
+
+/** What the steps wait for, by the names that the start task yields. Any other step is reported by its name. */
+const AWAITED: Readonly<Record<string, string>> = {
+  CONNECT_ARCHIVE: 'its archive to respond',
+  LISTEN: 'aeron.cluster.bootstrap.delay to pass',
+  ASK_MEMBERS: 'the other members to say what is on their disks',
+  AWAIT_SERVICES: 'its services to start and to load their snapshots (aeron.cluster.service.count)',
+};
+
+export class StepReporter {
+  readonly #readiness: ModuleDependencies['readiness'];
+  #step: string | undefined;
+  #sinceNs = 0;
+
+  constructor(readiness: ModuleDependencies['readiness']) {
+    this.#readiness = readiness;
+  }
+
+  /** @param step undefined when the start is complete. */
+  onStep(step: string | undefined, nowNs: number): void {
+    if (step !== this.#step || this.#readiness.hasFault) {
+      this.#step = step;
+      this.#sinceNs = nowNs;
+      this.#readiness.clear(SUBJECT);
+    } else if (step !== undefined && nowNs - this.#sinceNs >= LASTING_NS) {
+      this.#readiness.report(SUBJECT, 'WAITING', textOf(step));
+    }
+  }
+}
+
+function textOf(step: string): MessageText {
+  return withFields`its start waits for ${AWAITED[step] ?? 'a step to complete'}: step=${step}`;
+}
