@@ -47,18 +47,13 @@ afterAll(async () => {
 });
 
 it.each([
-  [
-    'a wrong key',
-    'server',
-    'stranger',
-    /has logged: WARN - the key of a peer is not in the peers file: .*aeron-key list/,
-  ],
-  ['a sender without security', 'server', undefined, /has logged: WARN - a peer sends without security. Give it keys/],
+  ['a wrong key', 'server', 'stranger', /has logged: the key of a peer is not in the peers file: .*aeron-key list/],
+  ['a sender without security', 'server', undefined, /has logged: a peer sends without security. Give it keys/],
   [
     'a receiver without security',
     undefined,
     'stranger',
-    /has logged: WARN - a peer sends with security, .* Set aeron.security.key/,
+    /has logged: a peer sends with security, .* Set aeron.security.key/,
   ],
 ])('explains %s', async (name, receiverKey, senderKey, explanation) => {
   const [receiver, sender] = [await start(receiverKey), await start(senderKey)];

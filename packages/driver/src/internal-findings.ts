@@ -11,4 +11,5 @@ export {
 } from './observe/driver-state.ts';
 export { explain } from './observe/explain.ts';
 export * from './observe/flows.ts';
+export * from './observe/purpose.ts';
 export * from './observe/wording.ts';

@@ -15,4 +15,4 @@ export {
   unhealthy,
   withProblems,
 } from './health/health-reader.ts';
-export { stuckAgents } from './health/heartbeats.ts';
+export { stuckAgents } from './observe/heartbeats.ts';

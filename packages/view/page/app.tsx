@@ -25,6 +25,7 @@ const TAB_OF_FINDING: Readonly<Record<string, string>> = {
   DISK_LOW: 'Archives',
   ELECTION: 'Clusters',
   COMMIT_STALLED: 'Clusters',
+  MEMBER_DISK_FULL: 'Clusters',
   MEMBER_SILENT: 'Clusters',
   NOT_READY: 'Clusters',
   CONSUMER_STUCK: 'Topics',

@@ -4,6 +4,7 @@ import {
   type ArchiveState,
   backlogOf,
   bytesText,
+  CLUSTER_STREAMS,
   clientText,
   type DriverState,
   driverText,
@@ -13,7 +14,6 @@ import {
 import { Card, channelText, Empty, Info, rateText, sizeText, Table, useFirst } from './parts.tsx';
 import { Plot } from './plot.tsx';
 import type { Scene } from './scene.ts';
-import { CLUSTER_STREAMS } from './streams/purpose.ts';
 
 export function Archives({ scene }: { scene: Scene }) {
   const [archives, more] = useFirst(

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The findings, above everything else. Notices stay folded, so that a healthy system looks healthy. */
+/** The findings, above everything else. Notices and symptoms stay folded, so that the causes stand out. */
 import { countText, driverText, type Finding, unseenEndsText } from '@aeron/driver/internal-findings';
 import { useState } from 'preact/hooks';
 import { useFirst } from './parts.tsx';
@@ -17,6 +17,10 @@ export function Findings({
   const noticeCount = findings.length - problems.length;
   const [shown, more] = useFirst(hasNotices ? findings : problems, 3);
   const unseen = unseenEndsText(flows);
+  const placeOf = ({ driverId }: Finding) => {
+    const driver = drivers.length > 1 ? drivers.find(({ id }) => id === driverId) : undefined;
+    return driver && <code>{driverText(driver)}</code>;
+  };
   if (drivers.length === 0 && findings.length === 0) {
     return null;
   }
@@ -32,25 +36,36 @@ export function Findings({
           </button>
         )}
       </header>
-      {shown.map((finding, index) => {
-        const driver = drivers.length > 1 ? drivers.find(({ id }) => id === finding.driverId) : undefined;
-        return (
-          <div class="finding" key={index}>
-            <span class={`badge ${finding.severity}`}>{finding.severity}</span>
+      {shown.map((finding, index) => (
+        <div class="finding" key={index}>
+          <span class={`badge ${finding.severity}`}>{finding.severity}</span>
+          <div>
             <p>
               <b>{finding.text}</b>
               <small>
-                {finding.advice} {driver && <code>{driverText(driver)}</code>}
+                {finding.advice} {placeOf(finding)}
               </small>
             </p>
-            {finding.driverId !== '' && (
-              <button type="button" aria-label={`Show: ${finding.text}`} onClick={() => onShow(finding)}>
-                Show
-              </button>
+            {finding.symptoms && (
+              <details class="symptoms">
+                <summary>{countText(finding.symptoms.length, 'symptom')}</summary>
+                <ul>
+                  {finding.symptoms.map((symptom, at) => (
+                    <li key={at}>
+                      {symptom.text} {placeOf(symptom)}
+                    </li>
+                  ))}
+                </ul>
+              </details>
             )}
           </div>
-        );
-      })}
+          {finding.driverId !== '' && (
+            <button type="button" aria-label={`Show: ${finding.text}`} onClick={() => onShow(finding)}>
+              Show
+            </button>
+          )}
+        </div>
+      ))}
       {more}
       {unseen && <small>{unseen}</small>}
     </section>

@@ -29,11 +29,12 @@ export function sceneOf(snapshot: Snapshot): Scene {
     }),
   );
   const findings = [...unreachable, ...explain(snapshot.drivers, flows)];
+  const all = findings.flatMap((finding) => [finding, ...(finding.symptoms ?? [])]);
   return {
     ...snapshot,
     clusters: clustersOf(snapshot.drivers).sort((a, b) => a.key.localeCompare(b.key)),
     flows,
     findings,
-    findingByFlow: new Map(findings.toReversed().map((each) => [each.flowKey, each])),
+    findingByFlow: new Map(all.toReversed().map((each) => [each.flowKey, each])),
   };
 }

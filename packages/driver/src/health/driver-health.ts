@@ -6,9 +6,9 @@
 import { ARCHIVE_COUNTERS, readArchiveId } from '@aeron/codecs/internal';
 import type { AtomicBuffer, CountersReader, Logger } from '@aeron/core';
 import { readCounters, threadModule } from '@aeron/core/internal';
+import { stuckAgents } from '../observe/heartbeats.ts';
 import { answerProbes, type HealthEndpoint } from './health-endpoint.ts';
 import { gaugeLines, type Health, type HealthSubject, unhealthy, withProblems } from './health-reader.ts';
-import { stuckAgents } from './heartbeats.ts';
 
 const HEALTHY = { isHealthy: true, isReady: true } as const;
 const LOW_STORAGE =

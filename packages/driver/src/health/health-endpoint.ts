@@ -18,9 +18,9 @@ import {
   toError,
   withFields,
 } from '@aeron/core/internal';
+import { STUCK_MS } from '../observe/heartbeats.ts';
 import { HealthReader, type HealthSubject, unhealthy } from './health-reader.ts';
 import { type HealthServer, serveHealth } from './health-server.ts';
-import { STUCK_MS } from './heartbeats.ts';
 
 const HEARTBEAT_INTERVAL_MS = 500;
 /** The nice value of the health thread. When it competes with a busy thread, it gets about a tenth of a core. */

@@ -11,6 +11,8 @@ import {
 import { type CounterLabels, type CounterSample, registerPrometheusMetrics } from '@aeron/codecs/internal-metrics';
 import { CountersReader } from '@aeron/core';
 import { type OpenFile, type Platform, toError } from '@aeron/core/internal';
+import { keyProblemBehind } from '../observe/causes.ts';
+import { readErrors } from '../observe/read-errors.ts';
 
 export interface Health {
   /** False if the process has a problem that a restart may fix. */
@@ -67,7 +69,7 @@ export class HealthReader<State extends Health = Health> {
     try {
       const cnc = this.#currentCnc();
       return isDriverRunning(this.#platform, cnc, DRIVER_TIMEOUT_MS)
-        ? this.#subject.healthOf(countersOf(cnc), this.#platform.clock.epochMs())
+        ? this.#healthOf(cnc, this.#platform.clock.epochMs())
         : unhealthy('the media driver does not run');
     } catch (error) {
       this.close();
@@ -115,6 +117,14 @@ export class HealthReader<State extends Health = Health> {
       ),
       gaugeLines('process_resident_memory_bytes', 'Resident memory of the process.', process.memoryUsage.rss()),
     ].flat();
+  }
+
+  #healthOf(cnc: CncFile, nowMs: number): State | Health {
+    const health = this.#subject.healthOf(countersOf(cnc), nowMs);
+    return withProblems(
+      health,
+      keyProblemBehind(health.problem ?? '', () => readErrors(cnc.errorLog, 'driver', nowMs)),
+    );
   }
 
   #currentCnc(): CncFile {

@@ -34,6 +34,8 @@ it.each<[Partial<ConsumerState>, string, string[]]>([
 
 it.each<[string, (string | null)[], number[], string[][]]>([
   ['their incarnation ids', ['a', 'b', 'a'], [0, 1, 2], [['d0', 'd2'], ['d1']]],
+  ['the only incarnation id, if one has none yet', ['a', null, 'a'], [0, 1, 2], [['d0', 'd1', 'd2']]],
+  ['their incarnation ids, if the member id of a new one is taken', ['a', null], [0, 0], [['d0'], ['d1']]],
   ['their cluster id, without incarnation ids', [null, null], [0, 1], [['d0', 'd1']]],
   [
     'nothing, if two without an incarnation id have one member id',

@@ -43,13 +43,24 @@ export interface Cluster {
  */
 export function clustersOf(drivers: readonly DriverState[]): Cluster[] {
   const all = drivers.flatMap((driver) => driver.members.map((member) => ({ driver, member })));
-  return [...groupBy(all, ({ member }) => [member.clusterId, member.incarnationId ?? []].flat().join('-'))]
+  return [...groupBy(all, ({ member }) => [member.clusterId, incarnationOf(member, all) ?? []].flat().join('-'))]
     .flatMap(([key, nodes]) => {
       const ids = nodes.flatMap(({ driver, member }) => (driver.status === 'running' ? (member.memberId ?? []) : []));
       const isAmbiguous = !key.includes('-') && new Set(ids).size < ids.length;
       return isAmbiguous ? [...groupBy(nodes, ({ driver }) => `${key}-${driver.id}`)] : [[key, nodes] as const];
     })
     .map(([key, nodes]) => ({ key, nodes, witness: witnessOf(nodes) }));
+}
+
+/**
+ * A member with an empty directory, or a Java member, has no incarnation id. It counts as part of a cluster with its
+ * cluster id if there is only one, and no running member of that cluster has its member id.
+ */
+function incarnationOf(member: MemberState, all: readonly ClusterNode[]): string | null {
+  const others = all.filter((each) => each.member.clusterId === member.clusterId && each.member.incarnationId !== null);
+  const [only = null, second] = new Set(others.map((each) => each.member.incarnationId));
+  const isTaken = others.some((each) => each.driver.status === 'running' && each.member.memberId === member.memberId);
+  return member.incarnationId ?? (second === undefined && !isTaken ? only : null);
 }
 
 function groupBy(nodes: readonly ClusterNode[], keyOf: (node: ClusterNode) => string): Map<string, ClusterNode[]> {

@@ -63,10 +63,11 @@ export class DriverObserver {
     }
     // The positions are read before the limits, so that a moving publisher never seems nearer to its limit than it is.
     const positions = readPublisherPositions(files, directory, this.#publications);
+    const timeMs = clock.epochMs();
     const table = copyCounters(file, header);
     this.#trends.beginSample(clock.nanoTime() / NS_PER_MS);
     this.#clients = readClients(this.#platform, table, this.#clients);
-    const sample = { table, marks, trends: this.#trends, clients: this.#clients };
+    const sample = { table, timeMs, marks, trends: this.#trends, clients: this.#clients };
     const losses = ifReadable(() =>
       withFile(files, lossReportPath(directory), (report) =>
         readLossReport(copyUsed(report, 0, LOSS_REPORT_LENGTH_MAX)),

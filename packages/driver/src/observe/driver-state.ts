@@ -130,6 +130,8 @@ export interface MemberState {
   readonly uncommittedMs: number;
   /** Why the member says that it is not ready. */
   readonly problems: readonly string[];
+  /** Whether it has less free disk space than its storage reserve. Such a member may still be ready. */
+  readonly isDiskLow: boolean;
   /** The other members, and for how long this one has not heard them. Only a leader has them, and no Java member. */
   readonly followers: readonly { readonly memberId: number; readonly silenceMs: number }[];
   readonly snapshotCount: number;
@@ -203,10 +205,16 @@ export interface Diagnosis {
   readonly severity: Severity;
   readonly text: string;
   readonly advice: string;
+  /** The code of the member's problem or of the logged error that it reports, if any. */
+  readonly reportedCode?: string | undefined;
+  /** Present if it is about one member, because several clusters can share a driver. */
+  readonly clusterId?: number;
 }
 
 export interface Finding extends Diagnosis {
   readonly driverId: string;
   /** Present if it is about one stream. */
   readonly flowKey?: string;
+  /** The findings that this one explains, or that repeat it. They have no symptoms of their own. */
+  readonly symptoms?: readonly Finding[];
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The table "What each symptom means" of docs/guides/operating/driver.md, as rules. */
 import { parseLongDatagramsWarning } from '../channels/long-datagrams-text.ts';
+import { codeOf, fatalErrorOf, groupByCause, headlineOf } from './causes.ts';
 import { clustersOf, diagnoseConsumer, silentFollowersOf } from './clusters.ts';
 import {
   type ArchiveState,
@@ -17,12 +18,13 @@ import { backlogOf, bottleneckOf, type Flow, type FlowReader, flowsOf } from './
 import { bytesText, clientText, countText, driverText, durationText, memberText } from './wording.ts';
 
 /**
- * @returns the findings, most urgent first. Within one severity, findings about consumers come first, because users are
- * waiting for those consumers.
+ * @returns the causes, most urgent first, each with its symptoms. Within one severity, the incidents of clusters come
+ * first, then consumers, streams and drivers. Packet loss comes last, because it only delays messages.
  */
 export function explain(drivers: readonly DriverState[], flows: readonly Flow[] = flowsOf(drivers)): Finding[] {
-  return [
-    ...clustersOf(drivers).flatMap(({ key, witness }) =>
+  const clusters = clustersOf(drivers);
+  const findings = [
+    ...clusters.flatMap(({ key, witness }) =>
       (witness?.member.consumers ?? [])
         .toSorted((a, b) => b.overdueMs - a.overdueMs)
         .flatMap((consumer) => [...diagnoseConsumer(consumer, key)])
@@ -32,7 +34,9 @@ export function explain(drivers: readonly DriverState[], flows: readonly Flow[] 
       [...diagnoseFlow(flow, drivers)].map((found) => ({ ...found, driverId: flow.driver.id, flowKey: flow.key })),
     ),
     ...drivers.flatMap((driver) => [...diagnoseDriver(driver)].map((found) => ({ ...found, driverId: driver.id }))),
-  ].sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
+  ];
+  const rankOf = ({ code, severity }: Finding): number => 2 * SEVERITIES.indexOf(severity) + Number(code === 'LOSS');
+  return groupByCause(findings, clusters, flows).sort((a, b) => rankOf(a) - rankOf(b));
 }
 
 // What is wrong with a driver, or with an archive or a cluster member that uses it.
@@ -44,8 +48,16 @@ const LOW_MEMORY_BYTES = 3 * 64 * 1024 ** 2;
 const LOW_DISK_BYTES = 1024 ** 3;
 const DISK_FULL_SOON_MS = 600_000;
 const LONG_ELECTION_MS = 30_000;
-const HEADLINE_LENGTH = 300;
-const ERROR_CLASSES = /^([\w.]+(Error|Exception|Event)( \[\w+\])?: )+/;
+
+/** What to do about the problem of a member, by its code. The recovery guide has the details. */
+const MEMBER_ADVICE: Readonly<Record<string, string>> = {
+  WAITING: 'If this lasts, check what it waits for.',
+  WAITING_FOR_MEMBERS: 'Start the members in memberIds, and check the network in both directions.',
+  NO_QUORUM_HEARD: 'Start the members in silentIds. If they run, check the network of this member in both directions.',
+  CLUSTER_PEER_REFUSED: 'Correct the setting or the volume on the member that differs from the others, and restart it.',
+  STORAGE_SPACE: 'Add disk space. Keep the other members running.',
+  REPAIR_NEEDED: 'It repairs itself if it can reach the archives of the other members. Keep them running.',
+};
 
 /** System counters that should not grow. The name of the counter is the code of the finding. */
 const SYMPTOMS: Partial<Record<FindingCode, { readonly text: (count: number) => string; readonly advice: string }>> = {
@@ -83,16 +95,19 @@ function* diagnoseDriver(driver: DriverState): Generator<Diagnosis> {
     };
   } else if (driver.status === 'stopped') {
     const losses = driver.members.map((member) => `${memberText(member)} of cluster ${member.clusterId} is down. `);
+    const fatal = fatalErrorOf(driver);
+    const reason = fatal === undefined ? '' : ` The ${fatal.source} has logged: ${headlineOf(fatal)}`;
     yield {
       code: 'DRIVER_STOPPED',
+      reportedCode: fatal && codeOf(fatal),
       severity: 'critical',
-      text: `${losses.join('')}The driver in process ${driver.pid} has ended or hangs.`,
+      text: `${losses.join('')}The driver in process ${driver.pid} has ended or hangs.${reason}`,
       advice: 'Its clients get DRIVER_TIMEOUT. Read its error log. If the process has ended, start it again.',
     };
   } else {
     yield* driver.archives.flatMap(diagnoseArchive);
     for (const member of driver.members) {
-      yield* diagnoseMember(member);
+      yield* Array.from(diagnoseMember(member), (found) => ({ ...found, clusterId: member.clusterId }));
     }
     yield* diagnoseRunning(driver);
   }
@@ -113,12 +128,13 @@ function* diagnoseRunning({ counters, agents, errors, freeBytes }: DriverState):
       advice: 'This causes latency peaks. Run fewer spinning threads, or give it a core of its own.',
     };
   }
-  for (const { source, text, advice } of errors.filter(({ ageMs }) => ageMs < RECENT_MS)) {
-    if (parseLongDatagramsWarning(text) !== undefined) {
+  for (const error of errors.filter(({ ageMs }) => ageMs < RECENT_MS)) {
+    if (parseLongDatagramsWarning(error.text) !== undefined) {
       continue; // this warning is reported with its stream instead
     }
-    const headline = text.slice(0, HEADLINE_LENGTH).split('\n')[0]?.replace(ERROR_CLASSES, '');
-    yield { code: 'ERROR_LOGGED', severity: 'warning', text: `The ${source} has logged: ${headline}`, advice };
+    const reportedCode = codeOf(error);
+    const text = `The ${error.source} has logged: ${headlineOf(error)}${reportedCode ? ` [${reportedCode}]` : ''}`;
+    yield { code: 'ERROR_LOGGED', severity: 'warning', text, advice: error.advice, reportedCode };
   }
   if (freeBytes !== null && freeBytes < LOW_MEMORY_BYTES) {
     yield {
@@ -145,12 +161,23 @@ function diagnoseArchive({ id, freeBytes, written }: ArchiveState): Diagnosis[] 
 function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
   const subject = `${memberText(member)} of cluster ${member.clusterId}`;
   for (const problem of member.problems) {
-    const text = `${subject} is not ready, because ${problem}.`;
+    const reportedCode = /\[(\w+)\]$/.exec(problem)?.[1];
     yield {
       code: 'NOT_READY',
+      severity: reportedCode === 'WAITING' ? 'warning' : 'critical',
+      text: `${subject} is not ready, because ${problem}.`,
+      advice:
+        (reportedCode !== undefined && Object.hasOwn(MEMBER_ADVICE, reportedCode) && MEMBER_ADVICE[reportedCode]) ||
+        'Read the log of the member, and look the code up in the recovery guide. Keep the others running.',
+      reportedCode,
+    };
+  }
+  if (member.isDiskLow) {
+    yield {
+      code: 'MEMBER_DISK_FULL',
       severity: 'critical',
-      text,
-      advice: 'Read the output of the member. Keep the others running.',
+      text: `${subject} has less free disk space than aeron.cluster.storage.reserve.bytes.`,
+      advice: 'Add disk space, or delete data in the cluster. Keep the other members running.',
     };
   }
   for (const { memberId, silenceMs } of silentFollowersOf(member)) {
@@ -182,6 +209,8 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
  * leave a few replies unread until they need them.
  */
 const SMALL_BACKLOG_BYTES = 16 * 1024;
+/** Any network loses a packet now and then. Fewer NAKs than this are a notice, and not a warning. */
+const MANY_NAKS = 10;
 const SLOW_ADVICE = 'Read faster. If it may miss messages, subscribe with tether=false.';
 const POLL_ADVICE =
   'Check that it still polls. If it may miss messages, subscribe with tether=false. If it polls, a publisher may not have committed a claim: the driver skips that after aeron.publication.unblock.timeout.';
@@ -328,7 +357,7 @@ function* diagnoseLoss({ source, images }: Flow): Generator<Diagnosis> {
         : `its receivers sent ${countText(naks, 'NAK')}`;
     yield {
       code: 'LOSS',
-      severity: 'warning',
+      severity: naks > 0 && naks < MANY_NAKS ? 'notice' : 'warning',
       text: `Stream ${source.streamId} is losing packets: ${amount}.`,
       advice:
         'Retransmitted messages arrive late. Usually a socket buffer is full: raise so-rcvbuf, or use a smaller window.',

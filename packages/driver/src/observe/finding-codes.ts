@@ -13,7 +13,7 @@ export const FINDING_CODES = {
   SENDER_LIMITED:
     'The driver sends a UDP stream more slowly than the publisher wants. The cause is the network, or a subscriber on another machine.',
   NOT_CONNECTED: 'A publisher has no subscriber.',
-  LOSS: 'The network loses packets, so the driver must send them again.',
+  LOSS: 'The network loses packets, so the driver must send them again. Fewer than 10 NAKs are only a notice.',
   GAP_OPEN: 'A stream has stopped, because lost data has still not arrived after 2 s.',
   LONG_DATAGRAMS_DROPPED:
     'A stream has stopped, because the network drops its long packets. The finding names the `mtu` that you should use.',
@@ -26,13 +26,14 @@ export const FINDING_CODES = {
   ERROR_LOGGED: 'A driver, an archive or a cluster member has written an error into its error log.',
   MEMORY_LOW: 'A driver has less than 192 MiB of free shared memory.',
   DISK_LOW: "An archive's disk has less than 1 GiB free, or will be full within ten minutes at the current speed.",
+  MEMBER_DISK_FULL: 'A cluster member has less free disk space than `aeron.cluster.storage.reserve.bytes`.',
   ELECTION: 'A cluster member is taking part in the election of a leader.',
   MEMBER_SILENT:
     'The leader of a cluster has not heard a member for 3 seconds. That member is down, paused or cut off.',
   COMMIT_STALLED:
     "A cluster member has received new commands, but can't run them yet. Too few members have confirmed that they have stored these commands.",
   CONSUMER_STUCK:
-    'A message has been due for 10 s, and no instance of its consumer runs. Or it has been due for a minute, and the consumer finishes nothing. This finding comes first.',
+    'A message has been due for 10 s, and no instance of its consumer runs. Or it has been due for a minute, and the consumer finishes nothing. Only a critical problem of the cluster itself comes before this finding.',
   CONSUMER_BEHIND:
     'A consumer works, but a message has been due for 5 minutes. The wait for a retry or for a chosen time does not count.',
   DEAD_LETTERS: 'A consumer has given up on messages.',

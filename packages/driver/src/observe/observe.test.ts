@@ -93,6 +93,21 @@ it.each<[string, 'stands' | 'moves', Partial<Record<keyof typeof STAGES, number>
   expect([codes[0], codes[3]]).toEqual([[], expected]);
 });
 
+it.each([2, 2000])('ranks a stalled subscriber above %d NAKs of an earlier stream', (nakCount) => {
+  const naks = driver.addToStream('SENDER_NAKS_RECEIVED', 1);
+  for (const [sourceId, position] of [
+    [1, 0],
+    [2, nakCount * 100],
+  ] as const) {
+    driver.set(driver.addToStream('PUBLISHER_LIMIT', sourceId), 1_000_000);
+    driver.set(driver.addToStream('PUBLISHER_POSITION_EXCLUSIVE', sourceId), position);
+    driver.addToStream('SUBSCRIBER_POSITION', sourceId);
+  }
+  findingsAfter(0);
+  driver.set(naks, nakCount);
+  expect(codesAfter(3000)).toEqual(['SUBSCRIBER_STALLED', 'LOSS']);
+});
+
 it('calls no publisher blocked that still has a third of its window', () => {
   driver.set(driver.addToStream('PUBLISHER_LIMIT', 1), 900);
   const published = driver.addToStream('PUBLISHER_POSITION_EXCLUSIVE', 1);

@@ -12,6 +12,7 @@ import {
 } from '@aeron/codecs/internal';
 import type { CounterType } from './counter-table.ts';
 import type { DriverState, MemberState } from './driver-state.ts';
+import { stuckAmong } from './heartbeats.ts';
 import { clientOf } from './read-clients.ts';
 import { channelIn } from './read-streams.ts';
 import { type Sample, SERVERS_MAX } from './sample.ts';
@@ -41,6 +42,9 @@ export function readMembers(sample: Sample, streams: Streams): MemberState[] {
       const commitPosition = one(CLUSTER_COUNTERS.COMMIT_POSITION);
       const incarnationId = one(CLUSTER_COUNTERS.INCARNATION_ID);
       const appendPosition = appendPositionOf(sample, streams, state.ownerId);
+      const heartbeats = [...all(CLUSTER_COUNTERS.HEARTBEAT), ...table.of(ARCHIVE_COUNTERS.HEARTBEAT)].map(
+        ({ label, value }) => [label.split(' ', 1)[0], value] as const,
+      );
       return {
         clusterId,
         incarnationId: incarnationId > 0 ? incarnationId.toString(16).padStart(12, '0') : null,
@@ -58,9 +62,13 @@ export function readMembers(sample: Sample, streams: Streams): MemberState[] {
           (appendPosition ?? 0) > commitPosition,
           commitPosition,
         ),
-        problems: all(CLUSTER_COUNTERS.PROBLEMS)
-          .filter(({ value }) => value > 0)
-          .map(({ label }) => problemInLabel(label)),
+        problems: [
+          ...stuckAmong(heartbeats, sample.timeMs),
+          ...all(CLUSTER_COUNTERS.PROBLEMS)
+            .filter(({ value }) => value > 0)
+            .flatMap(({ label }) => problemInLabel(label).split(/(?<=\]); /)),
+        ],
+        isDiskLow: one(CLUSTER_COUNTERS.DISK_LEVEL) > 0,
         followers: all(CLUSTER_COUNTERS.FOLLOWER_SILENCE).flatMap(({ label, value }) => {
           const memberId = FOLLOWER_LABEL.exec(label)?.[1];
           return memberId === undefined ? [] : { memberId: Number(memberId), silenceMs: value };

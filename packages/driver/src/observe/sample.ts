@@ -16,6 +16,8 @@ export const SERVERS_MAX = 32;
 
 export interface Sample {
   readonly table: CounterTable;
+  /** When the counters were read, as epoch time. */
+  readonly timeMs: number;
   readonly trends: Trends;
   readonly clients: Clients;
   /** Mark files that name this driver. */

@@ -65,6 +65,7 @@ export function filtered(snapshot: DriverSnapshot, filter: CounterFilter): Drive
 // `aeron-stat --explain`: watches a driver for a moment, and prints the findings that aeron-view shows.
 
 const SAMPLE_INTERVAL_MS = 500;
+const SHOWN_SYMPTOM_COUNT = 5;
 const WATCH_MS = LASTING_MS + 2 * SAMPLE_INTERVAL_MS;
 
 /** @throws AeronError as `openCncFile`. */
@@ -84,7 +85,7 @@ export async function* explainStat(call: ToolCall): AsyncGenerator<string> {
   const unseen = unseenEndsText(flows);
   if (call.json) {
     yield jsonLine({
-      findings: findings.map(({ code, severity, text, advice }) => ({ code, severity, text, advice })),
+      findings: findings.map(jsonOf),
       ...(unseen !== undefined && { unseen }),
     });
     return;
@@ -94,8 +95,19 @@ export async function* explainStat(call: ToolCall): AsyncGenerator<string> {
   yield textOf([summary, ...(unseen === undefined ? [] : [unseen]), ...findings.flatMap(linesOf)].map(printable));
 }
 
-function linesOf({ severity, text, advice }: Finding): string[] {
-  return ['', `${severity}: ${text}`, `  ${advice}`];
+function jsonOf({ code, severity, text, advice, symptoms }: Finding): object {
+  return { code, severity, text, advice, ...(symptoms && { symptoms: symptoms.map(jsonOf) }) };
+}
+
+function linesOf({ severity, text, advice, symptoms = [] }: Finding): string[] {
+  const hiddenCount = symptoms.length - SHOWN_SYMPTOM_COUNT;
+  return [
+    '',
+    `${severity}: ${text}`,
+    `  ${advice}`,
+    ...symptoms.slice(0, SHOWN_SYMPTOM_COUNT).map((symptom) => `  symptom: ${symptom.text}`),
+    ...(hiddenCount > 0 ? [`  ${countText(hiddenCount, 'more symptom')}, which --json lists`] : []),
+  ];
 }
 
 // The `name=value` arguments of aeron-stat, compatible with Aeron's Java tool. Pure.

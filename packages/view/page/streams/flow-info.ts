@@ -8,9 +8,10 @@ import {
   type Flow,
   type FlowReader,
   LASTING_MS,
+  purposeOf,
+  relevanceOf,
 } from '@aeron/driver/internal-findings';
 import type { Scene } from '../scene.ts';
-import { purposeOf, relevanceOf } from './purpose.ts';
 
 const STATE_WORDS: Readonly<Record<string, string>> = {
   SUBSCRIBER_BLOCKS: 'blocked',

@@ -61,6 +61,7 @@ function cleanDriver(driver: DriverState, rename: Rename): DriverState {
     })),
     members: driver.members.map((member) => ({
       ...member,
+      problems: member.problems.map((text) => `${REMOVED}${/ \[[A-Z_]+\]$/.exec(text)?.[0] ?? ''}`),
       sessions: member.sessions.map(({ id }) => ({ id, description: REMOVED })),
       topics: member.topics.map((each) => ({ ...each, name: rename('name', each.name) })),
       consumers: member.consumers.map((each) => ({

@@ -93,6 +93,7 @@ const member = v.object({
   appendPosition: maybeNumber,
   uncommittedMs: number,
   problems: v.optional(list(text), []),
+  isDiskLow: v.optional(v.boolean(), false),
   followers: v.optional(list(v.object({ memberId: number, silenceMs: number })), []),
   snapshotCount: number,
   sessions: list(v.object({ id: number, description: text })),

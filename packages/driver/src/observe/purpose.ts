@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Tells the streams that clusters and archives need for themselves from those of the user. */
-import { channelParameter, type Flow } from '@aeron/driver/internal-findings';
+import type { Flow } from './flows.ts';
+import { channelParameter } from './wording.ts';
 
 /** The default stream ids. A user may choose the same ids, so they count only if such a server is at one end. */
 export const CLUSTER_STREAMS: Readonly<Record<number, string>> = {

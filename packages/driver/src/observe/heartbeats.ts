@@ -23,8 +23,13 @@ export function stuckAgents(
       ? ([counters.getCounterLabel(id).split(' ', 1)[0], counters.getCounterValue(id)] as const)
       : undefined,
   );
+  return stuckAmong(heartbeats, nowMs);
+}
+
+/** As `stuckAgents`. @param heartbeats the name of each agent, and its last heartbeat as epoch time. */
+export function stuckAmong(heartbeats: readonly (readonly [string | undefined, number])[], nowMs: number): string[] {
   // The counter of a killed agent stays for some seconds beside that of its successor, so only the newest time counts.
-  const newest = new Map(heartbeats.sort(([, a], [, b]) => a - b));
+  const newest = new Map(heartbeats.toSorted(([, a], [, b]) => a - b));
   return [...newest]
     .filter(([, timeMs]) => timeMs > 0 && nowMs - timeMs > STUCK_MS)
     .map(

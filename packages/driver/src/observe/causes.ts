@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Lists symptoms under their cause. See docs/internals/recovery.md#one-incident-one-cause. */
+import type { Cluster } from './clusters.ts';
+import { type DriverState, type Finding, type LoggedError, RECENT_MS, SEVERITIES } from './driver-state.ts';
+import type { FindingCode } from './finding-codes.ts';
+import type { Flow } from './flows.ts';
+import { purposeOf } from './purpose.ts';
+
+/** The findings that say that a cluster has an incident. */
+const SIGNS: readonly FindingCode[] = [
+  'NOT_READY',
+  'MEMBER_DISK_FULL',
+  'DRIVER_STOPPED',
+  'MEMBER_SILENT',
+  'COMMIT_STALLED',
+  'ELECTION',
+];
+
+/** The problems of a member that can't reach others. */
+const UNREACHABLE = ['WAITING_FOR_MEMBERS', 'NO_QUORUM_HEARD'];
+
+/**
+ * The signs that can follow from any other sign, and from those before them. Every sign that is not listed is a cause.
+ * If there is no cause, the first of these stands for it.
+ */
+const SYMPTOMS = [...UNREACHABLE, 'LOG_STALLED', 'NO_LEADER', 'WAITING', 'MEMBER_SILENT', 'COMMIT_STALLED', 'ELECTION'];
+
+/** The errors of a driver that explain why members can't reach each other. The most specific comes first. */
+const KEY_ERRORS = [
+  'SECURITY_UNKNOWN_KEY',
+  'SECURITY_REFUSED',
+  'SECURITY_MISDIRECTED',
+  'SECURITY_ENCRYPTED_PEER',
+  'SECURITY_PLAIN_PEER',
+  'SECURITY_OTHER_KEY',
+];
+
+/** What an incident of a cluster can cause in the drivers of its members, besides errors and stalled streams. */
+const SIDE_EFFECTS: readonly FindingCode[] = ['ERROR_LOGGED', 'CLIENT_TIMEOUTS', 'SHORT_SENDS', 'SLOW_CYCLE'];
+
+const HEADLINE_LENGTH = 400;
+const ERROR_CLASSES = /^([\w.]*(Error|Exception|Event)( \[\w+\])?: )+((FATAL|ERROR|WARN) - )?/;
+
+export function headlineOf({ text }: LoggedError): string {
+  return text.slice(0, HEADLINE_LENGTH).split('\n')[0]?.replace(ERROR_CLASSES, '') ?? '';
+}
+
+export function codeOf({ text }: LoggedError): string | undefined {
+  return /^[\w.]+ \[(\w+)\]: /.exec(text)?.[1];
+}
+
+/** The error with which a server of a stopped driver has exited. A restart within the process is no such error. */
+export function fatalErrorOf({ errors }: DriverState): LoggedError | undefined {
+  return errors.find(({ text }) => /^[^\n]*: FATAL - /.test(text) && !text.includes('[CLUSTER_RESTART]'));
+}
+
+/**
+ * A member knows only that it can't reach others. Its driver may know that keys are the reason.
+ *
+ * @param problem the member's reasons for not being ready.
+ * @param errors reads the driver's error log.
+ * @returns that reason, worded like a member's problem.
+ */
+export function keyProblemBehind(problem: string, errors: () => readonly LoggedError[]): string[] {
+  const recent = UNREACHABLE.some((code) => problem.includes(`[${code}]`))
+    ? errors().filter(({ ageMs }) => ageMs < RECENT_MS)
+    : [];
+  return KEY_ERRORS.flatMap((code) =>
+    recent.filter((error) => codeOf(error) === code).map((error) => `${headlineOf(error)} [${code}]`),
+  ).slice(0, 1);
+}
+
+/** @returns the causes of the clusters' incidents with their symptoms, and then all other findings in their order. */
+export function groupByCause(
+  findings: readonly Finding[],
+  clusters: readonly Cluster[],
+  flows: readonly Flow[],
+): Finding[] {
+  const internalKeys = new Set(flows.filter((flow) => purposeOf(flow) !== undefined).map(({ key }) => key));
+  // An exception in the application's service is no effect of an incident.
+  const isRelated = ({ code, flowKey, reportedCode }: Finding): boolean =>
+    flowKey === undefined
+      ? SIGNS.includes(code) || (SIDE_EFFECTS.includes(code) && reportedCode !== 'CLUSTER_SERVICE')
+      : internalKeys.has(flowKey);
+  const rest = new Set(findings);
+  const incidents = clusters.flatMap((cluster) => {
+    const nodesOf = ({ driverId }: Finding) => cluster.nodes.filter(({ driver }) => driver.id === driverId);
+    const related = [...rest].filter((finding) =>
+      nodesOf(finding).some(({ member }) =>
+        finding.code === 'DISK_LOW'
+          ? member.isDiskLow
+          : isRelated(finding) && (finding.clusterId ?? member.clusterId) === member.clusterId,
+      ),
+    );
+    const causes = causesAmong(related);
+    for (const finding of causes.length > 0 ? related : []) {
+      rest.delete(finding);
+    }
+    return withSymptoms(causes, related).map((cause) => withAllStopped(cause, cluster));
+  });
+  return [...incidents, ...withoutRepeats([...rest])];
+}
+
+function kindOf({ code, reportedCode }: Finding): string {
+  return code === 'MEMBER_DISK_FULL' ? 'STORAGE_SPACE' : code === 'DRIVER_STOPPED' ? code : (reportedCode ?? code);
+}
+
+/** @returns one finding for each distinct cause; none if the cluster has no incident. */
+function causesAmong(related: readonly Finding[]): Finding[] {
+  const signs = SIGNS.flatMap((code) => related.filter((finding) => finding.code === code));
+  const firstOf = (kinds: readonly string[], among: readonly Finding[]): Finding[] =>
+    kinds.flatMap((kind) => among.filter((finding) => kindOf(finding) === kind)).slice(0, 1);
+  const faults = signs.filter((sign) => !SYMPTOMS.includes(kindOf(sign)));
+  // Another fault of the same member says why its repair is needed, or why it can't succeed.
+  const isExplained = (fault: Finding): boolean =>
+    kindOf(fault) === 'REPAIR_NEEDED' &&
+    faults.some((other) => other.driverId === fault.driverId && kindOf(other) !== 'REPAIR_NEEDED');
+  const causes = faults.filter((fault) => !isExplained(fault));
+  if (causes.length > 0) {
+    return [...new Set(causes.map(kindOf))].flatMap((kind) => firstOf([kind], causes));
+  }
+  const isUnreachable = firstOf([...UNREACHABLE, 'MEMBER_SILENT'], signs).length > 0;
+  const logged = isUnreachable ? firstOf([...KEY_ERRORS, 'CLUSTER_PEER_REFUSED'], related) : [];
+  return logged.length > 0 ? logged : firstOf(SYMPTOMS, signs);
+}
+
+/** A symptom goes to the cause of its own kind, or else to a cause on its own driver, or else to the first cause. */
+function withSymptoms(causes: readonly Finding[], related: readonly Finding[]): Finding[] {
+  const causeOf = (symptom: Finding): Finding | undefined =>
+    causes.find((cause) => kindOf(cause) === kindOf(symptom)) ??
+    causes.find(({ driverId }) => driverId === symptom.driverId) ??
+    causes[0];
+  const rankOf = ({ code }: Finding): number => (SIGNS.includes(code) ? SIGNS.indexOf(code) : SIGNS.length);
+  const all = related.filter((finding) => !causes.includes(finding)).sort((a, b) => rankOf(a) - rankOf(b));
+  return causes.map((cause) =>
+    joined(
+      cause,
+      all.filter((symptom) => causeOf(symptom) === cause),
+    ),
+  );
+}
+
+/** A cause is as urgent as the most urgent sign that it explains. */
+function joined(cause: Finding, symptoms: readonly Finding[]): Finding {
+  const signs = [cause, ...symptoms.filter(({ code }) => SIGNS.includes(code))];
+  const severity = SEVERITIES.find((each) => signs.some((sign) => sign.severity === each)) ?? cause.severity;
+  const distinct = new Map(symptoms.map((each) => [`${each.driverId} ${each.flowKey} ${each.text}`, each]));
+  return symptoms.length === 0 ? cause : { ...cause, severity, symptoms: [...distinct.values()] };
+}
+
+/** If several members are down, the cause names all of them. */
+function withAllStopped(cause: Finding, { nodes }: Cluster): Finding {
+  const stopped = nodes.filter(({ driver }) => driver.status === 'stopped').map(({ member }) => member);
+  if (cause.code !== 'DRIVER_STOPPED' || stopped.length < 2) {
+    return cause;
+  }
+  const { symptoms = [], ...own } = cause;
+  const ids = stopped.map(({ memberId }) => memberId ?? '?').sort();
+  const fatal = nodes.flatMap(({ driver }) => (driver.status === 'stopped' ? (fatalErrorOf(driver) ?? []) : []))[0];
+  const reason = fatal === undefined ? 'Their drivers have stopped or hang.' : `One has logged: ${headlineOf(fatal)}`;
+  const text = `Members ${ids.join(', ')} of cluster ${stopped[0]?.clusterId} are down. ${reason}`;
+  return { ...cause, text, symptoms: [own, ...symptoms] };
+}
+
+/** Logged errors that differ only in their numbers count as one problem. */
+function withoutRepeats(findings: readonly Finding[]): Finding[] {
+  const groups = new Map<unknown, [Finding, ...Finding[]]>();
+  for (const finding of findings) {
+    const key = finding.code === 'ERROR_LOGGED' ? finding.text.replace(/\d+/g, '') : finding;
+    const group = groups.get(key);
+    if (group === undefined) {
+      groups.set(key, [finding]);
+    } else {
+      group.push(finding);
+    }
+  }
+  return Array.from(groups.values(), ([first, ...others]) => joined(first, others));
+}
