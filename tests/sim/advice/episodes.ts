@@ -194,7 +194,7 @@ export const EPISODES: Readonly<Record<string, Episode>> = {
   },
 };
 
-function damageRecordings({ disk }: SimulatedNode): void {
+export function damageRecordings({ disk }: SimulatedNode): void {
   for (const path of disk.files().filter((each) => each.endsWith('.rec'))) {
     disk.flip(path, 40);
   }
