@@ -25,6 +25,12 @@ const UNREACHABLE = ['WAITING_FOR_MEMBERS', 'NO_QUORUM_HEARD'];
  */
 const SYMPTOMS = [...UNREACHABLE, 'LOG_STALLED', 'NO_LEADER', 'WAITING', 'MEMBER_SILENT', 'COMMIT_STALLED', 'ELECTION'];
 
+/**
+ * The faults that another fault of the same member explains: a repair, and a thread that hangs, whose problem has no
+ * code.
+ */
+const UNSPECIFIC = ['REPAIR_NEEDED', 'NOT_READY'];
+
 /** The errors of a driver that explain why members can't reach each other. The most specific comes first. */
 const KEY_ERRORS = [
   'SECURITY_UNKNOWN_KEY',
@@ -111,10 +117,9 @@ function causesAmong(related: readonly Finding[]): Finding[] {
   const firstOf = (kinds: readonly string[], among: readonly Finding[]): Finding[] =>
     kinds.flatMap((kind) => among.filter((finding) => kindOf(finding) === kind)).slice(0, 1);
   const faults = signs.filter((sign) => !SYMPTOMS.includes(kindOf(sign)));
-  // Another fault of the same member says why its repair is needed, or why it can't succeed.
   const isExplained = (fault: Finding): boolean =>
-    kindOf(fault) === 'REPAIR_NEEDED' &&
-    faults.some((other) => other.driverId === fault.driverId && kindOf(other) !== 'REPAIR_NEEDED');
+    UNSPECIFIC.includes(kindOf(fault)) &&
+    faults.some((other) => other.driverId === fault.driverId && !UNSPECIFIC.includes(kindOf(other)));
   const causes = faults.filter((fault) => !isExplained(fault));
   if (causes.length > 0) {
     return [...new Set(causes.map(kindOf))].flatMap((kind) => firstOf([kind], causes));
