@@ -27,6 +27,18 @@ describe('settings of the archive', () => {
   });
 
   it.each([
+    ['linux', { fileSyncLevel: 1 }, false],
+    ['darwin', { fileSyncLevel: 1 }, true],
+    ['win32', { fileSyncLevel: 2 }, true],
+    ['win32', {}, false],
+    ['win32', { fileSyncLevel: 1, recordChecksum: 'CRC-32' }, false],
+    ['win32', { fileSyncLevel: 1, protectRecordings: false }, false],
+  ])('protect synced recordings where holes are not exact: %s %j', (operatingSystem, options, expected) => {
+    const host = { ...(HOST as object), operatingSystem } as never;
+    expect(resolveArchiveConfig({ options }, { host, files: FILES }).protectRecordings).toBe(expected);
+  });
+
+  it.each([
     [{ fileSyncLevel: 1 }, 1],
     [{ fileSyncLevel: 1, catalogFileSyncLevel: 2 }, 2],
     [{ catalogFileSyncLevel: 1 }, 1],

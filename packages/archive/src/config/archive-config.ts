@@ -47,6 +47,7 @@ interface Derived {
   readonly markFileDirectoryName: string;
   /** Absolute path. */
   readonly aeronDirectoryName: string;
+  readonly protectRecordings: boolean;
   readonly fileSyncLevel: number;
   /** The sync level of protected recordings. */
   readonly protectedSyncLevel: number;
@@ -83,12 +84,16 @@ export function resolveArchiveConfig(
   const settings = resolveSettings(archiveSettings, sources, ARCHIVE_RULES);
   const archiveDirectoryName = files.canonical(settings.archiveDirectoryName);
   const anyPort = anyPortOf(settings);
-  const { fileSyncLevel = Number(settings.protectRecordings) } = settings;
+  // Elsewhere than on Linux, only a checksum tells an acknowledged message of zeros from a page that was lost.
+  const needsChecksums =
+    host.operatingSystem !== 'linux' && (settings.fileSyncLevel ?? 0) > 0 && settings.recordChecksum === undefined;
+  const { protectRecordings = needsChecksums, fileSyncLevel = Number(protectRecordings) } = settings;
   return Object.freeze({
     ...settings,
     archiveDirectoryName,
     markFileDirectoryName: files.canonical(settings.markFileDirectoryName ?? archiveDirectoryName),
     aeronDirectoryName: files.canonical(settings.aeronDirectoryName ?? defaultAeronDirectory(host)),
+    protectRecordings,
     fileSyncLevel,
     protectedSyncLevel: settings.fileSyncLevel ?? 1,
     catalogFileSyncLevel: settings.catalogFileSyncLevel ?? fileSyncLevel,

@@ -49,8 +49,7 @@ export const recordingSettings = settingsTable(
     protectRecordings: boolean({
       property: 'aeron.archive.protect.recordings',
       isBasic: true,
-      default: false,
-      doc: 'Store a checksum with each frame and catalog entry, verify all that is read, and sync at level 1. The recordings of our cluster are always protected.',
+      doc: 'Store a checksum with each frame and catalog entry, verify all that is read, and sync at level 1. The recordings of our cluster are always protected. Unset: true on macOS and Windows above sync level 0, unless a record checksum is set; else false.',
     }),
     scrubBytesPerSecond: size({
       property: 'aeron.archive.scrub.rate',
