@@ -92,7 +92,8 @@ describe('a snapshot of a newer version', () => {
 
   it.each(Object.entries(WAYS))('is refused by a member that gets it %s, unless the operator accepts it', (_, way) => {
     const properties = { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' };
-    return simulate({ ...newer, properties }, async (cluster) => {
+    const lines: string[] = [];
+    return simulate({ ...newer, properties, log: (line) => void lines.push(line) }, async (cluster) => {
       await count(await cluster.connect());
       await cluster.snapshot();
       const node = way(cluster);
@@ -113,6 +114,7 @@ describe('a snapshot of a newer version', () => {
       cluster.deploy(node, { ...older, service });
       await cluster.until(() => node.service.count === 1);
       expect(versions).toEqual(['1.0.1']);
+      expect(lines.filter((line) => line.includes('[SNAPSHOT_VERSION_OVERRIDDEN]'))).toHaveLength(1);
     });
   });
 

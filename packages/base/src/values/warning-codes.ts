@@ -104,6 +104,8 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   // A service.
   SERVICE_HANGS: 'A service has spent longer than its limit on one entry. It may still finish.',
   SERVICE_BEHIND: 'A service has not applied entries that were committed seconds ago.',
+  SNAPSHOT_VERSION_OVERRIDDEN:
+    'A member loads a snapshot that needs a newer version, because `aeron.cluster.accept.snapshot.version` allows it.',
   SERVICE_OTHER_VERSION:
     'A service applies entries that were appended under another version of it. It is a warning only if more than the patch differs.',
   SERVICE_UNKNOWN_SESSION: 'The log closes a session that the service does not know as open.',

@@ -4,7 +4,14 @@
  * so the writer declares that. Unlike `versions.ts`, no client needs this.
  */
 import { formatVersion } from '@aeron/codecs/internal';
-import { AeronError, joinMessages, printable, synchronous, withFields } from '@aeron/core/internal';
+import {
+  AeronError,
+  type ComponentLogger,
+  joinMessages,
+  printable,
+  synchronous,
+  withFields,
+} from '@aeron/core/internal';
 import { directorySettings } from './directory-settings.ts';
 
 /**
@@ -71,18 +78,24 @@ export function declaredVersions(appVersion: number, owner: SnapshotOwner | unde
  *
  * @throws AeronError CLUSTER_APP_VERSION.
  */
-export function requireReadable(snapshot: SnapshotVersions, reader: SnapshotReader): void {
+export function requireReadable(snapshot: SnapshotVersions, reader: SnapshotReader, logger: ComponentLogger): void {
   const { appVersion, acceptedSnapshotVersion = 0 } = reader;
-  if (snapshot.minReaderVersion > appVersion && snapshot.appVersion > acceptedSnapshotVersion) {
-    const found = formatVersion(snapshot.appVersion);
-    const needed = formatVersion(snapshot.minReaderVersion);
+  if (snapshot.minReaderVersion <= appVersion) {
+    return;
+  }
+  const found = formatVersion(snapshot.appVersion);
+  const versions = withFields`snapshotVersion=${found} minReaderVersion=${formatVersion(snapshot.minReaderVersion)} appVersion=${formatVersion(appVersion)}`;
+  if (snapshot.appVersion > acceptedSnapshotVersion) {
     throw new AeronError(
       'CLUSTER_APP_VERSION',
       joinMessages([
-        withFields`the snapshot requires a newer version of the service: snapshotVersion=${found} minReaderVersion=${needed}`,
-        withFields`appVersion=${formatVersion(appVersion)}. Start this member with version ${found} again.`,
+        withFields`the snapshot requires a newer version of the service: ${versions}. Start this member with version ${found} again.`,
         `If you have verified that this code reads the whole snapshot, set aeron.cluster.accept.snapshot.version=${found} instead`,
       ]),
     );
   }
+  logger.log(
+    'SNAPSHOT_VERSION_OVERRIDDEN',
+    withFields`loading a snapshot of a newer version, because aeron.cluster.accept.snapshot.version allows it: ${versions}. Keep that setting until this version has taken two snapshots`,
+  );
 }

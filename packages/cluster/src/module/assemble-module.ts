@@ -218,7 +218,7 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
     ? new SuppliedClock(plan.suppliedClock, config.timeUnit, onError)
     : new SlewedClock(platform.clock, config.timeUnit);
   const events = findEvents(clusterEvents, platform);
-  const extension = plan.extension && new ExtensionHost(plan.extension, { aeron, config, onError, platform });
+  const extension = plan.extension && new ExtensionHost(plan.extension, { aeron, config, logger, onError, platform });
   const shared = {
     config,
     policy: plan.policy,

@@ -218,6 +218,7 @@ async function assemble(
   const dependencies = {
     aeron,
     clock: platform.clock,
+    logger: plan.logger,
     config,
     archiveConfig,
     service,

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The dependencies that the parts of a running service share. */
+
 import type { ArchiveClientConfig } from '@aeron/archive';
 import type { Aeron } from '@aeron/client';
-import type { Clock, DutyCycleTracker, ErrorHandler } from '@aeron/core/internal';
+import type { Clock, ComponentLogger, DutyCycleTracker, ErrorHandler } from '@aeron/core/internal';
 import type { LogState } from '../state/service-log-state.ts';
 import type { Pauses } from '../status/pauses.ts';
 import type { Readiness } from '../status/readiness.ts';
@@ -44,6 +45,7 @@ export interface ServiceDependencies {
   readonly cycleTracker: DutyCycleTracker;
   readonly pauses: Pauses;
   readonly snapshotTracker: DutyCycleTracker;
+  readonly logger: ComponentLogger;
   readonly onError: ErrorHandler;
   /** Writes the member id to the mark file, so that tools can tell which member the service belongs to. */
   readonly onMember: (memberId: number) => void;

@@ -157,7 +157,7 @@ export class ServiceLife {
 
   *#load(archive: ArchiveSession, recordingId: number): Task<void> {
     const { state, sessions, config } = this.#dependencies;
-    const snapshot = yield* loadSnapshot(archive, { ...config, recordingId });
+    const snapshot = yield* loadSnapshot(archive, { ...config, recordingId }, this.#dependencies.logger);
     try {
       for (const session of snapshot.sessions) {
         sessions.add(session);

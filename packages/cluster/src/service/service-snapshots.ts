@@ -17,6 +17,7 @@ import {
   AtomicBuffer,
   bytesOf,
   type Clock,
+  type ComponentLogger,
   joinMessages,
   refuseSecondCopy,
   settledPromise,
@@ -417,6 +418,7 @@ export interface LoadedSnapshot {
 export function* loadSnapshot(
   archive: ArchiveSession,
   place: ReplayPlace & AppVersionRule & SnapshotReader,
+  logger: ComponentLogger,
 ): Task<LoadedSnapshot> {
   const sessions: ClientSessionInfo[] = [];
   const router = new SbeRouter(CLUSTER_SCHEMA, { ClientSession: (session) => sessions.push(session.toObject()) });
@@ -424,7 +426,7 @@ export function* loadSnapshot(
     archive,
     { ...place, owner: 'service' },
     {
-      onBegin: (found) => checkVersion(place, found),
+      onBegin: (found) => checkVersion(place, found, logger),
       onEntry: (buffer, offset, length) => router.route(buffer, offset, length, undefined),
     },
   );
@@ -461,7 +463,7 @@ export function* loadSnapshot(
   };
 }
 
-function checkVersion(rule: AppVersionRule & SnapshotReader, label: SnapshotLabel): void {
+function checkVersion(rule: AppVersionRule & SnapshotReader, label: SnapshotLabel, logger: ComponentLogger): void {
   const { appVersion } = label;
   if (!acceptsAppVersion(rule, appVersion)) {
     throw new AeronError(
@@ -469,7 +471,7 @@ function checkVersion(rule: AppVersionRule & SnapshotReader, label: SnapshotLabe
       withFields`the snapshot has ${incompatibleVersionText(rule, appVersion)}`,
     );
   }
-  requireReadable(label, rule);
+  requireReadable(label, rule, logger);
 }
 
 async function* messagesOf(

@@ -20,6 +20,9 @@ const PACKAGES = [
   'sorted-btree',
   'node:zlib',
   'node:crypto',
+  // These analyse the regular expressions of schemas.
+  'refa',
+  'scslre',
 ];
 
 const INTERNAL_NAMES = [

@@ -29,7 +29,7 @@ const IGNORED_GETTERS: readonly PropertyKey[] = ['~standard', 'defaultValue'];
 export async function checkPatterns(rules: Rules, { uncheckedPatterns = [] }: PatternCheckOptions): Promise<void> {
   if (!Array.isArray(uncheckedPatterns) || !uncheckedPatterns.every(isRegExp)) {
     throw new ConfigurationError(
-      withFields`expected an array of regular expressions: uncheckedPatterns=${String(uncheckedPatterns)}`,
+      withFields`expected an array of RegExp objects, such as [/^a+$/], and no strings: uncheckedPatterns=${String(uncheckedPatterns)}`,
     );
   }
   const skipped = new Set(uncheckedPatterns.map(String));

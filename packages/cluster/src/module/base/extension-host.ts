@@ -18,6 +18,7 @@ import {
   AgentTerminationError,
   type AtomicBuffer,
   assert,
+  type ComponentLogger,
   type ErrorHandler,
   type Platform,
   settledPromise,
@@ -45,6 +46,7 @@ interface ExtensionHostDependencies {
   readonly aeron: Aeron;
   readonly config: ConsensusModuleConfig;
   readonly platform: Platform;
+  readonly logger: ComponentLogger;
   readonly onError: ErrorHandler;
 }
 
@@ -123,7 +125,7 @@ export class ExtensionHost {
 
   /** @throws AeronError CLUSTER_APP_VERSION if the snapshot is too new for the extension. */
   onSnapshotLoaded(messages: readonly Buffer[], versions: SnapshotVersions): void {
-    requireReadable(versions, this.#dependencies.config);
+    requireReadable(versions, this.#dependencies.config, this.#dependencies.logger);
     this.#snapshot = Object.assign([...messages], { version: formatVersion(versions.appVersion) });
   }
 

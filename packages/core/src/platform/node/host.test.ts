@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { once } from 'node:events';
-import { join } from 'node:path';
+import { join, normalize } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { itUnless, NOT_LINUX } from '../../../../../tests/support/skips.ts';
-import { NodeHost } from './host.ts';
+import { entryScriptName, NodeHost } from './host.ts';
 import { NodeThreads } from './threads.ts';
 
 const calls = new Int32Array(new SharedArrayBuffer(4));
@@ -65,3 +65,10 @@ it('has the same boot id each time, on Linux and macOS', () => {
   expect(String(new NodeHost().bootId)).toMatch(pattern);
   expect(new NodeHost().bootId).toBe(new NodeHost().bootId);
 });
+
+it.each([
+  ['/srv/billing/risk.mjs', 'risk.mjs'],
+  ['/srv/billing/dist/src/index.js', 'billing/index.js'],
+  ['/index.js', 'index.js'],
+  ['--password=secret', undefined],
+])('names the entry script %s', (path, name) => expect(entryScriptName(['node', normalize(path)])).toBe(name));

@@ -4,7 +4,7 @@
 import { randomBytes } from 'node:crypto';
 import * as fs from 'node:fs';
 import * as os from 'node:os';
-import { basename, isAbsolute } from 'node:path';
+import { basename, dirname, isAbsolute, sep } from 'node:path';
 import { getHeapStatistics } from 'node:v8';
 import { getEnvironmentData, isMainThread, resourceLimits, setEnvironmentData } from 'node:worker_threads';
 import { consoleLogger, errorRecord, passRecord, realTime, toError } from '@aeron/base/internal';
@@ -40,7 +40,7 @@ export class NodeHost implements Host {
   readonly pid = process.pid;
   readonly userName = userName();
   readonly hostName = os.hostname();
-  readonly entryScriptName = entryScriptName();
+  readonly entryScriptName = entryScriptName(process.argv);
   readonly temporaryDirectory = os.tmpdir();
   readonly operatingSystem = process.platform;
   readonly hasSharedMemoryDirectory =
@@ -182,10 +182,19 @@ function linkedNumber(path: string, pattern: RegExp): number {
   }
 }
 
-/** Node makes the path of a script absolute. With `--eval`, that argument is the user's own, and may be a secret. */
-function entryScriptName(): string | undefined {
-  const [, path = ''] = process.argv;
-  return isAbsolute(path) ? basename(path) : undefined;
+/**
+ * Returns the file name of the entry script. Many applications begin in `index.js`, so such a name gets the directory of
+ * its project, as in `billing/index.js`.
+ */
+export function entryScriptName([, path = '']: readonly string[]): string | undefined {
+  // Node makes the path of a script absolute. With `--eval`, this argument is the user's own, and may be a secret.
+  if (!isAbsolute(path)) {
+    return undefined;
+  }
+  const name = basename(path);
+  const directories = dirname(path).split(sep);
+  const project = directories.findLast((each) => !/^(src|dist|build|lib|bin)$/.test(each));
+  return /^(index|main)\b/.test(name) && project ? `${project}/${name}` : name;
 }
 
 function userName(): string {
