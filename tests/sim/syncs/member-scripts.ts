@@ -194,7 +194,8 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
           },
         },
       );
-      const room = new RepairRoom({ platform, config, memberFiles, recordingLog, archive } as never);
+      const reporting = { logger: { log: () => undefined }, membership: { memberId: 0 } };
+      const room = new RepairRoom({ platform, config, memberFiles, recordingLog, archive, ...reporting } as never);
       room.spareRecordingIds = [SNAPSHOT.recordingId];
       const task = room.onFailedCopy(new ArchiveError('STORAGE_SPACE', 'the disk is full'));
       await cuts.change('vote=-1', () => expect(() => finish(task, world)).toThrow('the first use of the archive'));
