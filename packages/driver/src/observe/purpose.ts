@@ -32,8 +32,9 @@ export function purposeOf(flow: Flow): string | undefined {
   const { publication, readers, source } = flow;
   const names = [publication?.client.name ?? '', ...readers.map(({ subscriber }) => subscriber.client.name)];
   const hasModule = names.some((name) => MODULE.test(name));
-  const hasMember =
-    hasModule || (SERVICE_STREAM_IDS.includes(source.streamId) && names.some((name) => SERVICE.test(name)));
+  // The driver of Java Aeron 1.47 does not say who owns a publication, so the module may be the unknown publisher.
+  const isServiceStream = SERVICE_STREAM_IDS.includes(source.streamId) || publication?.client.id === 0;
+  const hasMember = hasModule || (isServiceStream && names.some((name) => SERVICE.test(name)));
   const known = archivePurposeOf(flow) ?? (hasMember ? CLUSTER_STREAMS[source.streamId] : undefined);
   if (known !== undefined || !hasModule) {
     return known;

@@ -135,8 +135,10 @@ function memberIdOf({ marks, clients }: Sample, clusterId: number, clientId: num
  * consensus module publishes or reads.
  */
 function appendPositionOf({ table }: Sample, { publications, images }: Streams, clientId: number): number | null {
+  // The driver of Java Aeron 1.47 does not say who owns a publication. A driver's only member then owns the log.
+  const isOnlyMember = table.of(CLUSTER_COUNTERS.CONSENSUS_MODULE_STATE).length === 1;
   const own = [
-    ...publications.filter(({ client }) => client.id === clientId),
+    ...publications.filter(({ client }) => client.id === clientId || (client.id === 0 && isOnlyMember)),
     ...images.filter(({ subscribers }) => subscribers.some(({ client }) => client.id === clientId)),
   ];
   const sessionIds = new Set(own.map(({ sessionId }) => sessionId));
