@@ -183,8 +183,8 @@ function linkedNumber(path: string, pattern: RegExp): number {
 }
 
 /**
- * Returns the file name of the entry script. Many applications begin in `index.js`, so such a name gets the directory of
- * its project, as in `billing/index.js`.
+ * Returns the file name of the entry script. Many applications begin in `index.js`, so such a name gets the directory
+ * of its project, as in `billing/index.js`.
  */
 export function entryScriptName([, path = '']: readonly string[]): string | undefined {
   // Node makes the path of a script absolute. With `--eval`, this argument is the user's own, and may be a secret.
