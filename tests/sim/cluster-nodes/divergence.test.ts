@@ -70,6 +70,20 @@ it.each(differences)('a %s that differs in %s rebuilds its state, without any sn
   }),
 );
 
+it('a member that is outvoted again warns once that it discards its log', async () => {
+  let oddName = '';
+  const { trace } = await simulate({ ...options, stepMs: 4 }, async (cluster) => {
+    await add(await cluster.connect());
+    const odd = await nodeWith(cluster, 'FOLLOWER');
+    oddName = odd.host.name;
+    cluster.deploy(odd, { service: () => ({ ...createSum(), step: () => 9 }) });
+    await cluster.until(() => reports(odd) !== '');
+    await agreement(cluster, 1);
+  });
+  const warnings = trace.filter((line) => line.includes('[DATA_DISCARDED]'));
+  expect(warnings).toEqual([expect.stringMatching(`${oddName}.* logPosition=\\d+`)]);
+});
+
 it('a leader answers after a failure only if the others have failed, too', () =>
   simulate(options, async (cluster) => {
     const client = await cluster.connect();
