@@ -6,6 +6,7 @@
 import { memberAt } from '@aeron/cluster/config/cluster-members';
 import { MemberFiles } from '@aeron/cluster/files/member-files';
 import { TimeKeeper } from '@aeron/cluster/module/peers/time-keeper';
+import { isAeronError } from '@aeron/core';
 import { testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { VAULT } from '../cluster-nodes/backup/backup-stage.ts';
 import { type Cluster, MemberMachine, runTool } from '../cluster-nodes/operator/machine.ts';
@@ -55,6 +56,7 @@ export interface Incident {
 
 const MEMBERS = 'aeron.cluster.members';
 const BACKUP = '/backup';
+const ON_LOOPBACK = /is loopback.*address=127.0.1.1.*\/etc\/hosts.*WRONG_ADDRESS/;
 
 const idsOf = (...nodes: readonly Node[]): string => `${nodes.map(({ id }) => id).sort()}`;
 const pattern = (source: string): RegExp => new RegExp(source, 's');
@@ -136,6 +138,29 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
       return { reporters: [first], says, clusterCount: 2 };
     },
   },
+  'a majority gets a wrong cluster id while the leader runs': {
+    async inject({ cluster, leader, first, second }) {
+      await restartWith(cluster, [first, second], { 'aeron.cluster.id': '7' });
+      const says = /aeron.cluster.id\): found=7 own=0.*CLUSTER_PEER_REFUSED/;
+      const finding = /aeron.cluster.id\): found=(7 own=0|0 own=7)/;
+      return { reporters: [leader], says, finding, absent: [first, second], clusterCount: 2 };
+    },
+  },
+  'a machine maps its own name to loopback': {
+    async inject({ cluster, first }) {
+      await restartWith(cluster, [first], {}, (node) => mapNameToLoopback(cluster, node));
+      return { reporters: [first], says: ON_LOOPBACK, absent: [first], never: /NO_QUORUM_HEARD/ };
+    },
+  },
+  'all machines of a new cluster map their own names to loopback': {
+    async inject({ cluster }) {
+      await restartWith(cluster, cluster.nodes, {}, (node) => {
+        node.wipeDisk();
+        mapNameToLoopback(cluster, node);
+      });
+      return { reporters: cluster.nodes, says: ON_LOOPBACK, never: /WAITING_FOR_MEMBERS/, clusterCount: 3 };
+    },
+  },
   'a member has another major app version': {
     async inject({ cluster, first }) {
       await restartWith(cluster, [first], { 'aeron.cluster.app.version': '1.0.1' });
@@ -211,11 +236,10 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
   },
   'the log of a member is corrupt, and the other archives are unreachable': {
     async inject({ cluster, leader, first, second }) {
-      const ports = [leader, second].map(({ address }) => Number(memberAt(0, address).archiveEndpoint.split(':')[1]));
       await cluster.snapshot();
       await first.stop();
       damageRecordings(first);
-      cluster.world.network.filters.push(({ targetPort }) => ports.includes(targetPort));
+      blockArchives(cluster, [leader, second]);
       first.start();
       return { reporters: [first], says: /REPAIR_NEEDED/ };
     },
@@ -273,6 +297,25 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
       return { reporters: [first], says: /versions 0.0.2 and 0.0.1 of the service disagree/, absent: [first] };
     },
   },
+  'the service is not deterministic, and no majority agrees': {
+    async inject({ cluster }) {
+      for (const node of cluster.nodes) {
+        node.service?.writes.push(node.id);
+      }
+      await cluster.snapshot();
+      return { reporters: cluster.nodes, says: /has diverged between members.*CLUSTER_DIVERGED/, isServing: true };
+    },
+  },
+  'a member diverges again after its restart, and the other archives are unreachable': {
+    async inject({ cluster, leader, first, second }) {
+      await first.stop();
+      blockArchives(cluster, [leader, second]);
+      cluster.deploy(first, { service: () => ({ ...createWriteList(), writes: [7] }) });
+      first.start();
+      await cluster.until(() => first.errors.some((error) => isAeronError(error, 'CLUSTER_DIVERGED')));
+      return { reporters: [first], says: /has diverged.*CLUSTER_DIVERGED/, absent: [first] };
+    },
+  },
   'the service hangs on an entry': {
     async inject({ cluster }) {
       // An endless loop would stop the simulation too. So the services pause, and their counters show an entry.
@@ -315,6 +358,23 @@ async function restartWith(
     node.start();
   }
   await cluster.advance(1);
+}
+
+function blockArchives(cluster: Cluster, nodes: readonly Node[]): void {
+  const ports = nodes.map(({ address }) => Number(memberAt(0, address).archiveEndpoint.split(':')[1]));
+  cluster.world.network.filters.push(({ targetPort }) => ports.includes(targetPort));
+}
+
+/** Gives the machine's next processes the `/etc/hosts` of Debian. The other machines still resolve its real address. */
+function mapNameToLoopback({ world }: Cluster, { host }: Node): void {
+  const createPlatform = world.platform.bind(world);
+  world.platform = (...args) => {
+    const platform = createPlatform(...args);
+    if (args[0] === host.name) {
+      platform.names.lookup = (name) => world.names.lookup(name === host.name ? '127.0.1.1' : name);
+    }
+    return platform;
+  };
 }
 
 /** Resolves when the member has joined its cluster, but has not received the log yet. */

@@ -3,6 +3,7 @@
 import {
   type ComponentLogger,
   isLoopback,
+  type MessageText,
   type NameLookup,
   type Platform,
   plainText,
@@ -39,6 +40,8 @@ export function backupEndpoints(catchupEndpoint: string, consensusEndpoints: rea
 }
 
 export class AddressCheck {
+  /** The first mistake that was logged. It explains why the member can't reach others. */
+  mistake: MessageText | undefined;
   readonly #endpoints: readonly Endpoint[];
   readonly #platform: AddressDependencies;
   readonly #lookups = new Map<string, NameLookup>();
@@ -131,6 +134,7 @@ export class AddressCheck {
     for (const { text } of findings.filter(({ level }) => level === 'error')) {
       if (!this.#logged.has(plainText(text))) {
         this.#logged.add(plainText(text));
+        this.mistake ??= text;
         logger.log('WRONG_ADDRESS', text);
       }
     }

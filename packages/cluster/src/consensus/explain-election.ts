@@ -21,13 +21,23 @@ export interface ElectionInfo {
   readonly silentIds: readonly number[];
   /** The reachable voters that are starting or have lost their data. They may include this member. */
   readonly rejoiningIds: readonly number[];
-  /** Why this member rejects the messages of a peer. It is set only if this member may be the misconfigured one. */
+  /** Why this member rejects the messages of a peer, if one has arrived lately. */
   readonly rejection: MessageText | undefined;
+  /** A mistake that this member has found in its addresses. */
+  readonly addressMistake: MessageText | undefined;
+  /** Whether this member has led or followed since its start. If so, its own settings and addresses work. */
+  readonly hasServed: boolean;
 }
 
 export interface ElectionWait {
   /** With `WAITING`, there is a leader, and each step has its own timeout. */
-  readonly code: 'CLUSTER_PEER_REFUSED' | 'NO_QUORUM_HEARD' | 'WAITING_FOR_MEMBERS' | 'NO_LEADER' | 'WAITING';
+  readonly code:
+    | 'CLUSTER_PEER_REFUSED'
+    | 'WRONG_ADDRESS'
+    | 'NO_QUORUM_HEARD'
+    | 'WAITING_FOR_MEMBERS'
+    | 'NO_LEADER'
+    | 'WAITING';
   readonly text: MessageText;
 }
 
@@ -56,7 +66,7 @@ const AWAITED: Readonly<Record<ElectionInfo['electionState'], string | undefined
 
 /** The text contains no value that changes while the cause lasts. */
 export function explainElection(info: ElectionInfo): ElectionWait {
-  const { appointedLeaderId, electionState, hearsLeader, leaderId, rejection, rejoiningIds, silentIds, voters } = info;
+  const { addressMistake, electionState, hasServed, hearsLeader, leaderId, rejection, silentIds } = info;
   const awaited = AWAITED[electionState];
   if (awaited !== undefined) {
     const leader = leaderId === NULL_VALUE ? '' : withFields`: leaderId=${leaderId}`;
@@ -65,9 +75,22 @@ export function explainElection(info: ElectionInfo): ElectionWait {
   if (hearsLeader) {
     return { code: 'WAITING', text: 'it hears a leader, and waits for its next attempt to follow it' };
   }
-  if (rejection !== undefined) {
+  if (!hasServed && rejection !== undefined) {
     return { code: 'CLUSTER_PEER_REFUSED', text: rejection };
   }
+  if (!hasServed && addressMistake !== undefined && silentIds.length > 0) {
+    return { code: 'WRONG_ADDRESS', text: addressMistake };
+  }
+  const wait = explainMissingVotes(info);
+  if (rejection === undefined || wait.code === 'NO_LEADER') {
+    return wait;
+  }
+  // The rejected peer may be no member at all, so the text also names the members whose votes are missing.
+  const text = withFields`it lacks votes (memberIds=${silentIds}), and ${rejection}`;
+  return { code: 'CLUSTER_PEER_REFUSED', text };
+}
+
+function explainMissingVotes({ appointedLeaderId, rejoiningIds, silentIds, voters }: ElectionInfo): ElectionWait {
   const reachableCount = voters.ids.length - silentIds.length;
   if (reachableCount < voters.quorum) {
     const details = withFields`voterIds=${voters.ids} silentIds=${silentIds}`;

@@ -24,6 +24,8 @@ export interface WaitInfo {
   readonly hasLeader: boolean;
   /** Why this member has rejected the messages of a peer during the last probe, if it has. */
   readonly rejection?: MessageText | undefined;
+  /** A mistake that this member has found in its addresses. */
+  readonly addressMistake?: MessageText | undefined;
 }
 
 export interface Wait {
@@ -31,6 +33,7 @@ export interface Wait {
     | 'WAITING_FOR_MEMBERS'
     | 'WAITING_FOR_RESTORE'
     | 'CLUSTER_PEER_REFUSED'
+    | 'WRONG_ADDRESS'
     | 'MAJORITY_LOST'
     | 'RESTORE_MISMATCH'
     | 'NO_INTACT_COPY';
@@ -43,6 +46,9 @@ export function explainWait(info: WaitInfo): Wait {
   const incarnationIds = new Set(disks.map((disk) => disk.incarnationId).filter((id) => id !== NO_INCARNATION));
   if (rejection !== undefined && silentIds.length > 0) {
     return { code: 'CLUSTER_PEER_REFUSED', text: rejection };
+  }
+  if (info.addressMistake !== undefined && silentIds.length > 0) {
+    return { code: 'WRONG_ADDRESS', text: info.addressMistake };
   }
   if (sourceId !== undefined) {
     return explainRestore(info, silentIds);

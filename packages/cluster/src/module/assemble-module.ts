@@ -66,6 +66,7 @@ export type ModuleServer = Server & { readonly agent: ConsensusModuleAgent; read
 
 /** The resources of a running module, besides its agent. */
 interface Resources {
+  readonly addresses: AddressCheck;
   readonly markFile: MarkFile;
   readonly errors: ServerErrors;
   readonly memberFiles: MemberFiles;
@@ -74,10 +75,11 @@ interface Resources {
 }
 
 export function assembleModule(plan: ConsensusModulePlan): Promise<ModuleServer> {
-  return startChecked(new AddressCheck(memberEndpoints(plan.config), plan.platform), plan.logger, () => start(plan));
+  const addresses = new AddressCheck(memberEndpoints(plan.config), plan.platform);
+  return startChecked(addresses, plan.logger, () => start(plan, addresses));
 }
 
-async function start(plan: ConsensusModulePlan): Promise<ModuleServer> {
+async function start(plan: ConsensusModulePlan, addresses: AddressCheck): Promise<ModuleServer> {
   const { config, platform, logger, signal } = plan;
   const { files } = platform;
   const { clusterDirectoryName, markFileDirectoryName: markDirectory, errorBufferLength } = config;
@@ -127,7 +129,7 @@ async function start(plan: ConsensusModulePlan): Promise<ModuleServer> {
     });
     await runInSlices(writes, platform, markFile);
     logger.memberId = storedMembership?.memberId;
-    return connect(plan, { markFile, errors, memberFiles, storedMembership });
+    return connect(plan, { addresses, markFile, errors, memberFiles, storedMembership });
   });
 }
 
@@ -230,6 +232,7 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
     membership,
     counters,
     readiness: new Readiness(counters.problems, logger),
+    addresses: resources.addresses,
     pauses: new Pauses({ subject: `member ${config.clusterMemberId}`, counter: counters.pauses, platform, logger }),
     events,
     extension,

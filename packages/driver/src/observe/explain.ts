@@ -35,7 +35,8 @@ export function explain(drivers: readonly DriverState[], flows: readonly Flow[] 
     ),
     ...drivers.flatMap((driver) => [...diagnoseDriver(driver)].map((found) => ({ ...found, driverId: driver.id }))),
   ];
-  const rankOf = ({ code, severity }: Finding): number => 2 * SEVERITIES.indexOf(severity) + Number(code === 'LOSS');
+  const rankOf = ({ code, reportedCode = '', severity }: Finding): number =>
+    3 * SEVERITIES.indexOf(severity) + Number(code === 'LOSS') - Number(DIVERGENCE_CODES.includes(reportedCode));
   return groupByCause(findings, clusters, flows).sort((a, b) => rankOf(a) - rankOf(b));
 }
 
@@ -49,12 +50,16 @@ const LOW_DISK_BYTES = 1024 ** 3;
 const DISK_FULL_SOON_MS = 600_000;
 const LONG_ELECTION_MS = 30_000;
 
+/** Members keep serving if no majority outvotes them. Such an error must not hide behind other warnings. */
+const DIVERGENCE_CODES = ['CLUSTER_DIVERGED', 'CLUSTER_VERSIONS_DISAGREE'];
+
 /** What to do about the problem of a member, by its code. The recovery guide has the details. */
 const MEMBER_ADVICE: Readonly<Record<string, string>> = {
   WAITING: 'If this lasts, check what it waits for.',
   WAITING_FOR_MEMBERS: 'Start the members in memberIds, and check the network in both directions.',
   NO_QUORUM_HEARD: 'Start the members in silentIds. If they run, check the network of this member in both directions.',
   CLUSTER_PEER_REFUSED: 'Correct the setting or the volume on the member that differs from the others, and restart it.',
+  WRONG_ADDRESS: 'Correct the member list or /etc/hosts, and restart the member.',
   STORAGE_SPACE: 'Add disk space. Keep the other members running.',
   REPAIR_NEEDED: 'It repairs itself if it can reach the archives of the other members. Keep them running.',
 };

@@ -4,6 +4,7 @@
 import type { Aeron } from '@aeron/client';
 import type { ErrorHandler } from '@aeron/core';
 import { type ComponentLogger, joinMessages, type MessageText, type Platform, withFields } from '@aeron/core/internal';
+import type { AddressCheck } from '../../config/address-check.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { MemberPolicy } from '../../config/member-policy.ts';
 import type { MemberFiles } from '../../files/member-files.ts';
@@ -29,6 +30,7 @@ export interface ModuleDependencies {
   readonly membership: CurrentMembership;
   readonly counters: ModuleCounters;
   readonly readiness: Readiness;
+  readonly addresses: Readonly<Pick<AddressCheck, 'mistake'>>;
   readonly pauses: Pauses;
   readonly events: ClusterEvents;
   /** Set if and only if there are no services. */

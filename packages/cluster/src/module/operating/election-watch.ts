@@ -55,7 +55,7 @@ export class ElectionWatch {
     this.#waitedMs += Math.min(stepMs, LONGEST_STEP_MS);
     this.#listen();
     if (this.#waitedMs >= LASTING_MS + LONGEST_STEP_MS) {
-      const { config, memberFiles, membership } = this.#dependencies;
+      const { addresses, config, memberFiles, membership } = this.#dependencies;
       const isRejoining = (id: number): boolean | undefined =>
         id === membership.memberId
           ? config.rejoinEnabled && memberFiles.record.isRejoining
@@ -70,8 +70,9 @@ export class ElectionWatch {
           hearsLeader: this.#isRecent(this.#leader),
           silentIds: this.silentIds,
           rejoiningIds: voters.ids.filter((id) => !this.silentIds.includes(id) && isRejoining(id)),
-          // The settings of a member that has served are right, so a rejected peer does not explain its wait.
-          rejection: !this.#hasServed && this.#isRecent(this.#rejection) ? this.#rejection?.reason : undefined,
+          rejection: this.#isRecent(this.#rejection) ? this.#rejection?.reason : undefined,
+          addressMistake: addresses.mistake,
+          hasServed: this.#hasServed,
         }),
       );
     }
@@ -85,6 +86,7 @@ export class ElectionWatch {
       this.#waitedMs = 0;
       this.#peers.clear();
       this.#leader.heardMs = 0;
+      this.#rejection = undefined;
       this.#next = undefined;
       this.#wait = undefined;
     }

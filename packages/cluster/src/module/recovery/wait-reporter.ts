@@ -30,10 +30,10 @@ export class WaitReporter {
 
   /** Call it after each recovery probe that has not ended the wait. */
   onProbe(info: Pick<WaitInfo, 'disks' | 'hasLeader' | 'rejection' | 'repairCause' | 'row'>): void {
-    const { memberFiles, membership, onError, readiness } = this.#dependencies;
+    const { addresses, memberFiles, membership, onError, readiness } = this.#dependencies;
     const { memberId, voters } = membership;
     const sourceId = awaitsIncarnation(memberFiles.record) ? memberFiles.record.origin?.sourceId : undefined;
-    const { code, text } = explainWait({ ...info, memberId, sourceId, voters });
+    const { code, text } = explainWait({ ...info, addressMistake: addresses.mistake, memberId, sourceId, voters });
     this.#probeCount = code === this.#code ? this.#probeCount + 1 : 1;
     this.#code = code;
     if (this.#probeCount < PROBE_COUNT) {
