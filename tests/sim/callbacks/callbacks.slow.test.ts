@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a callback returns by accident is no command. See docs/internals/transport.md#callbacks. */
+
 import { ArchiveClient } from '@aeron/archive';
 import { PersistentSubscription } from '@aeron/archive/low-level';
 import { AERON_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
@@ -13,6 +14,7 @@ import {
   SessionOpenEventFlyweight,
 } from '@aeron/codecs/internal-cluster';
 import { AgentInvoker, AtomicBuffer } from '@aeron/core/internal';
+import { declaredVersions } from '../../../packages/cluster/src/config/snapshot-versions.ts';
 import { acceptsAppVersion } from '../../../packages/cluster/src/config/versions.ts';
 import { ExtensionHost } from '../../../packages/cluster/src/module/base/extension-host.ts';
 import { ServiceCallbacks } from '../../../packages/cluster/src/service/service-callbacks.ts';
@@ -34,6 +36,7 @@ const CALLBACKS = {
   'a promise is refused, as the tests below show': `
     Agent AppVersionValidator BlockHandler ChannelUri.transformAlias Checksum ClaimWriter Cluster.asQuery
     ClusterClient.query ClusterClient.request ClusterClock ClusterConnectOptions.keyOf ClusteredService
+    ClusteredService.minReaderVersion ConsensusModuleExtension.minReaderVersion
     CongestionControlSupplier ConsensusModuleExtension ControlledFragmentHandler CounterFilter CredentialsSupplier
     DriverDirectory.readCounters DriverSuppliers.receiveEndpointLoss DriverSuppliers.sendEndpointLoss EgressListener
     FlowControlSupplier FragmentHandler NameResolverSupplier RawBlockHandler ReservedValueSupplier`,
@@ -187,6 +190,7 @@ describe('a promise is refused', () => {
     ['checksum', () => stage.startOtherArchive({ checksum: rejecting })],
     ['transform', () => client.ChannelUri.transformAlias('aeron:ipc', rejecting)],
     ['time', () => checkClusterClock({ time: rejecting })],
+    ['minReaderVersion', () => declaredVersions(1, { minReaderVersion: rejecting })],
     ['appVersionValidator', () => acceptsAppVersion({ appVersion: 1, appVersionValidator: rejecting } as never, 1)],
     ['filter', () => readSamples(stage.connect(), new Map() as never, rejecting)],
     ['read', () => new client.DriverDirectory(AERON_DIRECTORY, { platform: stage.platform() }).readCounters(rejecting)],

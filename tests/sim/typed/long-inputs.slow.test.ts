@@ -19,7 +19,8 @@ const SECRET = 7;
 const HONEST = 'a'.repeat(LENGTH);
 /** The pattern never ends for this text. */
 const HOSTILE = `${HONEST}!`;
-const Name = v.pipe(v.string(), v.regex(/^(a+)+$/));
+const SLOW_PATTERN = /^(a+)+$/;
+const Name = v.pipe(v.string(), v.regex(SLOW_PATTERN));
 
 const service = defineService({ version: 1, state: { rows: table<number>() } })
   .command('put', Name, (_, name) => name.length)
@@ -29,7 +30,12 @@ const service = defineService({ version: 1, state: { rows: table<number>() } })
   .command('echo', v.object({ zeros: v.instance(Uint8Array), name: Name }), (_, { name }) => name)
   .query('get', Name, (_, name) => name.length)
   .allow('guarded', ({ state }) => state.rows.has('open'));
-const OPTIONS = { seed: SEED, service, properties: { 'aeron.term.buffer.length': '1m' } };
+const OPTIONS = {
+  uncheckedPatterns: [SLOW_PATTERN],
+  seed: SEED,
+  service,
+  properties: { 'aeron.term.buffer.length': '1m' },
+};
 
 it('refuses a slow long input before the log, in each form, and keeps the order of the others', () =>
   simulateService(OPTIONS, async ({ cluster, connect }) => {

@@ -132,7 +132,7 @@ export class PeerGate {
 
   /** The reason that was taken last is preferred, so that a report does not alternate between two peers. */
   #noteRejection(reason: MessageText | undefined): void {
-    if (this.#rejection === undefined || reason === this.#takenRejection) {
+    if (this.#rejection === undefined || String(reason) === String(this.#takenRejection)) {
       this.#rejection = reason;
     }
   }
