@@ -60,9 +60,9 @@ describe('the ids of threads without /proc', () => {
   });
 });
 
-it('has the same boot id each time, on Linux and macOS', () => {
-  const pattern = ['linux', 'darwin'].includes(process.platform) ? /^[\da-f-]{36}$/i : /^undefined$/;
-  expect(String(new NodeHost().bootId)).toMatch(pattern);
+// tests/system/macos.test.ts checks the boot id of macOS.
+itUnless(NOT_LINUX)('has the same boot id each time', () => {
+  expect(new NodeHost().bootId).toMatch(/^[\da-f-]{36}$/);
   expect(new NodeHost().bootId).toBe(new NodeHost().bootId);
 });
 
