@@ -22,7 +22,7 @@ const REMEDIES = [
   ['shutdown', /cluster-tool CLUSTER_DIR shutdown/],
   ['newer snapshot', NEWER_SNAPSHOT],
   ['newer code', /Deploy the newer code/],
-  ['restore', /Restore (them|these tables|the code)/],
+  ['restore', /Restore (them|these tables|the code|the earlier definitions)/],
   ['undo', /[Uu]ndo the last deployment/],
 ] as const;
 
