@@ -99,13 +99,15 @@ function jsonOf({ code, severity, text, advice, symptoms }: Finding): object {
   return { code, severity, text, advice, ...(symptoms && { symptoms: symptoms.map(jsonOf) }) };
 }
 
-function linesOf({ severity, text, advice, symptoms = [] }: Finding): string[] {
-  const hiddenCount = symptoms.length - SHOWN_SYMPTOM_COUNT;
+export function linesOf({ severity, text, advice, symptoms = [] }: Finding): string[] {
+  // Symptoms of different streams can have the same text.
+  const texts = [...new Set(symptoms.map((symptom) => symptom.text))];
+  const hiddenCount = texts.length - SHOWN_SYMPTOM_COUNT;
   return [
     '',
     `${severity}: ${text}`,
     `  ${advice}`,
-    ...symptoms.slice(0, SHOWN_SYMPTOM_COUNT).map((symptom) => `  symptom: ${symptom.text}`),
+    ...texts.slice(0, SHOWN_SYMPTOM_COUNT).map((symptom) => `  symptom: ${symptom}`),
     ...(hiddenCount > 0 ? [`  ${countText(hiddenCount, 'more symptom')}, which --json lists`] : []),
   ];
 }
