@@ -30,7 +30,7 @@ import {
   type MessageParts,
 } from '@aeron/client';
 import { addPublication } from '@aeron/client/internal';
-import { ChannelUri, refuseNewerMessage } from '@aeron/codecs/internal';
+import { ChannelUri, formatVersion, refuseNewerMessage } from '@aeron/codecs/internal';
 import {
   CLUSTER_SCHEMA,
   ClusterTimeUnit,
@@ -328,8 +328,20 @@ export function readStoredSnapshot(
 
 function markerRouter(): SbeRouter<typeof CLUSTER_SCHEMA.messages, void, SnapshotMarkerFields & SnapshotLabel> {
   return new SbeRouter(CLUSTER_SCHEMA, {
-    SnapshotMarker: (marker) => ({ ...marker.toObject(), minReaderVersion: marker.appVersion - marker.index }),
+    SnapshotMarker: (marker) => ({ ...marker.toObject(), minReaderVersion: minReaderVersionOf(marker) }),
   });
+}
+
+/** @throws AeronError SNAPSHOT_UNUSABLE unless the result lies between 0.0.1 and the writer's version. */
+function minReaderVersionOf({ appVersion, index }: { readonly appVersion: number; readonly index: number }): number {
+  if (index < 0 || (index > 0 && index >= appVersion)) {
+    const details = withFields`index=${index} appVersion=${formatVersion(appVersion)}`;
+    throw new AeronError(
+      'SNAPSHOT_UNUSABLE',
+      withFields`a snapshot marker has an invalid minReaderVersion: ${details}`,
+    );
+  }
+  return appVersion - index;
 }
 
 /**
