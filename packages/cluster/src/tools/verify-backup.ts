@@ -3,7 +3,8 @@
 import type { AeronArchive } from '@aeron/archive/low-level';
 import { addDescribedCounter } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError, assert, EXIT_SUCCESS, isAeronError, withFields } from '@aeron/core/internal';
+import { AeronError, assert, EXIT_SUCCESS, isAeronError, resolveSettings, withFields } from '@aeron/core/internal';
+import { directorySettings } from '../config/directory-settings.ts';
 import { ROLES } from '../consensus/states.ts';
 import { ServiceAcks } from '../module/base/service-acks.ts';
 import { ServiceLink } from '../module/base/service-link.ts';
@@ -96,6 +97,15 @@ async function replayPoint(call: ClusterToolCall, open: OpenPoint, serviceModule
   }
 }
 
+/** Returns the configured version. Without one, the modules count as the version that wrote the backup. */
+function versionToVerify({ platform, properties }: ClusterToolCall, writerVersion: number): number {
+  const property = 'aeron.cluster.app.version';
+  return resolveSettings(directorySettings, {
+    environment: platform.host.environment,
+    properties: { [property]: properties[property] ?? String(writerVersion) },
+  }).appVersion;
+}
+
 async function runServices(
   call: ClusterToolCall,
   node: { readonly archive: AeronArchive; readonly aeronDirectoryName: string; readonly scratch: string },
@@ -103,6 +113,7 @@ async function runServices(
   serviceModules: readonly string[],
 ): Promise<void> {
   const { platform, properties } = call;
+  const appVersion = versionToVerify(call, reader.appVersion);
   const failure = new AbortController();
   const containers: ClusteredServiceContainer[] = [];
   try {
@@ -113,7 +124,7 @@ async function runServices(
         serviceId,
         environment: {},
         serviceModule: serviceModuleOf(call, path),
-        appVersion: reader.appVersion,
+        appVersion,
         aeronDirectoryName: node.aeronDirectoryName,
         clusterDirectoryName: node.scratch,
         markFileDirectoryName: node.scratch,
