@@ -225,6 +225,19 @@ describe('a changed number of services', () => {
       expect(await count(await cluster.connect())).toBe(41);
     }));
 
+  it('cannot be dropped silently once it has a snapshot', () =>
+    simulate(options, async (cluster) => {
+      const { nodes } = cluster;
+      await count(await cluster.connect());
+      await cluster.snapshot();
+      restartWith(nodes, 1);
+      await cluster.until(() =>
+        nodes.every((node) => !node.isRunning && hasReported(node, `${COUNT}=1 snapshotServiceCount=2`)),
+      );
+      restartWith(nodes, 2);
+      expect(await count(await cluster.connect())).toBe(2);
+    }));
+
   it('has a way on if only one member has purged its log', () =>
     simulate(options, async (cluster) => {
       const { nodes } = cluster;
@@ -251,7 +264,7 @@ describe('a changed number of services', () => {
       expect(advice).toContain('with empty directories');
     }));
 
-  it('works while the log is whole, and the service can be removed again', () =>
+  it('works while the log is whole, and a spare service can replace the new one', () =>
     simulate(options, async (cluster) => {
       restartWith(cluster.nodes, 1);
       await count(await cluster.connect());
@@ -259,7 +272,10 @@ describe('a changed number of services', () => {
       restartWith(cluster.nodes, 2);
       await cluster.until(() => cluster.nodes.every(({ isReady, services }) => isReady && services[1]?.count === 1));
       await cluster.snapshot();
-      restartWith(cluster.nodes, 1);
+      const spare = () => ({ ...service(), onSessionMessage: () => undefined, onTakeSnapshot: () => [] });
+      for (const node of cluster.nodes) {
+        cluster.deploy(node, { service: [service, spare] });
+      }
       expect(await count(await cluster.connect())).toBe(2);
     }));
 });

@@ -244,11 +244,23 @@ function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
 }
 
 /**
- * A new service has no snapshot, so it can start only from the beginning of the log.
+ * A new service has no snapshot, so it can start only from the beginning of the log. A missing service would lose its
+ * state with the next snapshots.
  *
- * @throws ConfigurationError if that beginning is gone. The disk is intact then, and must not be repaired.
+ * @throws ConfigurationError if that beginning is gone, or a service is missing. The disk is intact then, and must not
+ * be repaired.
  */
 function checkServiceCount({ config, logger }: Disk, { entries, base }: InspectedDisk, { row }: Verdict): void {
+  const neededCount = snapshotServiceCount(entries.filter(({ isValid }) => isValid)) ?? 0;
+  if (neededCount > config.serviceCount) {
+    throw new ConfigurationError(
+      joinMessages([
+        withFields`the member has fewer services than its newest snapshot: aeron.cluster.service.count=${config.serviceCount} snapshotServiceCount=${neededCount}.`,
+        'The state of the missing services would be lost. Start the member with all its services. To retire a service,',
+        'see "Add a service" in the guide to clustered services',
+      ]),
+    );
+  }
   const storedCount = snapshotServiceCount(entries) ?? config.serviceCount;
   const problem = withFields`the member has more services than its newest snapshot: aeron.cluster.service.count=${config.serviceCount} snapshotServiceCount=${storedCount}`;
   if (storedCount < config.serviceCount && row === 'NO_BASE') {
