@@ -115,6 +115,11 @@ export const OTHER_ADVICE: Readonly<Record<string, OtherTest>> = {
     'tests/sim/cluster-nodes/upgrades.test.ts',
     'unless the operator accepts it',
   ),
+  'To roll back, then turn the feature flag off': by('tests/cluster/rollback.test.ts', 'all members at once'),
+  'Delete that file, and start the newest version': by(
+    'tests/sim/cluster-nodes/rollback.slow.test.ts',
+    'a corrupt record',
+  ),
   'To run without one, delete this file first': by('tests/sim/cluster-nodes/policy.test.ts', 'lose its authenticator'),
   'Delete data, or add space': by('tests/sim/topics/log.slow.test.ts', 'at a full disk refuses to publish'),
   'send SIGTERM to that process': by('tests/system/aeronmd.test.ts', 'refuses a directory that is in use'),

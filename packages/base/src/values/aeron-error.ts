@@ -79,7 +79,7 @@ export const ERROR_CODES = /* @__PURE__ */ widenTexts({
   },
   CLUSTER_APP_VERSION: {
     category: 'ERROR',
-    doc: 'The leader or a snapshot has an incompatible version of the service. Run a compatible version.',
+    doc: 'The leader, a snapshot or the log has an incompatible version of the service. Run a compatible version.',
   },
   CLUSTER_CALL_NOT_ALLOWED: {
     category: 'ERROR',

@@ -24,7 +24,8 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   CLEANUP_FAILED: 'A driver that ends could not finish a step. The message names it.',
   LOG_DROPPED: 'Log records were lost, because the output was full or closed, or the logger threw or was blocked.',
   ERROR_LOG_UNAVAILABLE: 'An error could not be recorded in the error log, which is full or closed.',
-  WEAK_DURABILITY: 'The archive is not known to sync and verify the recordings of a cluster.',
+  WEAK_DURABILITY:
+    'The archive is not known to sync and verify the recordings of a cluster, or a majority is not known to have recorded a new `minReaderVersion`.',
   PUBLIC_WITHOUT_KEYS: 'A driver without keys listens on a public address.',
 
   // The media driver.
@@ -105,7 +106,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   SERVICE_HANGS: 'A service has spent longer than its limit on one entry. It may still finish.',
   SERVICE_BEHIND: 'A service has not applied entries that were committed seconds ago.',
   SNAPSHOT_VERSION_OVERRIDDEN:
-    'A member loads a snapshot that needs a newer version, because `aeron.cluster.accept.snapshot.version` allows it.',
+    'A member loads a snapshot or replays a log that needs a newer version, because `aeron.cluster.accept.snapshot.version` allows it.',
   SERVICE_OTHER_VERSION:
     'A service applies entries that were appended under another version of it. It is a warning only if more than the patch differs.',
   SERVICE_UNKNOWN_SESSION: 'The log closes a session that the service does not know as open.',

@@ -105,7 +105,7 @@ export const directorySettings = settingsTable(
     }),
     acceptedSnapshotVersion: semanticVersion({
       property: 'aeron.cluster.accept.snapshot.version',
-      doc: 'Lets a member load snapshots that were written by versions up to this one, whatever their `minReaderVersion` is. Use it only for a rollback to code that reads the whole snapshot, because state that the code skips is lost.',
+      doc: 'Lets a member load the snapshots and replay the log of versions up to this one, whatever their `minReaderVersion` is. Use it only for a rollback to code that reads the whole snapshot and gives the same results, because acknowledged writes are lost otherwise.',
     }),
     acceptsChangedCode: boolean({
       property: 'aeron.cluster.accept.changed.code',

@@ -41,6 +41,12 @@ export interface SnapshotVersions {
   readonly minReaderVersion: number;
 }
 
+/** A log entry that has raised the declaration of the version `appVersion`. */
+export interface VersionRise extends SnapshotVersions {
+  /** The end of the entry. */
+  readonly logPosition: number;
+}
+
 /** The settings of a member that loads a snapshot. */
 export interface SnapshotReader {
   readonly appVersion: number;
@@ -97,5 +103,33 @@ export function requireReadable(snapshot: SnapshotVersions, reader: SnapshotRead
   logger.log(
     'SNAPSHOT_VERSION_OVERRIDDEN',
     withFields`loading a snapshot of a newer version, because aeron.cluster.accept.snapshot.version allows it: ${versions}. Keep that setting until this version has taken two snapshots`,
+  );
+}
+
+/**
+ * Rejects a log that is too new. Older code would replay the entries after the rise with other results.
+ *
+ * @throws AeronError CLUSTER_APP_VERSION.
+ */
+export function requireReplayable(rise: VersionRise, reader: SnapshotReader, logger: ComponentLogger): void {
+  const { appVersion, acceptedSnapshotVersion = 0 } = reader;
+  if (rise.minReaderVersion <= appVersion) {
+    return;
+  }
+  const found = formatVersion(rise.appVersion);
+  const details = withFields`writerVersion=${found} minReaderVersion=${formatVersion(rise.minReaderVersion)} appVersion=${formatVersion(appVersion)} logPosition=${rise.logPosition}`;
+  if (rise.appVersion > acceptedSnapshotVersion) {
+    throw new AeronError(
+      'CLUSTER_APP_VERSION',
+      joinMessages([
+        withFields`the log requires a newer version of the service: ${details}. Start this member with version ${found} again.`,
+        'To roll back, then turn the feature flag off, and take a snapshot.',
+        `If you have verified that this code gives the same results, set aeron.cluster.accept.snapshot.version=${found} instead`,
+      ]),
+    );
+  }
+  logger.log(
+    'SNAPSHOT_VERSION_OVERRIDDEN',
+    withFields`replaying the log of a newer version, because aeron.cluster.accept.snapshot.version allows it: ${details}. Keep that setting until this version has taken two snapshots`,
   );
 }

@@ -18,14 +18,19 @@ export class AnswerHold {
    */
   failedPosition = 0;
   releasedPosition = 0;
+  /** The members have compared their digests up to here. Unlike `releasedPosition`, no timeout advances it. */
+  confirmedPosition = 0;
+  /** While `RollbackGuard` sets this, no response leaves. */
+  isBlocked = false;
   #timedPosition = 0;
   #deadlineNs = 0;
 
   get isHolding(): boolean {
-    return this.failedPosition > this.releasedPosition;
+    return this.isBlocked || this.failedPosition > this.releasedPosition;
   }
 
   release(logPosition: number): void {
+    this.confirmedPosition = Math.max(this.confirmedPosition, logPosition);
     this.releasedPosition = Math.max(this.releasedPosition, logPosition);
   }
 
@@ -34,7 +39,7 @@ export class AnswerHold {
       this.#timedPosition = this.failedPosition;
       this.#deadlineNs = nowNs + LONGEST_HOLD_NS;
     } else if (nowNs >= this.#deadlineNs) {
-      this.release(this.#timedPosition);
+      this.releasedPosition = this.#timedPosition;
     }
   }
 }

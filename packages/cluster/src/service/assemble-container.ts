@@ -36,6 +36,7 @@ import {
   writeClusterMarkFile,
 } from '../files/cluster-mark-file.ts';
 import { hasRecord } from '../files/member-record.ts';
+import { MinReaderFile } from '../files/min-reader-file.ts';
 import { serviceFilesDirectory } from '../files/service-file-list.ts';
 import { ArchiveFileSource } from '../recordings/file-sources.ts';
 import type { LogState } from '../state/service-log-state.ts';
@@ -57,6 +58,7 @@ import { ModuleLink } from './module-link.ts';
 import { ModuleRequests } from './module-requests.ts';
 import { OnlineFileRepair } from './online-file-repair.ts';
 import { ReplayCost } from './replay-cost.ts';
+import { RollbackGuard } from './rollback-guard.ts';
 import { ServiceCallbacks } from './service-callbacks.ts';
 import type { ServiceDependencies } from './service-dependencies.ts';
 import { EntryProgress, type PastEntries, readPastEntries, ServiceFailures } from './service-failures.ts';
@@ -215,6 +217,7 @@ async function assemble(
   });
   const files = new FileKeeper({ ...forFiles, serviceId, fileRepair, readiness });
   const serviceFiles = new ServiceFiles({ store, state, callbacks, damage: fileRepair });
+  const file = new MinReaderFile(platform.files, config.clusterDirectoryName, serviceId);
   const dependencies = {
     aeron,
     clock: platform.clock,
@@ -247,11 +250,12 @@ async function assemble(
     entries,
     reader: new LogReader(
       entries,
-      { link, meter, callbacks, sessions, store },
+      { link, meter, callbacks, sessions, store, tap },
       config.logFragmentLimit,
       platform.clock,
     ),
     replayCost: new ReplayCost(counters),
+    rollbackGuard: new RollbackGuard({ service, config, file, state, link, tap, failures, logger: plan.logger }),
     readiness,
     cycleTracker: counters.cycles,
     snapshotTracker: counters.snapshots,
@@ -415,6 +419,7 @@ class ServiceAgent implements Agent {
       const tickCount = isTickDue || aeron.hasDriverEvents ? this.#tick(nowNs) : 0;
       const inputCount = tickCount + this.#dependencies.requests.poll() + link.flush();
       this.#stepName = this.#task.next().value;
+      this.#dependencies.rollbackGuard.poll(nowNs);
       let workCount = inputCount + this.#life.workCount + sessions.poll(nowNs) + this.#life.snapshots.poll();
       workCount += readers.hasReaders ? readers.poll(nowNs) : 0;
       workCount += this.#doBackgroundWork(nowNs);

@@ -425,7 +425,7 @@ export class SessionEgress {
   #sendWaiting(nowNs: number): number {
     this.#publication ??= this.#gateway === undefined ? this.#open(nowNs) : this.#gateway.#publication;
     const publication = this.#publication;
-    if (publication === undefined) {
+    if (publication === undefined || this.#dependencies.hold.isBlocked) {
       return 0;
     }
     let sent = 0;

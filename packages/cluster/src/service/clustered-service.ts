@@ -93,8 +93,10 @@ export interface ClusteredService {
    * you can roll back by redeploying that version unchanged. The default is this release's own
    * `aeron.cluster.app.version`, and older code then refuses to start from the snapshot.
    *
-   * A function is called for each snapshot. Use one if a feature flag in the state turns a new format on. It must not
-   * change the state. A version that is invalid, or newer than this release, fails the start or the snapshot.
+   * Use a function if a feature flag in the state turns a new format or rule on. It is called after each log entry and
+   * for each snapshot, so it must be cheap, and must not change the state. When an entry raises the result, older code
+   * also refuses to replay that entry. A version that is invalid, or newer than this release, fails the start or the
+   * snapshot.
    */
   readonly minReaderVersion?: string | (() => string) | undefined;
   /**

@@ -105,7 +105,7 @@ export class DigestBuilder {
    * @returns false if no digest can be posted now.
    */
   onFailure(): boolean {
-    this.#post();
+    this.post();
     return this.#postedPosition === this.#logPosition;
   }
 
@@ -136,13 +136,13 @@ export class DigestBuilder {
       this.#polledPosition = this.#logPosition;
       this.#pausedSinceNs = nowNs;
     } else if (nowNs - this.#pausedSinceNs >= PAUSE_NS) {
-      this.#post();
+      this.post();
     }
   }
 
   #beginPeriod(): void {
     const { logPosition, time, timeUnit } = this.#state;
-    this.#post();
+    this.post();
     this.#periodEndTime = nextMultiple(time, PERIOD_MS * UNITS_PER_MS[timeUnit ?? 'MILLIS']);
     this.#periodEndPosition = nextMultiple(logPosition, PERIOD_LENGTH);
   }
@@ -157,7 +157,8 @@ export class DigestBuilder {
     this.#roleHash = 0;
   }
 
-  #post(): void {
+  /** Posts a digest of the entries so far, unless they have one. */
+  post(): void {
     if (this.#logPosition > this.#postedPosition) {
       this.#postedPosition = this.#logPosition;
       if (this.#beforeSnapshot === undefined) {

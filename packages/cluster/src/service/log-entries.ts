@@ -249,7 +249,10 @@ export class LogReader {
       callbacks,
       sessions,
       store,
-    }: Pick<LogEntriesDependencies, 'link' | 'meter' | 'callbacks' | 'sessions'> & { readonly store: FileStore },
+      tap,
+    }: Pick<LogEntriesDependencies, 'link' | 'meter' | 'callbacks' | 'sessions' | 'tap'> & {
+      readonly store: FileStore;
+    },
     fragmentLimit: number,
     clock: Clock,
   ) {
@@ -271,6 +274,9 @@ export class LogReader {
       if (nowNs >= this.#runEndNs) {
         this.#runEndNs = nowNs + LONGEST_RUN_NS;
         sessions.endRun();
+        if (tap.entryListener !== undefined) {
+          sessions.poll(nowNs); // sends the responses that have waited for the end of their entries
+        }
       }
       // Requests of the service must reach the consensus module before the next entry is handled.
       const continues = link.isFlushed && !entries.isUnfinished && store.failure === undefined && nowNs < this.#endNs;

@@ -17,6 +17,7 @@ import type { LogEntries, LogReader } from './log-entries.ts';
 import type { ModuleLink } from './module-link.ts';
 import type { ModuleRequests } from './module-requests.ts';
 import type { ReplayCost } from './replay-cost.ts';
+import type { RollbackGuard } from './rollback-guard.ts';
 import type { ServiceCallbacks } from './service-callbacks.ts';
 import type { ServiceTap } from './service-tap.ts';
 import type { StandbyReaders } from './standby-readers.ts';
@@ -40,6 +41,7 @@ export interface ServiceDependencies {
   readonly entries: LogEntries;
   readonly reader: LogReader;
   readonly replayCost: ReplayCost;
+  readonly rollbackGuard: RollbackGuard;
   readonly readiness: Readiness;
   /** `cycleTracker` and `snapshotTracker` publish the durations of duty cycles and snapshots in counters. */
   readonly cycleTracker: DutyCycleTracker;

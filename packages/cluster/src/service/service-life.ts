@@ -33,7 +33,6 @@ import {
   until,
   withFields,
 } from '@aeron/core/internal';
-import { declaredVersions } from '../config/snapshot-versions.ts';
 import { restartOnDamage, withArchive } from '../recordings/archive-calls.ts';
 import { CLUSTER_ROLES, type ClusterRole } from '../state/service-log-state.ts';
 import type { RecoveryInfo } from '../status/cluster-counter-details.ts';
@@ -109,10 +108,12 @@ export class ServiceLife {
 
   /** Loads the snapshot that the consensus module has chosen, and acknowledges success or failure. */
   *#recover({ logPosition, timestamp, leadershipTermId, snapshotRecordingIds }: RecoveryInfo): Task<void> {
-    const { aeron, config, state, link, archiveConfig } = this.#dependencies;
+    const { aeron, config, state, link, archiveConfig, rollbackGuard } = this.#dependencies;
     Object.assign(state, { logPosition, time: timestamp, leadershipTermId });
     let failure: Error | undefined;
     try {
+      // This check comes first, because loading truncates the files of the service.
+      rollbackGuard.checkReplay(logPosition);
       const recordingId = snapshotRecordingIds[config.serviceId];
       if (recordingId === undefined) {
         yield* this.#dependencies.files.load([]);
@@ -122,8 +123,7 @@ export class ServiceLife {
           restartOnDamage(archive, this.#load(archive, recordingId)),
         );
       }
-      // An invalid declaration must fail the deployment, and not only the next snapshot.
-      declaredVersions(config.appVersion, this.#dependencies.service);
+      rollbackGuard.start();
     } catch (error) {
       failure = toError(error);
     }

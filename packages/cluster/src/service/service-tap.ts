@@ -16,6 +16,8 @@ export class ServiceTap {
    * An error that ends the service, even if the service catches it. Once it is set, the service may send nothing more.
    */
   termination: Error | undefined;
+  /** Told when an entry begins and ends. */
+  entryListener: { onEntry(): void; onEntryEnd(): void } | undefined;
   readonly #state: LogState;
   readonly #observer: ServiceObserver | undefined;
   #isInEntry = false;
@@ -45,6 +47,7 @@ export class ServiceTap {
   onEntry(callback: CallbackName, id: number | bigint, source: PayloadSource = EMPTY, offset = 0, length = 0): void {
     const { logPosition, time: timestamp } = this.#state;
     this.#isInEntry = true;
+    this.entryListener?.onEntry();
     this.digests?.onEntry(id, source, offset, length);
     this.#observer?.onEntry({
       callback,
@@ -101,6 +104,7 @@ export class ServiceTap {
   onEntryEnd(): void {
     this.#isInEntry = false;
     this.#observer?.onEntryEnd();
+    this.entryListener?.onEntryEnd();
   }
 
   onSnapshotBegin(): void {

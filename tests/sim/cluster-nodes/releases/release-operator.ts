@@ -94,6 +94,16 @@ export class ReleaseOperator {
   #deployment(code: Code, method: Method): (() => Promise<void>)[] {
     const cluster = this.#cluster;
     const nodes = this.#random.shuffle(cluster.nodes.filter(({ id }) => this.#codes[id] !== code));
+    if (method === 'at once') {
+      return [
+        async () => {
+          for (const node of nodes) {
+            node.losePower();
+            this.#deploy(node, code);
+          }
+        },
+      ];
+    }
     if (method === 'shutdown') {
       return [
         async () => {

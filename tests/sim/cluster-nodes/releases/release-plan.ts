@@ -4,7 +4,7 @@ import type { SimulatedCluster, SimulatedNode, SimulationOptions, SimulationRepo
 import { SeededRandom } from '@aeron/core/internal-testing';
 
 const CHANGES = ['field', 'message', 'snapshot', 'rule', 'table'] as const;
-export type Method = 'rolling' | 'shutdown';
+export type Method = 'rolling' | 'shutdown' | 'at once';
 
 export interface ReleasePlan {
   readonly kind: 'sbe' | 'typed';
@@ -30,7 +30,7 @@ export function chooseReleasePlan(seed: number): ReleasePlan {
   const change = random.pick(CHANGES);
   const version = random.pick(['right', 'right', 'patch', 'forgotten'] as const);
   const method = (): Method => (random.chance(0.3) ? 'shutdown' : 'rolling');
-  return {
+  const plan: ReleasePlan = {
     kind,
     change,
     version,
@@ -42,6 +42,10 @@ export function chooseReleasePlan(seed: number): ReleasePlan {
     skipsUnknown: version !== 'forgotten' && random.chance(0.5),
     declaresReader: random.chance(0.6),
   };
+  // Only a declaration that rises with a feature flag protects the log when all members restart without a snapshot.
+  const isGuarded =
+    kind === 'sbe' && version === 'right' && plan.declaresReader && !['rule', 'snapshot'].includes(change);
+  return isGuarded && random.chance(0.5) ? { ...plan, rollbackMethod: 'at once' } : plan;
 }
 
 export interface Sale {

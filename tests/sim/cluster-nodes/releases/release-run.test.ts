@@ -30,6 +30,11 @@ it.each<[string, ReleasePlan, string[]]>([
     ['rollback', 'ends with old'],
   ],
   [
+    'a rollback of all members at once is rejected while the feature flag is on',
+    { ...RIGHT, change: 'message', rollbackAfter: 4, rollbackMethod: 'at once' },
+    ['rollback', 'remedy: newer snapshot', 'ends with new'],
+  ],
+  [
     'without a declaration, it needs the setting',
     { ...RIGHT, declaresReader: false, rollbackAfter: 3, rollbackMethod: 'shutdown' },
     ['rollback', 'remedy: newer snapshot', 'ends with old-accepting'],

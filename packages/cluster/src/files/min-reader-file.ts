@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * `min-reader-version-ID.dat` records at which log entries the `minReaderVersion` of a service has risen. See
+ * docs/internals/recovery.md#rollback.
+ */
+import {
+  AeronError,
+  decodeVersionedJson,
+  encodeVersionedJson,
+  type Files,
+  FNV_OFFSET_BASIS,
+  FORMATS,
+  fnv1a,
+  joinMessages,
+  replaceFile,
+  toError,
+  withFields,
+} from '@aeron/core/internal';
+import type { VersionRise } from '../config/snapshot-versions.ts';
+
+function checksumOf(rises: unknown): number {
+  const bytes = new TextEncoder().encode(JSON.stringify(rises));
+  return fnv1a(FNV_OFFSET_BASIS, bytes, 0, bytes.length) >>> 0;
+}
+
+export class MinReaderFile {
+  readonly #files: Files;
+  readonly #directory: string;
+  readonly #path: string;
+
+  constructor(files: Files, directory: string, serviceId: number) {
+    this.#files = files;
+    this.#directory = directory;
+    this.#path = `${directory}/min-reader-version-${serviceId}.dat`;
+  }
+
+  /** @throws AeronError FILE_ACCESS if the file is corrupt, because it may have excluded this version. */
+  read(): readonly VersionRise[] {
+    const path = this.#path;
+    if (this.#files.kind(path) === 'none') {
+      return [];
+    }
+    const content = decodeVersionedJson(FORMATS.minReader, this.#files.read(path), path);
+    const { rises, checksum } = Object(content) as { readonly rises?: unknown; readonly checksum?: unknown };
+    if (!Array.isArray(rises) || checksum !== checksumOf(rises)) {
+      throw new AeronError(
+        'FILE_ACCESS',
+        joinMessages([
+          withFields`the record of the versions that may replay the log is corrupt: path=${path}.`,
+          'Delete that file, and start the newest version that this member has run, which writes it again',
+        ]),
+      );
+    }
+    return rises;
+  }
+
+  /** Returns when the rise is durable. A replay of it writes nothing. @throws AeronError FILE_ACCESS. */
+  add({ appVersion, minReaderVersion, logPosition }: VersionRise): void {
+    const rise = { appVersion, minReaderVersion, logPosition };
+    const known = this.read();
+    try {
+      if (known.some((each) => covers(each, rise))) {
+        // The last run may have been killed between its rename and this sync.
+        this.#files.syncDirectory(this.#directory);
+        return;
+      }
+      const rises = [...known.filter((each) => !covers(rise, each)), rise];
+      const content = encodeVersionedJson(FORMATS.minReader, { rises, checksum: checksumOf(rises) });
+      replaceFile(this.#files, this.#path, content);
+    } catch (cause) {
+      const text = withFields`recording the new minReaderVersion failed: path=${this.#path}: ${toError(cause).message}`;
+      throw new AeronError('FILE_ACCESS', text, { cause });
+    }
+  }
+}
+
+/** Whether `rise` rejects every start that `other` rejects. */
+function covers(rise: VersionRise, other: VersionRise): boolean {
+  return rise.minReaderVersion >= other.minReaderVersion && rise.logPosition >= other.logPosition;
+}
